@@ -7,7 +7,9 @@ import io.stoker.control.Outcome;
 import io.stoker.model.Command;
 import io.stoker.model.FaultKind;
 import io.stoker.model.FaultReport;
+import io.stoker.model.NodeImage;
 import io.stoker.model.SaveReason;
+import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
 
@@ -128,6 +130,12 @@ final class Faults {
 
     private void forJob(int which, LongFunction<LongFunction<Command>> wish) {
         people.job(which).ifPresent(job -> people.ask(wish.apply(job), _ -> {}));
+    }
+
+    /// A wish to drain that found no leader may overtake the one that takes it back. So, as an
+    /// operator would, look what is still drained.
+    void undrain(List<NodeImage> nodes) {
+        nodes.stream().filter(NodeImage::drained).forEach(node -> undrain(node.id()));
     }
 
     private void undrain(int node) {

@@ -126,6 +126,7 @@ public final class World implements Replica.Listener {
         Optional<String> left = Optional.of("nothing was looked at");
         while (left.isPresent() && time.now() < until) {
             time.runUntil(time.now() + 2_000);
+            faults.undrain(newest().image().nodes());
             left = unsettled();
         }
         if (left.isPresent()) {

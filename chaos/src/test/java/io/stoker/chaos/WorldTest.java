@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.stoker.chaos.edge.Campaign;
 import io.stoker.chaos.edge.Tally;
+import java.util.ArrayList;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class WorldTest {
@@ -37,5 +39,23 @@ class WorldTest {
 
         assertThat(World.run(Trial.of(7))).isEqualTo(once);
         assertThat(World.run(Trial.of(8)).digest()).isNotEqualTo(once.digest());
+    }
+
+    @Test
+    void aDrainThatComesAfterItsEndIsTakenBack() {
+        assertThat(World.run(Trial.of(5450)).violation()).isEmpty();
+    }
+
+    @Test
+    void aTrialThatBreaksIsShrunkToWhatBreaksIt() {
+        Trial whole = Trial.of(7);
+        List<Happening> some = new ArrayList<>(whole.happenings().subList(0, 30));
+        var impossible =
+                new Happening(some.get(20).at(), Happening.Kind.POWER_CUT, whole.nodes(), 0, 1);
+        some.add(20, impossible);
+        Trial broken = whole.with(some);
+
+        assertThat(Shrinking.of(broken, World.run(broken)).happenings())
+                .containsExactly(impossible);
     }
 }
