@@ -175,7 +175,7 @@ public final class Agent implements AutoCloseable {
         this.lines = new LogLineReads(directories.workers(), known);
         this.retention = new Retention(directories.workers(), config.logs());
         this.folders = new EndedFolders(directories, config.outputs());
-        this.link = new Link(callable, new StreamEars());
+        this.link = new Link(config, callable, new StreamEars());
         this.speaker = new Wire.Speaker(spec, directory.incarnation(), config.version());
         this.core =
                 new AgentCore(

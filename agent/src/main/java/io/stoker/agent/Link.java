@@ -5,8 +5,10 @@ import io.grpc.ManagedChannel;
 import io.grpc.Status;
 import io.grpc.stub.ClientCallStreamObserver;
 import io.grpc.stub.ClientResponseObserver;
+import io.stoker.agent.rack.HeartbeatWay;
 import io.stoker.protocol.proto.AgentsGrpc;
 import io.stoker.protocol.proto.FromAgent;
+import io.stoker.protocol.proto.Registered;
 import io.stoker.protocol.proto.ToAgent;
 import java.util.Optional;
 import java.util.concurrent.locks.ReentrantLock;
@@ -25,13 +27,16 @@ final class Link {
         void ended(long stream, String reason);
     }
 
+    private final AgentConfig config;
     private final ControllerLines controllers;
     private final Hearer hearer;
     private final ReentrantLock sending = new ReentrantLock();
     private Optional<ClientCallStreamObserver<FromAgent>> out = Optional.empty();
     private volatile long stream;
+    private volatile Optional<Incoming> newest = Optional.empty();
 
-    Link(ControllerLines controllers, Hearer hearer) {
+    Link(AgentConfig config, ControllerLines controllers, Hearer hearer) {
+        this.config = config;
         this.controllers = controllers;
         this.hearer = hearer;
     }
@@ -51,6 +56,7 @@ final class Link {
             managed.resetConnectBackoff();
         }
         Incoming incoming = new Incoming(number);
+        newest = Optional.of(incoming);
         AgentsGrpc.newStub(channel).connect(incoming);
         sending.lock();
         try {
@@ -61,6 +67,12 @@ final class Link {
     }
 
     void send(FromAgent message) {
+        newest.filter(_ -> message.hasHeartbeat())
+                .flatMap(Incoming::heartbeats)
+                .ifPresentOrElse(way -> way.send(message.getHeartbeat()), () -> write(message));
+    }
+
+    private void write(FromAgent message) {
         sending.lock();
         try {
             out.ifPresent(observer -> observer.onNext(message));
@@ -73,6 +85,7 @@ final class Link {
     }
 
     void close(String reason) {
+        newest.ifPresent(Incoming::over);
         sending.lock();
         try {
             out.ifPresent(observer -> observer.cancel(reason, null));
@@ -84,10 +97,35 @@ final class Link {
 
     private final class Incoming implements ClientResponseObserver<FromAgent, ToAgent> {
         private final long number;
+        private Optional<HeartbeatWay> heartbeats = Optional.empty();
+        private boolean over;
         private Optional<ClientCallStreamObserver<FromAgent>> call = Optional.empty();
 
         Incoming(long number) {
             this.number = number;
+        }
+
+        /// {@return the way of heartbeats; empty under a leader that knows of no aggregators}
+        synchronized Optional<HeartbeatWay> heartbeats() {
+            return heartbeats;
+        }
+
+        private synchronized void registered(Registered registered) {
+            if (!over && heartbeats.isEmpty() && !registered.getSealKey().isEmpty()) {
+                heartbeats =
+                        Optional.of(
+                                new HeartbeatWay(
+                                        config.address(),
+                                        config.credentials(),
+                                        registered,
+                                        Link.this::write,
+                                        answer -> hearer.heard(number, answer)));
+            }
+        }
+
+        synchronized void over() {
+            over = true;
+            heartbeats.ifPresent(HeartbeatWay::close);
         }
 
         ClientCallStreamObserver<FromAgent> call() {
@@ -101,6 +139,10 @@ final class Link {
 
         @Override
         public void onNext(ToAgent message) {
+            if (message.hasRegistered()) {
+                registered(message.getRegistered());
+            }
+            heartbeats().ifPresent(way -> way.heard(message));
             hearer.heard(number, message);
         }
 
@@ -108,11 +150,13 @@ final class Link {
         public void onError(Throwable failure) {
             Status status = Status.fromThrowable(failure);
             String detail = Optional.ofNullable(status.getDescription()).orElse("no detail");
+            over();
             hearer.ended(number, status.getCode() + ": " + detail);
         }
 
         @Override
         public void onCompleted() {
+            over();
             hearer.ended(number, "the controller closed the stream");
         }
     }

@@ -117,6 +117,7 @@ final class Wire {
                         .setNode(WordsCodec.encode(speaker.node()))
                         .setIncarnation(speaker.incarnation())
                         .setNumber(hello.number())
+                        .setClockMillis(System.currentTimeMillis())
                         .setAgentVersion(speaker.version());
         for (WorkerKey key : hello.workers()) {
             register.addRunning(
@@ -227,6 +228,7 @@ final class Wire {
                     ENDED_JOBS,
                     JOBS_OVER,
                     REVOCATIONS,
+                    HEARTBEATS_SEEN,
                     MESSAGE_NOT_SET ->
                     Optional.empty();
         };

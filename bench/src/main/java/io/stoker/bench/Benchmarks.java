@@ -28,9 +28,11 @@ final class Benchmarks {
                     new LaunchBenchmark(),
                     new RestartBenchmark(),
                     new RecoverBenchmark(),
+                    new DurableBenchmark(),
                     new FailoverBenchmark(),
                     new ChaosBenchmark(),
                     new FleetBenchmark(),
+                    new DeathsBenchmark(),
                     new JmhBenchmark());
 
     private Benchmarks() {}

@@ -3,6 +3,7 @@ package io.stoker.bench;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.stoker.bench.LeaderFaults.Kind;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.EnumMap;
@@ -14,15 +15,16 @@ import java.util.OptionalDouble;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 /// Three controllers under a steady stream of submissions, of which the leader is killed, frozen or
 /// cut off again and again. Fails unless every acknowledged job is there exactly once, and the jobs
 /// that run meanwhile never start again.
+///
+/// Submitted jobs are held, so the state only grows; `clusters` repeats it all on a new one.
 final class FailoverBenchmark implements Benchmark {
 
-    /// Faults of each kind in a day, of which the availability is worked out.
-    private static final int FAULTS_A_DAY = 24;
-
+    private static final Duration BETWEEN_FAULTS = Duration.ofSeconds(1);
     private static final long PATIENCE_NANOS = 60_000_000_000L;
 
     @Override
@@ -39,101 +41,177 @@ final class FailoverBenchmark implements Benchmark {
     public SortedMap<String, String> defaults() {
         SortedMap<String, String> defaults = new TreeMap<>();
         defaults.put("controllers", "3");
-        defaults.put("kills", "100");
-        defaults.put("pauses", "0");
-        defaults.put("cuts", "0");
-        defaults.put("mutes", "0");
+        for (Kind kind : Kind.values()) {
+            defaults.put(kind.parameter(), kind == Kind.KILLED ? "100" : "0");
+        }
+        defaults.put("nodes", "2");
+        defaults.put("clusters", "1");
         defaults.put("minutes", "0");
         defaults.put("perSecond", "500");
-        defaults.put("connections", "24");
+        defaults.put("connections", "96");
         defaults.put("running", "8");
         defaults.put("stoker", "./stoker");
         return defaults;
     }
 
-    @Override
-    public BenchResult run(Parameters parameters) throws IOException, InterruptedException {
-        int controllers = parameters.whole("controllers");
-        boolean network =
-                Arrays.stream(Kind.values())
-                        .anyMatch(one -> one.ofNetwork() && parameters.whole(one.parameter()) > 0);
-        if (!network) {
-            return run(parameters, Optional.empty());
-        }
-        try (PretendMachines machines = PretendMachines.make(controllers + 1)) {
-            return run(parameters, Optional.of(machines));
-        }
-    }
+    /// What was seen, over all clusters.
+    private static final class Findings {
+        private final Map<Kind, List<Double>> gaps = new EnumMap<>(Kind.class);
+        private int acknowledged;
+        private int lost;
+        private int restarted;
+        private int probes;
+        private int late;
+        private double longestGapSeconds;
+        private double wallSeconds;
+        private double cpuSeconds;
 
-    private BenchResult run(Parameters parameters, Optional<PretendMachines> machines)
-            throws IOException, InterruptedException {
-        int running = parameters.whole("running");
-        long began = System.nanoTime();
-        try (LiveControllers controllers =
-                        LiveControllers.start(
-                                parameters.text("stoker"),
-                                parameters.whole("controllers"),
-                                machines);
-                LiveAgent _ = controllers.node("n1", running)) {
-            List<Long> jobs = start(controllers, running);
-            SteadyLoad load =
-                    new SteadyLoad(
-                            controllers,
-                            parameters.whole("connections"),
-                            parameters.whole("perSecond"));
-            Map<Kind, List<Double>> gaps;
-            try (load) {
-                gaps = strike(parameters, new LeaderFaults(controllers, load, machines));
-            }
-            controllers.awaitAll(controllers.count());
-            int lost = lost(controllers, load);
-            int restarted = restarted(controllers, jobs);
-            double wall = (System.nanoTime() - began) / 1e9;
-            double cpu = controllers.cpuSeconds();
+        List<Map<String, Object>> rows() {
             List<Map<String, Object>> rows = new ArrayList<>();
             gaps.forEach((kind, seconds) -> addRow(rows, kind.word(), seconds));
             rows.add(
                     BenchResult.row(
                             "acknowledged",
-                            load.taken().size(),
+                            acknowledged,
+                            "perSecond",
+                            acknowledged / wallSeconds,
                             "lostOrDoubled",
                             lost,
-                            "runningJobs",
-                            jobs.size(),
                             "restarted",
                             restarted));
-            if (lost + restarted > 0) {
-                throw new IllegalStateException("expected 0 lost and 0 restarted: " + rows);
+            // As if these faults were those of one day, the rest of which is calm.
+            rows.add(
+                    BenchResult.row(
+                            "probes",
+                            probes,
+                            "late",
+                            late,
+                            "percentOfADay",
+                            100.0 * late / WriteProbe.A_DAY,
+                            "longestGapSeconds",
+                            longestGapSeconds));
+            return rows;
+        }
+    }
+
+    @Override
+    public BenchResult run(Parameters parameters) throws IOException, InterruptedException {
+        for (String key : List.of("nodes", "clusters", "perSecond", "connections")) {
+            if (parameters.whole(key) == 0) {
+                throw new IllegalArgumentException(key + ": expected 1 or more, found 0");
             }
-            return new BenchResult(
-                    name(),
-                    parameters.asMap(),
-                    load.taken().size() / cpu,
-                    wall,
-                    cpu,
-                    OptionalDouble.empty(),
-                    rows);
+        }
+        boolean network =
+                Arrays.stream(Kind.values())
+                        .anyMatch(one -> one.ofNetwork() && parameters.whole(one.parameter()) > 0);
+        Findings found = new Findings();
+        for (int cluster = 0; cluster < parameters.whole("clusters"); cluster++) {
+            if (network) {
+                try (PretendMachines machines =
+                        PretendMachines.make(
+                                parameters.whole("controllers") + parameters.whole("nodes"))) {
+                    run(parameters, Optional.of(machines), found);
+                }
+            } else {
+                run(parameters, Optional.empty(), found);
+            }
+        }
+        if (found.lost + found.restarted > 0) {
+            throw new IllegalStateException("expected 0 lost and 0 restarted: " + found.rows());
+        }
+        return new BenchResult(
+                name(),
+                parameters.asMap(),
+                found.acknowledged / found.cpuSeconds,
+                found.wallSeconds,
+                found.cpuSeconds,
+                OptionalDouble.empty(),
+                found.rows());
+    }
+
+    private static void run(
+            Parameters parameters, Optional<PretendMachines> machines, Findings found)
+            throws IOException, InterruptedException {
+        int running = parameters.whole("running");
+        int count = parameters.whole("nodes");
+        List<LiveAgent> nodes = new ArrayList<>();
+        try (LiveControllers controllers =
+                LiveControllers.start(
+                        parameters.text("stoker"),
+                        parameters.whole("controllers"),
+                        machines,
+                        parameters.whole(Kind.DISK_FULL.parameter()) > 0)) {
+            for (int number = 1; number <= count; number++) {
+                nodes.add(controllers.node(number, Math.ceilDiv(running, count)));
+            }
+            List<Long> jobs = start(controllers, running);
+            List<String> taken = underLoad(parameters, controllers, machines, found);
+            controllers.awaitAll(controllers.count());
+            found.acknowledged += taken.size();
+            found.cpuSeconds += controllers.cpuSeconds();
+            found.restarted += restarted(controllers, jobs);
+            found.lost += lost(controllers, taken);
+        } finally {
+            for (LiveAgent node : nodes) {
+                node.close();
+            }
         }
     }
 
     /// The kinds take turns, all over again until the time is over.
-    private static Map<Kind, List<Double>> strike(Parameters parameters, LeaderFaults faults)
+    ///
+    /// @return names of the jobs that were acknowledged
+    private static List<String> underLoad(
+            Parameters parameters,
+            LiveControllers controllers,
+            Optional<PretendMachines> machines,
+            Findings found)
             throws IOException, InterruptedException {
-        Map<Kind, List<Double>> gaps = new EnumMap<>(Kind.class);
-        long until = System.nanoTime() + TimeUnit.MINUTES.toNanos(parameters.whole("minutes"));
-        do {
-            int most = 0;
-            for (int i = 0; i <= most; i++) {
-                for (Kind kind : Kind.values()) {
-                    int wanted = parameters.whole(kind.parameter());
-                    most = Math.max(most, wanted - 1);
-                    if (i < wanted) {
-                        gaps.computeIfAbsent(kind, _ -> new ArrayList<>()).add(faults.strike(kind));
-                    }
+        long began = System.nanoTime();
+        long until = began + TimeUnit.MINUTES.toNanos(parameters.whole("minutes"));
+        List<Kind> turns = turns(parameters);
+        var load =
+                new SteadyLoad(
+                        controllers,
+                        parameters.whole("connections"),
+                        parameters.whole("perSecond"));
+        var probe = new WriteProbe(controllers);
+        try (load;
+                probe) {
+            var faults = new LeaderFaults(controllers, probe, machines);
+            for (int i = 0; i < turns.size() || System.nanoTime() < until; i++) {
+                Thread.sleep(BETWEEN_FAULTS);
+                load.awaitPace();
+                if (!turns.isEmpty()) {
+                    Kind kind = turns.get(i % turns.size());
+                    found.gaps
+                            .computeIfAbsent(kind, _ -> new ArrayList<>())
+                            .add(faults.strike(kind));
                 }
             }
-        } while (System.nanoTime() < until);
-        return gaps;
+            load.awaitPace();
+            found.wallSeconds += (System.nanoTime() - began) / 1e9;
+        }
+        found.probes += probe.probes();
+        found.late += probe.late();
+        found.longestGapSeconds = Math.max(found.longestGapSeconds, probe.longestGapSeconds());
+        return Stream.concat(load.taken().stream(), probe.taken().stream()).toList();
+    }
+
+    private static List<Kind> turns(Parameters parameters) {
+        int all =
+                Arrays.stream(Kind.values())
+                        .mapToInt(kind -> parameters.whole(kind.parameter()))
+                        .sum();
+        List<Kind> turns = new ArrayList<>();
+        for (int round = 0; turns.size() < all; round++) {
+            for (Kind kind : Kind.values()) {
+                if (round < parameters.whole(kind.parameter())) {
+                    turns.add(kind);
+                }
+            }
+        }
+        return turns;
     }
 
     private static List<Long> start(LiveControllers controllers, int running)
@@ -164,8 +242,8 @@ final class FailoverBenchmark implements Benchmark {
         return jobs;
     }
 
-    /// {@return acknowledged jobs that are missing, and jobs that are there twice}
-    private static int lost(LiveControllers controllers, SteadyLoad load) throws IOException {
+    /// {@return acknowledged jobs that are missing, or there twice}
+    private static int lost(LiveControllers controllers, List<String> taken) throws IOException {
         Map<String, Integer> found = new HashMap<>();
         try (HttpLink link = controllers.connect(0)) {
             String next = "";
@@ -182,12 +260,7 @@ final class FailoverBenchmark implements Benchmark {
                 next = token.isTextual() ? "&continue=" + token.asText() : "";
             } while (!next.isEmpty());
         }
-        long missing =
-                load.taken().stream()
-                        .filter(one -> !found.containsKey("load-" + one.number()))
-                        .count();
-        long doubled = found.values().stream().filter(times -> times > 1).count();
-        return (int) (missing + doubled);
+        return (int) taken.stream().filter(name -> found.getOrDefault(name, 0) != 1).count();
     }
 
     private static int restarted(LiveControllers controllers, List<Long> jobs) throws IOException {
@@ -211,7 +284,7 @@ final class FailoverBenchmark implements Benchmark {
             return;
         }
         double[] sorted = gaps.stream().mapToDouble(Double::doubleValue).sorted().toArray();
-        double mean = Arrays.stream(sorted).average().orElse(0);
+
         rows.add(
                 BenchResult.row(
                         "leader",
@@ -224,7 +297,7 @@ final class FailoverBenchmark implements Benchmark {
                         sorted[(int) Math.ceil(sorted.length * 0.99) - 1],
                         "maxSeconds",
                         sorted[sorted.length - 1],
-                        "availablePercentAt24ADay",
-                        100 * (1 - FAULTS_A_DAY * mean / 86_400)));
+                        "sumSeconds",
+                        Arrays.stream(sorted).sum()));
     }
 }

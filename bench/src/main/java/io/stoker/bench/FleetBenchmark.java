@@ -32,6 +32,7 @@ final class FleetBenchmark implements Benchmark {
         SortedMap<String, String> defaults = new TreeMap<>();
         defaults.put("nodes", "12500");
         defaults.put("gpus", "8");
+        defaults.put("aggregators", "1");
         defaults.put("heartbeatMillis", "1000");
         defaults.put("telemetryEvery", "1");
         defaults.put("warmUp", "10");
@@ -56,7 +57,8 @@ final class FleetBenchmark implements Benchmark {
                                 nodes,
                                 parameters.whole("gpus"),
                                 parameters.whole("perConnection"),
-                                10 * period)) {
+                                Math.max(60_000, 10 * period),
+                                parameters.whole("aggregators") > 0)) {
             for (int round = 0; round < warmUp; round++) {
                 agents.speak(0, period, round % every == 0);
             }
@@ -115,8 +117,11 @@ final class FleetBenchmark implements Benchmark {
                     int node = number(event);
                     if (node >= 0 && node < silent && seconds[node] == 0) {
                         long at = Instant.parse(event.at("/time").asText()).toEpochMilli();
-                        seconds[node] = (at - agents.lastSentAt(node)) / 1e3;
-                        seen++;
+                        // While all of them registered, some were suspected and cleared again.
+                        if (at > agents.lastSentAt(node)) {
+                            seconds[node] = (at - agents.lastSentAt(node)) / 1e3;
+                            seen++;
+                        }
                     }
                 }
                 after = page.at("/metadata/lastSequence").asLong();

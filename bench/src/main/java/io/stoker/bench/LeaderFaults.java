@@ -1,19 +1,24 @@
 package io.stoker.bench;
 
 import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.stream.IntStream;
 
 /// What can befall the controller that leads, done for real, and how long nobody takes jobs because
 /// of it. When a fault is over, all controllers are together again.
 final class LeaderFaults {
 
     private static final long LASTS_MILLIS = 5_000;
-    private static final long PATIENCE_NANOS = 60_000_000_000L;
+    private static final int LOST_PERCENT = 10;
+    private static final Duration ROUND_TRIP = Duration.ofMillis(100);
+    private static final int MOST_LARGE_JOBS = 1_000;
 
     private final LiveControllers controllers;
-    private final SteadyLoad load;
+    private final WriteProbe probe;
     private final Optional<PretendMachines> machines;
 
     /// A kind of fault.
@@ -25,7 +30,16 @@ final class LeaderFaults {
         /// Its cable is out for five seconds.
         CUT_OFF("cuts", true),
         /// For five seconds it hears the others, and they do not hear it.
-        MUTE("mutes", true);
+        MUTE("mutes", true),
+        /// For five seconds a firewall stands between it and the other controllers; nodes and
+        /// callers reach them all.
+        SPLIT_OFF("splits", true),
+        /// For five seconds a tenth of its packets are lost.
+        LOSSY("losses", true),
+        /// For five seconds the other controllers are 100 ms further away.
+        DELAYED("delays", true),
+        /// Its disk is full until it has stopped; then it is started again.
+        DISK_FULL("fullDisks", false);
 
         private final String parameter;
         private final boolean ofNetwork;
@@ -50,42 +64,87 @@ final class LeaderFaults {
         }
     }
 
-    LeaderFaults(LiveControllers controllers, SteadyLoad load, Optional<PretendMachines> machines) {
+    LeaderFaults(
+            LiveControllers controllers, WriteProbe probe, Optional<PretendMachines> machines) {
         this.controllers = controllers;
-        this.load = load;
+        this.probe = probe;
         this.machines = machines;
     }
 
-    /// {@return seconds until a job that was sent after the fault was taken}
+    /// {@return seconds from the fault until a job that was sent after it was taken}
     double strike(Kind kind) throws IOException, InterruptedException {
         int leader = leader();
-        long at = System.nanoTime();
-        begin(kind, leader);
-        double gap = gap(at);
-        if (kind != Kind.KILLED) {
-            Thread.sleep(Math.max(0, LASTS_MILLIS - (System.nanoTime() - at) / 1_000_000));
+        long at = kind == Kind.DISK_FULL ? overfill(leader) : System.nanoTime();
+        PretendMachines.Mend mend = begin(kind, leader);
+        probe.awaitWrite();
+        long gapNanos = System.nanoTime() - at;
+        if (kind != Kind.KILLED && kind != Kind.DISK_FULL) {
+            Thread.sleep(Math.max(0, LASTS_MILLIS - gapNanos / 1_000_000));
         }
-        end(kind, leader);
+        mend.run();
         controllers.awaitAll(controllers.count());
-        return gap;
+        return gapNanos / 1e9;
     }
 
-    private void begin(Kind kind, int leader) throws IOException, InterruptedException {
-        switch (kind) {
-            case KILLED -> controllers.kill(leader);
-            case FROZEN -> controllers.signal(leader, "STOP");
-            case CUT_OFF -> machines.orElseThrow().cable(leader + 1, false);
-            case MUTE -> machines.orElseThrow().mute(leader + 1, true);
-        }
+    private PretendMachines.Mend begin(Kind kind, int leader)
+            throws IOException, InterruptedException {
+        int machine = leader + 1;
+        List<Integer> others =
+                IntStream.rangeClosed(1, controllers.count())
+                        .filter(one -> one != machine)
+                        .boxed()
+                        .toList();
+        return switch (kind) {
+            case KILLED -> {
+                controllers.kill(leader);
+                yield () -> controllers.restart(leader);
+            }
+            case FROZEN -> {
+                controllers.signal(leader, "STOP");
+                yield () -> controllers.signal(leader, "CONT");
+            }
+            case CUT_OFF -> {
+                machines.orElseThrow().cable(machine, false);
+                yield () -> machines.orElseThrow().cable(machine, true);
+            }
+            case MUTE -> {
+                machines.orElseThrow().mute(machine, true);
+                yield () -> machines.orElseThrow().mute(machine, false);
+            }
+            case SPLIT_OFF -> machines.orElseThrow().split(machine, others);
+            case LOSSY -> machines.orElseThrow().lose(machine, LOST_PERCENT);
+            case DELAYED ->
+                    machines.orElseThrow()
+                            .delay(machine, others, LiveControllers.RAFT_PORT, ROUND_TRIP);
+            case DISK_FULL ->
+                    () -> {
+                        controllers.awaitEnd(leader);
+                        controllers.disk(leader).free();
+                        controllers.restart(leader);
+                    };
+        };
     }
 
-    private void end(Kind kind, int leader) throws IOException, InterruptedException {
-        switch (kind) {
-            case KILLED -> controllers.restart(leader);
-            case FROZEN -> controllers.signal(leader, "CONT");
-            case CUT_OFF -> machines.orElseThrow().cable(leader + 1, true);
-            case MUTE -> machines.orElseThrow().mute(leader + 1, false);
+    /// Fills the leader's disk, and then the room that its journal had set aside.
+    ///
+    /// @return when the first job was sent that it did not take, by [System#nanoTime]
+    private long overfill(int leader) throws IOException, InterruptedException {
+        controllers.disk(leader).fill();
+        String job =
+                "{\"name\":\"large\",\"held\":true,\"run\":\"true %s\"}"
+                        .formatted("x".repeat(60_000));
+        long sentAt = System.nanoTime();
+        try (HttpLink link = controllers.connect(leader)) {
+            for (int i = 0; i < MOST_LARGE_JOBS; i++) {
+                sentAt = System.nanoTime();
+                if (link.post("/api/v1/jobs", job).status() >= 500) {
+                    return sentAt;
+                }
+            }
+        } catch (IOException stopped) {
+            return sentAt;
         }
+        throw new IOException("the leader goes on although its disk is full");
     }
 
     private int leader() throws InterruptedException {
@@ -95,17 +154,5 @@ final class LeaderFaults {
             leader = controllers.leader();
         }
         return leader.getAsInt();
-    }
-
-    private double gap(long at) throws IOException, InterruptedException {
-        Optional<Double> gap = load.gapAfter(at);
-        while (gap.isEmpty()) {
-            if (System.nanoTime() - at > PATIENCE_NANOS) {
-                throw new IOException("nobody takes jobs any more");
-            }
-            Thread.sleep(5);
-            gap = load.gapAfter(at);
-        }
-        return gap.get();
     }
 }

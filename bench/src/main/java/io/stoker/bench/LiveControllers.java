@@ -8,6 +8,7 @@ import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -22,6 +23,9 @@ import java.util.stream.IntStream;
 /// directory, which may be killed or frozen. Closing them stops them and deletes the directory.
 final class LiveControllers implements AutoCloseable {
 
+    /// Of a controller on a machine of its own.
+    static final int RAFT_PORT = 8_001;
+
     private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(120);
     private static final int ANSWER_MILLIS = 4_000;
     private static final int PATIENT_MILLIS = 60_000;
@@ -34,6 +38,9 @@ final class LiveControllers implements AutoCloseable {
     private final String stoker;
     private final SplittableRandom random = new SplittableRandom(System.nanoTime());
     private final List<One> all = new ArrayList<>();
+    private final List<LoopDisk> disks = new ArrayList<>();
+
+    private double killedCpuSeconds;
 
     /// One process and its ports.
     private static final class One {
@@ -61,11 +68,16 @@ final class LiveControllers implements AutoCloseable {
     ///
     /// @param stoker path of the `stoker` command
     /// @param machines where each has one of its own; all on loopback where there are none
-    static LiveControllers start(String stoker, int count, Optional<PretendMachines> machines)
+    /// @param ownDisks whether each has a file system of its own
+    static LiveControllers start(
+            String stoker, int count, Optional<PretendMachines> machines, boolean ownDisks)
             throws IOException, InterruptedException {
         LiveControllers started = new LiveControllers(stoker, machines);
         try {
             for (int i = 0; i < count; i++) {
+                if (ownDisks) {
+                    started.disks.add(LoopDisk.mount(started.folder.resolve("c" + i)));
+                }
                 started.add(i);
                 started.awaitAll(i + 1);
             }
@@ -103,7 +115,7 @@ final class LiveControllers implements AutoCloseable {
             throws IOException, InterruptedException {
         String host = network.address(number + 1);
         if (number == 0) {
-            command.addAll(List.of("--http", host + ":8000", "--raft", host + ":8001"));
+            command.addAll(List.of("--http", host + ":8000", "--raft", host + ":" + RAFT_PORT));
             command.addAll(List.of("--agents", host + ":8002"));
         } else {
             command.addAll(List.of("--join", joinToken("--controller")));
@@ -129,7 +141,7 @@ final class LiveControllers implements AutoCloseable {
     }
 
     private Path data(int number) {
-        return folder.resolve("c" + number);
+        return folder.resolve("c" + number).resolve("data");
     }
 
     private Process launch(List<String> command) throws IOException {
@@ -167,15 +179,17 @@ final class LiveControllers implements AutoCloseable {
         return String.join(",", all.stream().map(one -> one.host + ":" + one.agents).toList());
     }
 
-    /// Starts a node; where there are machines, on the last of them.
+    /// Starts a node; where there are machines, on one behind those of the controllers.
     ///
+    /// @param number from 1
     /// @param slots virtual GPU slots
-    LiveAgent node(String name, int slots) throws IOException, InterruptedException {
+    LiveAgent node(int number, int slots) throws IOException, InterruptedException {
+        String name = "n" + number;
         if (machines.isEmpty()) {
             return new LiveAgent(stoker, agents(), url(0), name, slots);
         }
         List<String> joins = List.of(stoker, "agent", "--join", joinToken());
-        return new LiveAgent(machines.get().on(all.size() + 1, joins), name, slots);
+        return new LiveAgent(machines.get().on(all.size() + number, joins), name, slots);
     }
 
     /// {@return a connection to one of them that runs}
@@ -199,7 +213,19 @@ final class LiveControllers implements AutoCloseable {
     }
 
     void kill(int number) throws InterruptedException {
+        killedCpuSeconds += cpuSeconds(all.get(number));
         all.get(number).process.destroyForcibly().waitFor();
+    }
+
+    /// Waits until one stops by itself.
+    void awaitEnd(int number) throws IOException, InterruptedException {
+        if (!all.get(number).process.waitFor(PATIENCE_NANOS, TimeUnit.NANOSECONDS)) {
+            throw new IOException("controller c%d does not stop".formatted(number));
+        }
+    }
+
+    LoopDisk disk(int number) {
+        return disks.get(number);
     }
 
     void restart(int number) throws IOException {
@@ -212,17 +238,13 @@ final class LiveControllers implements AutoCloseable {
         new ProcessBuilder("kill", "-" + signal, pid).start().waitFor();
     }
 
-    /// {@return CPU time of all processes that run now}
+    /// {@return CPU time of the processes that run now, and of those that were killed}
     double cpuSeconds() {
-        return all.stream()
-                .mapToDouble(one ->
-                        one.process
-                                        .info()
-                                        .totalCpuDuration()
-                                        .orElse(java.time.Duration.ZERO)
-                                        .toNanos()
-                                / 1e9)
-                .sum();
+        return killedCpuSeconds + all.stream().mapToDouble(LiveControllers::cpuSeconds).sum();
+    }
+
+    private static double cpuSeconds(One one) {
+        return one.process.info().totalCpuDuration().orElse(Duration.ZERO).toNanos() / 1e9;
     }
 
     /// {@return who says of himself that he leads}
@@ -289,6 +311,9 @@ final class LiveControllers implements AutoCloseable {
         }
         for (One one : all) {
             one.process.onExit().join();
+        }
+        for (LoopDisk disk : disks) {
+            disk.unmount();
         }
         LiveCluster.delete(folder);
     }

@@ -7,6 +7,7 @@ import io.stoker.control.Effect;
 import io.stoker.control.Input;
 import io.stoker.control.Outcome;
 import io.stoker.model.Command;
+import io.stoker.model.Event;
 import io.stoker.model.JobSpec;
 import io.stoker.model.NodeSpec;
 import io.stoker.model.Order;
@@ -29,6 +30,7 @@ final class MemoryCluster {
     private final ArrayDeque<Input.Committed> uncommitted = new ArrayDeque<>();
     private final List<Order.StartWorker> started = new ArrayList<>();
     private final List<Order.StopWorker> stopped = new ArrayList<>();
+    private final List<Integer> lost = new ArrayList<>();
     private byte[] journal = new byte[1 << 20];
     private int journalBytes;
     private long now = START;
@@ -36,6 +38,7 @@ final class MemoryCluster {
     private long wakeAt = Long.MAX_VALUE;
     private long events;
     private long refused;
+    private long suspicions;
 
     MemoryCluster(int nodes, int gpusPerNode) {
         this(nodes, gpusPerNode, PolicySpec.DEFAULT);
@@ -147,6 +150,22 @@ final class MemoryCluster {
         return taken;
     }
 
+    /// A node says that it lives.
+    void heartbeat(int nodeId) {
+        brain.step(now, new Input.Heartbeat(nodeId), this::carryOut);
+    }
+
+    /// {@return the nodes that were lost since the last call}
+    List<Integer> takeLost() {
+        List<Integer> taken = List.copyOf(lost);
+        lost.clear();
+        return taken;
+    }
+
+    long suspicions() {
+        return suspicions;
+    }
+
     /// Forgets the bytes of the journal, as a snapshot does.
     void truncate() {
         journalBytes = 0;
@@ -179,7 +198,13 @@ final class MemoryCluster {
                     refused++;
                 }
             }
-            case Effect.Publish _ -> events++;
+            case Effect.Publish publish -> {
+                events++;
+                if (publish.event() instanceof Event.NodeLost gone) {
+                    lost.add(gone.nodeId());
+                }
+                suspicions += publish.event() instanceof Event.NodeSuspected ? 1 : 0;
+            }
             case Effect.WakeAt(long at) -> wakeAt = Math.min(wakeAt, at);
         }
     }

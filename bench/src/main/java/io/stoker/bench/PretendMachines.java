@@ -1,14 +1,16 @@
 package io.stoker.bench;
 
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 
 /// Network namespaces that stand for machines on one switch, so that cables can be pulled for real.
-/// Needs root and the command `ip`. Closing them removes all of it; processes in them must have
-/// ended.
+/// Needs root, `ip` and, for some faults, `iptables`. Closing them removes all of it; processes in
+/// them must have ended.
 ///
 /// ```
 /// this process --- [switch] --- 198.18.77.1, 198.18.77.2, ...
@@ -104,6 +106,89 @@ final class PretendMachines implements AutoCloseable {
         }
     }
 
+    /// Ends a fault.
+    interface Mend {
+        void run() throws IOException, InterruptedException;
+    }
+
+    /// Drops all packets between a machine and these others; the rest still reach both sides.
+    Mend split(int machine, List<Integer> others) throws IOException, InterruptedException {
+        String addresses = String.join(",", others.stream().map(this::address).toList());
+        iptables(machine, "-A OUTPUT -d %s -j DROP".formatted(addresses));
+        iptables(machine, "-A INPUT -s %s -j DROP".formatted(addresses));
+        return () -> iptables(machine, "-F");
+    }
+
+    /// Loses a share of the packets that a machine sends.
+    Mend lose(int machine, int percent) throws IOException, InterruptedException {
+        Optional<Mend> netem = netem(machine, "loss " + percent + "%");
+        if (netem.isPresent()) {
+            return netem.get();
+        }
+        // Where they arrive: a sender's own kernel would tell TCP at once.
+        for (int other = 1; other <= count; other++) {
+            iptables(
+                    other,
+                    "-A INPUT -s %s -m statistic --mode random --probability %s -j DROP"
+                            .formatted(address(machine), percent / 100.0));
+        }
+        return () -> {
+            for (int other = 1; other <= count; other++) {
+                iptables(other, "-F");
+            }
+        };
+    }
+
+    /// Makes a machine's round trips longer. Without netem only those to one port of these others:
+    /// such connections are broken, and new ones go through a proxy.
+    Mend delay(int machine, List<Integer> others, int port, Duration roundTrip)
+            throws IOException, InterruptedException {
+        Optional<Mend> netem = netem(machine, "delay " + roundTrip.toMillis() + "ms");
+        if (netem.isPresent()) {
+            return netem.get();
+        }
+        List<DelayingProxy> proxies = new ArrayList<>();
+        for (int other : others) {
+            proxies.add(
+                    new DelayingProxy(
+                            InetAddress.ofLiteral(address(OWN)),
+                            new InetSocketAddress(address(other), port),
+                            roundTrip.dividedBy(2)));
+            String rule = "-A OUTPUT -p tcp -d %s --dport %d -j ".formatted(address(other), port);
+            iptables(
+                    machine,
+                    "-t nat %sDNAT --to-destination %s:%d"
+                            .formatted(rule, address(OWN), proxies.getLast().port()));
+            iptables(machine, rule + "REJECT --reject-with tcp-reset");
+        }
+        return () -> {
+            iptables(machine, "-F");
+            // Translation goes on for as long as one rule needs it: the ends of these connections
+            // must get through.
+            iptables(machine, "-t nat -I OUTPUT -j ACCEPT");
+            for (DelayingProxy proxy : proxies) {
+                proxy.close();
+            }
+            Thread.sleep(roundTrip);
+            iptables(machine, "-t nat -F");
+        };
+    }
+
+    /// {@return how it ends; empty where the kernel has no netem}
+    private Optional<Mend> netem(int machine, String what) throws InterruptedException {
+        String qdisc = "netns exec " + name(machine) + " tc qdisc ";
+        try {
+            ip(qdisc + "add dev eth0 root netem " + what);
+            return Optional.of(() -> ip(qdisc + "del dev eth0 root"));
+        } catch (IOException unknown) {
+            return Optional.empty();
+        }
+    }
+
+    private void iptables(int machine, String words) throws IOException, InterruptedException {
+        ip("netns exec " + name(machine) + " iptables " + words);
+    }
+
     private String hub() {
         return prefix + "-hub";
     }
@@ -113,13 +198,7 @@ final class PretendMachines implements AutoCloseable {
     }
 
     private static void ip(String words) throws IOException, InterruptedException {
-        List<String> command = new ArrayList<>(List.of("ip"));
-        command.addAll(Arrays.asList(words.split(" ")));
-        Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
-        String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        if (process.waitFor() != 0) {
-            throw new IOException("ip " + words + ": " + said.strip());
-        }
+        SystemCommand.run(("ip " + words).split(" "));
     }
 
     @Override

@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /// Submits jobs to several controllers at a steady pace, as careful callers do: who gets no answer
@@ -15,21 +16,21 @@ final class SteadyLoad implements AutoCloseable {
     private final long periodNanos;
     private final long start = System.nanoTime();
     private final AtomicInteger next = new AtomicInteger();
-    private final ConcurrentLinkedQueue<Taken> taken = new ConcurrentLinkedQueue<>();
+    private final ConcurrentLinkedQueue<String> taken = new ConcurrentLinkedQueue<>();
     private final List<Thread> threads = new ArrayList<>();
+    private final ConcurrentLinkedQueue<Throwable> failures = new ConcurrentLinkedQueue<>();
     private volatile boolean ended;
-
-    /// A submission that was acknowledged.
-    ///
-    /// @param sentAt when it was first sent, by [System#nanoTime]
-    record Taken(int number, long sentAt, long takenAt) {}
 
     SteadyLoad(LiveControllers controllers, int connections, int perSecond) {
         this.controllers = controllers;
         this.periodNanos = 1_000_000_000L / perSecond;
         for (int i = 0; i < connections; i++) {
             int first = i % controllers.count();
-            threads.add(Thread.ofPlatform().name("load-" + i).start(() -> submit(first)));
+            threads.add(
+                    Thread.ofPlatform()
+                            .name("load-" + i)
+                            .uncaughtExceptionHandler((_, why) -> failures.add(why))
+                            .start(() -> submit(first)));
         }
     }
 
@@ -39,14 +40,14 @@ final class SteadyLoad implements AutoCloseable {
         while (!ended) {
             int number = next.getAndIncrement();
             sleepUntil(start + number * periodNanos);
-            long sentAt = System.nanoTime();
+
             boolean done = false;
             while (!done && !ended) {
                 try {
                     if (link.isEmpty()) {
                         link = Optional.of(controllers.connectWarily(asked));
                     }
-                    done = submit(link.get(), number);
+                    done = submit(link.get(), name(number));
                 } catch (IOException noAnswer) {
                     link.ifPresent(SteadyLoad::drop);
                     link = Optional.empty();
@@ -54,19 +55,19 @@ final class SteadyLoad implements AutoCloseable {
                 }
             }
             if (done) {
-                taken.add(new Taken(number, sentAt, System.nanoTime()));
+                taken.add(name(number));
             }
         }
         link.ifPresent(SteadyLoad::drop);
     }
 
     /// {@return whether it was taken}
-    private static boolean submit(HttpLink link, int number) throws IOException {
+    static boolean submit(HttpLink link, String name) throws IOException {
         HttpLink.Reply reply =
                 link.post(
                         "/api/v1/jobs?fields=metadata.id",
-                        "{\"name\":\"%s\",\"run\":\"true\",\"held\":true}".formatted(name(number)),
-                        "Idempotency-Key: " + name(number));
+                        "{\"name\":\"%s\",\"run\":\"true\",\"held\":true}".formatted(name),
+                        "Idempotency-Key: " + name);
         if (reply.status() / 100 == 2) {
             return true;
         }
@@ -80,7 +81,7 @@ final class SteadyLoad implements AutoCloseable {
         return "load-" + number;
     }
 
-    private static void drop(HttpLink link) {
+    static void drop(HttpLink link) {
         try {
             link.close();
         } catch (IOException gone) {
@@ -99,18 +100,27 @@ final class SteadyLoad implements AutoCloseable {
         }
     }
 
-    /// {@return what was taken so far}
-    List<Taken> taken() {
+    /// {@return names of the jobs that were acknowledged}
+    List<String> taken() {
         return List.copyOf(taken);
     }
 
-    /// {@return seconds until somebody took a job that was sent after `at`; empty when nobody did
-    /// yet}
-    Optional<Double> gapAfter(long at) {
-        return taken.stream()
-                .filter(one -> one.sentAt() >= at)
-                .map(one -> (one.takenAt() - at) / 1e9)
-                .min(Double::compare);
+    /// Waits until the load is less than a second behind its pace, so that a fault meets all of it.
+    ///
+    /// @throws IOException when the cluster does not keep up, or has refused a job for good
+    void awaitPace() throws IOException, InterruptedException {
+        if (!failures.isEmpty()) {
+            throw new IOException(failures.peek());
+        }
+        long until = System.nanoTime() + TimeUnit.MINUTES.toNanos(2);
+        while (System.nanoTime() - (start + next.get() * periodNanos) > 1_000_000_000L) {
+            if (System.nanoTime() > until) {
+                throw new IOException(
+                        "perSecond: the cluster does not keep up with %d on this machine; ask for fewer"
+                                .formatted(1_000_000_000L / periodNanos));
+            }
+            Thread.sleep(20);
+        }
     }
 
     /// Stops, and waits for answers that are under way. What nobody took by then is given up, for

@@ -282,4 +282,15 @@ class BenchmarksTest {
                         Map.entry("cpuSeconds", 2.0),
                         Map.entry("growth", 1.5));
     }
+
+    @Test
+    void lostHeartbeatsAndShortPausesKillNobodyButLongPausesDo() throws Exception {
+        Map<String, Object> brief = small("deaths", "nodes=200", "minutes=60").rows().getFirst();
+        Map<String, Object> endless =
+                small("deaths", "nodes=200", "minutes=60", "pauseSeconds=9").rows().getFirst();
+
+        assertThat(brief.get("falseDeaths")).isEqualTo(0);
+        assertThat((long) brief.get("suspicions")).isPositive();
+        assertThat((int) endless.get("falseDeaths")).isPositive();
+    }
 }

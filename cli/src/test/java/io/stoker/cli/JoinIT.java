@@ -11,6 +11,7 @@ import io.grpc.netty.shaded.io.netty.handler.ssl.SslContextBuilder;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslProvider;
 import io.grpc.netty.shaded.io.netty.handler.ssl.util.InsecureTrustManagerFactory;
 import io.grpc.stub.StreamObserver;
+import io.stoker.agent.trust.Joining;
 import io.stoker.agent.trust.SecureLines;
 import io.stoker.cli.assembly.AgentProcess;
 import io.stoker.cli.assembly.ClusterPlan;
@@ -355,6 +356,31 @@ class JoinIT {
         @Override
         public void onCompleted() {
             // the test asks for words
+        }
+    }
+
+    @Test
+    void aNodeGetsANewCertificateForANewKey() throws Exception {
+        Credentials own =
+                credentials(Doorkeeper.authorityIn(data), Holder.node("n77"), Duration.ZERO);
+        var places = new Joining.Places(folder.resolve("renewed"), Doorkeeper.authorityIn(data));
+        ManagedChannel channel =
+                SecureLines.to(port(), Optional.of(own), Holder.Kind.CONTROLLER).build();
+        try {
+            Joining.renew(channel, own, places);
+
+            Credentials renewed =
+                    Credentials.open(
+                            places.own(),
+                            Doorkeeper.authorityIn(data),
+                            InstantSource.system(),
+                            _ -> {});
+            assertThat(own.trust().check(renewed.certificate(), Instant.now()))
+                    .isEqualTo(own.holder());
+            assertThat(renewed.certificate().getPublicKey())
+                    .isNotEqualTo(own.certificate().getPublicKey());
+        } finally {
+            channel.shutdownNow();
         }
     }
 }

@@ -18,6 +18,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /// Programs that know nothing of Stoker find their gang, in the ways of several frameworks. Small
 /// stand-ins read what the real ones read, and `torchrun` is also tried itself.
@@ -223,19 +225,23 @@ class LaunchersIT {
     }
 
     /// The signal is for the task: the script around it would die of it.
-    @Test
-    void aTaskIsToldBeforeItsTimeIsUpAndAsksForItsNextAttempt() throws Exception {
+    @ParameterizedTest(name = "{0}")
+    @CsvSource({"Lightning, USR1", "submitit, USR2"})
+    void aTaskIsToldBeforeItsTimeIsUpAndAsksForItsNextAttempt(String like, String signal)
+            throws Exception {
+        Files.deleteIfExists(folder.resolve("codes"));
         List<String> lines =
                 run(
                         0,
                         """
                         launcher: batch
                         time: {limit: 20s}
-                        checkpoint: {signal: USR1, lead: 19s, grace: 2s}
+                        checkpoint: {signal: %1$s, lead: 19s, grace: 2s}
                         run: |
-                          srun -n1 sh lightning.sh
+                          srun -n1 sh lightning.sh %1$s
                           code=$?; echo "$code" >> codes; exit $code
-                        """);
+                        """
+                                .formatted(signal));
 
         assertThat(lines).containsExactly("[0] goes on from step 41");
         assertThat(folder.resolve("codes")).hasContent("143\n0\n");

@@ -15,6 +15,7 @@ import java.io.UncheckedIOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -44,11 +45,13 @@ class ThreeControllersIT {
     private final List<String> acknowledged = new CopyOnWriteArrayList<>();
     private volatile String refused = "";
     private Optional<AgentProcess> node = Optional.empty();
+    private Optional<RealHistory> history = Optional.empty();
 
     @AfterEach
     void stop() {
         node.ifPresent(AgentProcess::close);
         controllers.forEach(LiveProcess::close);
+        history.ifPresent(RealHistory::close);
     }
 
     @Test
@@ -68,6 +71,10 @@ class ThreeControllersIT {
         await(() -> client.get("/api/v1/jobs/" + job).at("status.state").text().equals("RUNNING"));
         Json before = client.get("/api/v1/jobs/" + job);
 
+        history =
+                Optional.of(
+                        new RealHistory(
+                                controllers.stream().map(one -> client(List.of(one))).toList()));
         Thread load = Thread.ofVirtual().start(this::submitUntilInterrupted);
         LiveProcess killed = leader();
         killed.kill();
@@ -83,8 +90,10 @@ class ThreeControllersIT {
         submitted(20);
         load.interrupt();
         load.join();
+        history.get().close();
 
         await(() -> leaders().size() == 1 && leaders().getFirst() != next);
+        history.get().check(client(List.of(leader())));
         Json after = client.get("/api/v1/jobs/" + job);
         assertThat(after.at("status.attempt").whole()).as("it ran on").isEqualTo(1);
         assertThat(after.at("status.startedAt")).isEqualTo(before.at("status.startedAt"));
@@ -99,6 +108,55 @@ class ThreeControllersIT {
                 .doesNotHaveDuplicates()
                 .containsAll(acknowledged);
         client.post("/api/v1/jobs/" + job + "/cancel", new Json.Obj(Map.of()));
+        assertChargedOnce(job);
+        assertFollowerSaysItsAgeAndCanBeRemoved();
+    }
+
+    /// Three leaders have counted for it.
+    private void assertChargedOnce(String job) {
+        for (LiveProcess one : controllers) {
+            ServerClient own = client(List.of(one));
+            String held = "status.gpuSeconds.held";
+            await(() -> timeOf(own, job, "AllocationReleased") > 0);
+            long millis = timeOf(own, job, "AllocationReleased") - timeOf(own, job, "GangPlaced");
+            await(
+                    () ->
+                            Math.abs(
+                                            own.get("/api/v1/jobs/" + job).at(held).number()
+                                                    - millis / 1e3)
+                                    < 0.002,
+                    () -> "%d ms in %s".formatted(millis, own.get("/api/v1/jobs/" + job)));
+        }
+    }
+
+    private static long timeOf(ServerClient client, String job, String type) {
+        return client
+                .get("/api/v1/events?job=%s&type=%s".formatted(job, type))
+                .at("items")
+                .items()
+                .stream()
+                .mapToLong(event -> Instant.parse(event.at("time").text()).toEpochMilli())
+                .sum();
+    }
+
+    private void assertFollowerSaysItsAgeAndCanBeRemoved() throws IOException {
+        LiveProcess leader = leader();
+        int place = (controllers.indexOf(leader) + 1) % controllers.size();
+        String token = client().token().orElseThrow();
+        var read =
+                URI.create(controllers.get(place).url() + "/api/v1/queues")
+                        .toURL()
+                        .openConnection();
+        read.setRequestProperty("Authorization", "Bearer " + token);
+        assertThat(read.getHeaderField("Stoker-Age-Millis")).containsOnlyDigits();
+
+        Shell shell =
+                new Shell(folder).set("STOKER_SERVER", leader.url()).set("STOKER_TOKEN", token);
+        String name = "c" + (place + 1);
+        assertThat(shell.run("controllers").out()).contains(name, "leader", "follower");
+        Shell.Ran removed = shell.run("controllers", "remove", name);
+        assertThat(removed.code()).as(removed.err()).isZero();
+        assertThat(shell.run("controllers").out()).doesNotContain(name);
     }
 
     private void start(String name, String... more) throws Exception {
@@ -152,13 +210,15 @@ class ThreeControllersIT {
     private String run(String name, String script) {
         Json job =
                 new Json.Obj(
-                        Map.of("name", Json.of(name), "run", Json.of(script), "gpus", Json.of(0)));
+                        Map.of("name", Json.of(name), "run", Json.of(script), "gpus", Json.of(1)));
         return client().post("/api/v1/jobs", job).at("metadata.id").text();
     }
 
     /// Submissions go to each controller in turn; each is repeated until somebody takes it.
     private void submitUntilInterrupted() {
         for (int i = 0; !Thread.currentThread().isInterrupted(); i++) {
+            // Slowly enough for controllers to remember every event.
+            LockSupport.parkNanos(50_000_000);
             String name = "load-" + i;
             List<LiveProcess> order = new ArrayList<>(controllers);
             Collections.rotate(order, i);

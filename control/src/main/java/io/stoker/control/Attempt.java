@@ -3,6 +3,7 @@ package io.stoker.control;
 import io.stoker.model.Allocation;
 import io.stoker.model.AttemptImage;
 import io.stoker.model.Cause;
+import io.stoker.model.WorkerImage;
 import io.stoker.model.WorkerState;
 import java.util.ArrayList;
 import java.util.List;
@@ -86,10 +87,14 @@ final class Attempt {
     }
 
     AttemptImage image() {
+        WorkerImage[] images = new WorkerImage[workers.size() + spares.size()];
+        for (int rank = 0; rank < images.length; rank++) {
+            images[rank] = at(rank).image();
+        }
         return new AttemptImage(
                 number,
                 epoch,
-                all().stream().map(Worker::image).toList(),
+                List.of(images),
                 placedAt,
                 startedAt,
                 endedAt,

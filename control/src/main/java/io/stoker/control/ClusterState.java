@@ -235,6 +235,13 @@ public final class ClusterState {
         return StateDigest.of(image());
     }
 
+    /// {@return the image of a job that has not changed since it was restored from this one} It is
+    /// the same object unless the state has found parts of it to share.
+    public JobImage restoredImage(JobImage from) {
+        Job job = jobs.get(from.id());
+        return job == null || job.spec == from.spec() ? from : imageOf(job);
+    }
+
     private JobImage imageOf(Job job) {
         return job.image(
                 job.claimed

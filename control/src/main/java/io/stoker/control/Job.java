@@ -1,6 +1,7 @@
 package io.stoker.control;
 
 import io.stoker.model.Allocation;
+import io.stoker.model.AttemptImage;
 import io.stoker.model.Cause;
 import io.stoker.model.Checkpoints;
 import io.stoker.model.GpuTime;
@@ -146,8 +147,10 @@ final class Job {
 
     /// Takes an attempt over from an image, in their order.
     void restore(Attempt attempt) {
-        attempts = new ArrayList<>(attempts);
-        attempts.add(attempt);
+        List<Attempt> all = new ArrayList<>(attempts.size() + 1);
+        all.addAll(attempts);
+        all.add(attempt);
+        attempts = List.copyOf(all);
         attemptCount = attempt.number;
         live = attempt.live() ? attempt : null;
     }
@@ -189,6 +192,10 @@ final class Job {
 
     /// @param claim the place that is kept for it, empty for none
     JobImage image(List<Allocation> claim) {
+        AttemptImage[] images = new AttemptImage[attempts.size()];
+        for (int i = 0; i < images.length; i++) {
+            images[i] = attempts.get(i).image();
+        }
         return new JobImage(
                 id,
                 spec,
@@ -199,7 +206,7 @@ final class Job {
                 pausedUntil,
                 retries,
                 requeues,
-                attempts.stream().map(Attempt::image).toList(),
+                List.of(images),
                 avoidNodes,
                 firstStartedAt,
                 finishedAt,

@@ -16,10 +16,11 @@ final class OwnWish {
 
     /// {@return the end of a worker as its job's exit codes explain it}
     static WorkerExit read(Job job, WorkerExit exit) {
-        ExitCodes codes = job.spec.retries().exitCodes();
+
         if (exit.cause() != Cause.USER_ERROR || job.spec.failures().names(exit.code())) {
             return exit;
         }
+        ExitCodes codes = job.spec.retries().exitCodes();
         if (codes.requeue().contains(exit.code())) {
             return wish(exit, Cause.REQUEUED, "it is to be run again");
         }

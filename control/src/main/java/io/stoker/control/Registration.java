@@ -4,11 +4,11 @@ package io.stoker.control;
 /// keeps both in one text, `INCARNATION#NUMBER`, or the incarnation alone where nobody counts.
 ///
 /// @param number 0 where nobody counts
-record Registration(String incarnation, long number) {
+public record Registration(String incarnation, long number) {
 
     private static final int MOST_DIGITS = 18;
 
-    static Registration read(String text) {
+    public static Registration read(String text) {
         int mark = text.lastIndexOf('#');
         String digits = text.substring(mark + 1);
         boolean counted =
@@ -26,7 +26,7 @@ record Registration(String incarnation, long number) {
     }
 
     /// {@return whether the agent remembers what it did before}
-    boolean sameLife(Registration other) {
+    public boolean sameLife(Registration other) {
         return incarnation.equals(other.incarnation) || text().equals(other.text());
     }
 

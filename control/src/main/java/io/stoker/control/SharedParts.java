@@ -89,6 +89,9 @@ final class SharedParts {
         /// The last one: most jobs have the same as the one before, and it need not be hashed.
         private @Nullable T latest;
 
+        /// What it stood for: jobs that were read together share their parts already.
+        private @Nullable T latestGiven;
+
         /// New values since the last one that was known.
         private int strangers;
 
@@ -100,11 +103,16 @@ final class SharedParts {
 
         /// {@return the known value that equals this one; this one, known from now on, otherwise}
         T of(T part) {
+            if (part == latestGiven && latest != null) {
+                found |= latest != part;
+                return latest;
+            }
             if (part == latest || strangers > MANY && ++strangers % SAMPLE != 0) {
                 return part;
             }
             T shared = find(part);
             latest = shared;
+            latestGiven = part;
             return shared;
         }
 

@@ -1,5 +1,6 @@
 package io.stoker.control;
 
+import io.stoker.model.Allocation;
 import io.stoker.model.AttemptImage;
 import io.stoker.model.GeneratorSpec;
 import io.stoker.model.JobImage;
@@ -14,6 +15,8 @@ import io.stoker.model.WorkerState;
 import io.stoker.scheduler.Claims;
 import io.stoker.scheduler.RunningJobs;
 import io.stoker.scheduler.ServiceHistory;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.function.Predicate;
 
 /// Makes a state from an image: the way back from a snapshot, and the way to a fork. The result's
@@ -152,11 +155,12 @@ public final class StateRestorer {
     }
 
     private static void restoreGang(ClusterState state, Job job, Attempt attempt) {
-        var held =
-                attempt.all().stream()
-                        .filter(worker -> worker.holding)
-                        .map(worker -> worker.allocation)
-                        .toList();
+        List<Allocation> held = new ArrayList<>(attempt.holding);
+        for (Worker worker : attempt.all()) {
+            if (worker.holding) {
+                held.add(worker.allocation);
+            }
+        }
         if (!held.isEmpty()) {
             state.free.settle(job.spec.topology(), held);
             RunningJobs running = state.scheduling.running();
@@ -176,7 +180,10 @@ public final class StateRestorer {
     }
 
     private static void addAttempt(ClusterState state, Job job, AttemptImage image) {
-        var allocations = image.workers().stream().map(WorkerImage::allocation).toList();
+        List<Allocation> allocations = new ArrayList<>(image.workers().size());
+        for (WorkerImage worker : image.workers()) {
+            allocations.add(worker.allocation());
+        }
         var attempt =
                 new Attempt(job, image.number(), image.epoch(), image.placedAt(), allocations);
         attempt.startedAt = image.startedAt();

@@ -265,83 +265,83 @@ public record JobSpec(
     }
 
     public JobSpec withKind(JobKind value) {
-        return toBuilder().kind(value).build();
+        return value == kind ? this : toBuilder().kind(value).build();
     }
 
     public JobSpec withRealm(Realm value) {
-        return toBuilder().realm(value).build();
+        return value == realm ? this : toBuilder().realm(value).build();
     }
 
     public JobSpec withQueue(String value) {
-        return toBuilder().queue(value).build();
+        return value.equals(queue) ? this : toBuilder().queue(value).build();
     }
 
     public JobSpec withUser(String value) {
-        return toBuilder().user(value).build();
+        return value.equals(user) ? this : toBuilder().user(value).build();
     }
 
     public JobSpec withPriority(int value) {
-        return toBuilder().priority(value).build();
+        return value == priority ? this : toBuilder().priority(value).build();
     }
 
     public JobSpec withWorkers(int value) {
-        return toBuilder().workers(value).build();
+        return value == workers ? this : toBuilder().workers(value).build();
     }
 
     public JobSpec withWorker(WorkerRequest value) {
-        return toBuilder().worker(value).build();
+        return value == worker ? this : toBuilder().worker(value).build();
     }
 
     public JobSpec withWorkload(Workload value) {
-        return toBuilder().workload(value).build();
+        return value == workload ? this : toBuilder().workload(value).build();
     }
 
     public JobSpec withEnvironment(SortedMap<String, String> value) {
-        return toBuilder().environment(value).build();
+        return value == environment ? this : toBuilder().environment(value).build();
     }
 
     public JobSpec withTime(TimeRules value) {
-        return toBuilder().time(value).build();
+        return value == time ? this : toBuilder().time(value).build();
     }
 
     public JobSpec withRetries(RetryRules value) {
-        return toBuilder().retries(value).build();
+        return value == retries ? this : toBuilder().retries(value).build();
     }
 
     public JobSpec withStop(StopRules value) {
-        return toBuilder().stop(value).build();
+        return value == stop ? this : toBuilder().stop(value).build();
     }
 
     public JobSpec withHeld(boolean value) {
-        return toBuilder().held(value).build();
+        return value == held ? this : toBuilder().held(value).build();
     }
 
     public JobSpec withLabels(SortedMap<String, String> value) {
-        return toBuilder().labels(value).build();
+        return value == labels ? this : toBuilder().labels(value).build();
     }
 
     public JobSpec withRoles(List<Role> value) {
-        return toBuilder().roles(value).build();
+        return value == roles ? this : toBuilder().roles(value).build();
     }
 
     public JobSpec withTopology(TopologyRules value) {
-        return toBuilder().topology(value).build();
+        return value == topology ? this : toBuilder().topology(value).build();
     }
 
     public JobSpec withElastic(ElasticRules value) {
-        return toBuilder().elastic(value).build();
+        return value == elastic ? this : toBuilder().elastic(value).build();
     }
 
     public JobSpec withCheckpoint(CheckpointRules value) {
-        return toBuilder().checkpoint(value).build();
+        return value == checkpoint ? this : toBuilder().checkpoint(value).build();
     }
 
     public JobSpec withPreemption(PreemptionRules value) {
-        return toBuilder().preemption(value).build();
+        return value == preemption ? this : toBuilder().preemption(value).build();
     }
 
     public JobSpec withDependencies(DependencyRules value) {
-        return toBuilder().dependencies(value).build();
+        return value == dependencies ? this : toBuilder().dependencies(value).build();
     }
 
     /// {@return the same job, which runs on the nodes of a reservation and on no others}
@@ -350,27 +350,27 @@ public record JobSpec(
     }
 
     public JobSpec withLaunch(LaunchRules value) {
-        return toBuilder().launch(value).build();
+        return value == launch ? this : toBuilder().launch(value).build();
     }
 
     public JobSpec withOutput(OutputRules value) {
-        return toBuilder().output(value).build();
+        return value == output ? this : toBuilder().output(value).build();
     }
 
     public JobSpec withFailures(FailureRules value) {
-        return toBuilder().failures(value).build();
+        return value == failures ? this : toBuilder().failures(value).build();
     }
 
     public JobSpec withInputs(List<Long> value) {
-        return toBuilder().inputs(value).build();
+        return value == inputs ? this : toBuilder().inputs(value).build();
     }
 
     public JobSpec withLogs(LogRules value) {
-        return toBuilder().logs(value).build();
+        return value == logs ? this : toBuilder().logs(value).build();
     }
 
     public JobSpec withResults(ResultRules value) {
-        return toBuilder().results(value).build();
+        return value == results ? this : toBuilder().results(value).build();
     }
 
     public JobSpec withWorkingDirectory(String value) {

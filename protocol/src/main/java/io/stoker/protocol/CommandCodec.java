@@ -78,9 +78,10 @@ public final class CommandCodec {
             throw MalformedException.newer("batch.format", FeatureLevel.NEWEST, batch.getFormat());
         }
         List<Command> commands = new ArrayList<>(batch.getCommandsCount());
+        JobSeries jobs = new JobSeries();
         for (CommandRecord record : batch.getCommandsList()) {
             try {
-                commands.add(command(record));
+                commands.add(command(record, jobs));
             } catch (MalformedException inner) {
                 throw inner.within(
                         "commands[%d].%s".formatted(commands.size(), record.getCommandCase()));
@@ -92,7 +93,7 @@ public final class CommandCodec {
     /// {@return the command in the bytes of [#encode(Command)]}
     public static Command decodeOne(byte[] bytes) throws MalformedException {
         try {
-            return command(CommandRecord.parseFrom(bytes));
+            return command(CommandRecord.parseFrom(bytes), new JobSeries());
         } catch (InvalidProtocolBufferException garbage) {
             throw new MalformedException(
                     "command", "expected a command, found " + reason(garbage), garbage);
@@ -290,7 +291,7 @@ public final class CommandCodec {
         return record.build();
     }
 
-    private static Command command(CommandRecord record) throws MalformedException {
+    private static Command command(CommandRecord record, JobSeries jobs) throws MalformedException {
         try {
             return switch (record.getCommandCase()) {
                 case SUBMIT_JOB,
@@ -307,7 +308,7 @@ public final class CommandCodec {
                         EXPIRE_ATTEMPT,
                         MISS_DEADLINE,
                         COMMIT_PLAN ->
-                        jobCommand(record);
+                        jobCommand(record, jobs);
                 case REPORT_WORKER_STARTED,
                         REPORT_WORKER_EXITED,
                         REGISTER_NODE,
@@ -349,14 +350,15 @@ public final class CommandCodec {
         }
     }
 
-    private static Command jobCommand(CommandRecord record) throws MalformedException {
+    private static Command jobCommand(CommandRecord record, JobSeries jobs)
+            throws MalformedException {
         long at = record.getAt();
         return switch (record.getCommandCase()) {
             case SUBMIT_JOB -> {
                 var body = record.getSubmitJob();
                 yield new Command.SubmitJob(
                         at,
-                        WordsCodec.decode(body.getSpec()),
+                        jobs.next(body.getSpec()),
                         body.hasIdempotencyKey()
                                 ? Optional.of(RecordCodec.decode(body.getIdempotencyKey()))
                                 : Optional.empty());

@@ -69,7 +69,7 @@ final class ImageCodec {
         return record.build();
     }
 
-    static JobImage decode(JobRecord record) throws MalformedException {
+    static JobImage decode(JobRecord record, JobSeries series) throws MalformedException {
         WordsCodec.require(record.hasSpec(), "spec");
         List<AttemptImage> attempts = new ArrayList<>(record.getAttemptsCount());
         for (AttemptRecord attempt : record.getAttemptsList()) {
@@ -77,7 +77,7 @@ final class ImageCodec {
         }
         return new JobImage(
                 record.getId(),
-                WordsCodec.decode(record.getSpec()),
+                series.next(record.getSpec()),
                 decode(record.getState()),
                 record.getHeldBy(),
                 record.getSubmittedAt(),

@@ -271,6 +271,7 @@ public final class SnapshotCodec {
     private static final class Builder {
 
         private final List<HeaderRecord> headers = new ArrayList<>(1);
+        private final JobSeries series = new JobSeries();
         private final List<JobImage> jobs = new ArrayList<>();
         private final List<NodeImage> nodes = new ArrayList<>();
         private final List<QueueSpec> queues = new ArrayList<>();
@@ -290,7 +291,7 @@ public final class SnapshotCodec {
             }
             switch (piece.getPieceCase()) {
                 case HEADER -> headers.add(known(piece.getHeader()));
-                case JOB -> jobs.add(ImageCodec.decode(piece.getJob()));
+                case JOB -> jobs.add(ImageCodec.decode(piece.getJob(), series));
                 case NODE -> nodes.add(ImageCodec.decode(piece.getNode()));
                 case QUEUE -> queues.add(RecordCodec.decode(piece.getQueue()));
                 case FAULT -> faults.add(ImageCodec.decode(piece.getFault()));

@@ -26,7 +26,6 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -68,41 +67,7 @@ public final class WordsCodec {
     /// {@return the job in a message}
     public static JobSpec decode(io.stoker.protocol.proto.JobSpec message)
             throws MalformedException {
-        require(message.hasWorker(), "job.worker");
-        require(message.hasTime(), "job.time");
-        require(message.hasRetries(), "job.retries");
-        require(message.hasStop(), "job.stop");
-        try {
-            var spec =
-                    JobSpec.builder(message.getName())
-                            .kind(decode(message.getKind()))
-                            .realm(decode(message.getRealm()))
-                            .queue(message.getQueue())
-                            .user(message.getUser())
-                            .priority(message.getPriority())
-                            .workers(message.getWorkers())
-                            .worker(decode(message.getWorker()))
-                            .workload(decode(message.getWorkload()))
-                            .environment(map("job.environment", message.getEnvironmentList()))
-                            .time(decode(message.getTime()))
-                            .retries(decode(message.getRetries()))
-                            .stop(decode(message.getStop()))
-                            .held(message.getHeld())
-                            .labels(map("job.labels", message.getLabelsList()));
-            if (message.hasWorkingDirectory()) {
-                spec.workingDirectory(Optional.of(message.getWorkingDirectory()));
-            }
-            if (message.hasExternalId()) {
-                spec.externalId(Optional.of(message.getExternalId()));
-            }
-            if (message.hasReservation()) {
-                spec.reservation(Optional.of(message.getReservation()));
-            }
-            RulesCodec.decode(message, spec);
-            return spec.build();
-        } catch (IllegalArgumentException refused) {
-            throw refusal("job", refused);
-        }
+        return new JobSeries().next(message);
     }
 
     /// {@return the node as a message}
@@ -262,8 +227,7 @@ public final class WordsCodec {
         return message.build();
     }
 
-    private static Workload decode(io.stoker.protocol.proto.Workload message)
-            throws MalformedException {
+    static Workload decode(io.stoker.protocol.proto.Workload message) throws MalformedException {
         return switch (message.getKindCase()) {
             case EXEC -> new Workload.Exec(message.getExec().getArgvList());
             case SCRIPT ->
@@ -298,8 +262,7 @@ public final class WordsCodec {
                 .build();
     }
 
-    private static TimeRules decode(io.stoker.protocol.proto.TimeRules message)
-            throws MalformedException {
+    static TimeRules decode(io.stoker.protocol.proto.TimeRules message) throws MalformedException {
         return new TimeRules(
                 message.getLimitMillis(),
                 message.getDeadlineAt(),
@@ -325,7 +288,7 @@ public final class WordsCodec {
                 .build();
     }
 
-    private static RetryRules decode(io.stoker.protocol.proto.RetryRules message) {
+    static RetryRules decode(io.stoker.protocol.proto.RetryRules message) {
         return new RetryRules(
                 message.getMaxRetries(),
                 message.getFirstBackoffMillis(),
@@ -344,7 +307,7 @@ public final class WordsCodec {
                 .build();
     }
 
-    private static StopRules decode(io.stoker.protocol.proto.StopRules message) {
+    static StopRules decode(io.stoker.protocol.proto.StopRules message) {
         return new StopRules(
                 message.getCheckpointSignal(), message.getGraceMillis(), message.getLeadMillis());
     }
@@ -357,7 +320,7 @@ public final class WordsCodec {
         };
     }
 
-    private static JobKind decode(io.stoker.protocol.proto.JobKind kind) throws MalformedException {
+    static JobKind decode(io.stoker.protocol.proto.JobKind kind) throws MalformedException {
         return switch (kind) {
             case JOB_KIND_TRAINING -> JobKind.TRAINING;
             case JOB_KIND_BATCH -> JobKind.BATCH;
@@ -373,7 +336,7 @@ public final class WordsCodec {
         };
     }
 
-    private static Realm decode(io.stoker.protocol.proto.Realm realm) throws MalformedException {
+    static Realm decode(io.stoker.protocol.proto.Realm realm) throws MalformedException {
         return switch (realm) {
             case REALM_REAL -> Realm.REAL;
             case REALM_SIMULATED -> Realm.SIMULATED;
@@ -385,8 +348,7 @@ public final class WordsCodec {
         return Pair.newBuilder().setName(entry.getKey()).setValue(entry.getValue()).build();
     }
 
-    private static SortedMap<String, String> map(String where, List<Pair> pairs)
-            throws MalformedException {
+    static SortedMap<String, String> map(String where, List<Pair> pairs) throws MalformedException {
         if (pairs.isEmpty()) {
             return Collections.emptySortedMap();
         }

@@ -35,6 +35,7 @@ final class WorkflowCodec {
     }
 
     static Command decode(long at, CommandRecord.SubmitWorkflow body) throws MalformedException {
+        JobSeries series = new JobSeries();
         List<Workflow.Step> steps = new ArrayList<>(body.getWorkflow().getStepsCount());
         for (WorkflowStepRecord step : body.getWorkflow().getStepsList()) {
             List<Workflow.Need> needs = new ArrayList<>(step.getNeedsCount());
@@ -46,7 +47,7 @@ final class WorkflowCodec {
                                 need.getDelayMillis(),
                                 need.getPasses()));
             }
-            steps.add(new Workflow.Step(WordsCodec.decode(step.getJob()), needs));
+            steps.add(new Workflow.Step(series.next(step.getJob()), needs));
         }
         return new Command.SubmitWorkflow(
                 at,

@@ -37,6 +37,7 @@ final class LeadWatch implements AutoCloseable {
     private final RaftServer.Division division;
     private final JournalMachine machine;
     private final CommonLevel levels;
+    private final LeaderLoss loss;
     private final Thread thread;
     private volatile boolean stopping;
 
@@ -48,7 +49,9 @@ final class LeadWatch implements AutoCloseable {
             Membership membership,
             RaftServer.Division division,
             JournalMachine machine,
-            CommonLevel levels) {
+            CommonLevel levels,
+            LeaderLoss loss) {
+        this.loss = loss;
         this.levels = levels;
         this.membership = membership;
         this.division = division;
@@ -65,7 +68,7 @@ final class LeadWatch implements AutoCloseable {
         int stopped = 0;
         int looks = 0;
         while (!stopping) {
-            membership.listen();
+            loss.heard(membership.heardMillis());
             lonely = leadsAlone() ? lonely + 1 : 0;
             if (lonely >= LOOKS_WITHOUT_MAJORITY) {
                 lonely = 0;

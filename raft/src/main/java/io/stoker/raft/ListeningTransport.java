@@ -1,6 +1,7 @@
 package io.stoker.raft;
 
 import java.util.List;
+import java.util.concurrent.locks.LockSupport;
 import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.grpc.GrpcFactory;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
@@ -19,6 +20,7 @@ import org.apache.ratis.server.protocol.TermIndex;
 public final class ListeningTransport implements RpcType {
 
     private static final String LISTENER = "stoker.lead-confirmation";
+    private static final long AWAY_PAUSE_NANOS = 10_000_000;
 
     /// {@return the same parameters, for a server whose followers' answers are heard}
     static Parameters heardBy(LeadConfirmation listener, Parameters parameters) {
@@ -79,6 +81,12 @@ public final class ListeningTransport implements RpcType {
         @Override
         public void checkHealth(FollowerInfo follower) {
             state.checkHealth(follower);
+            // Called once in each turn of the thread that feeds this follower, which turns up to
+            // thousands of times a second for one that is away.
+            if (follower.getLastRpcResponseTime().elapsedTimeMs()
+                    > RatisSettings.ELECTION_MILLIS_MIN) {
+                LockSupport.parkNanos(AWAY_PAUSE_NANOS);
+            }
         }
 
         @Override

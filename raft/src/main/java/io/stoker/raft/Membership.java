@@ -89,7 +89,7 @@ public final class Membership {
 
     /// Notes when the leader was heard of last. Ratis forgets that as soon as it has none, so this
     /// is called again and again while there is one.
-    void listen() {
+    private void listen() {
         if (division.getInfo().isLeader()) {
             heardAt = System.nanoTime();
         } else if (division.getInfo().getLeaderId() != null) {

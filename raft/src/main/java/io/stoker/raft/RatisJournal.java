@@ -69,7 +69,8 @@ public final class RatisJournal implements AutoCloseable {
             RaftServer server,
             RaftServer.Division division,
             LeadConfirmation confirmation,
-            Membership membership) {
+            Membership membership,
+            LeaderLoss loss) {
         this.config = config;
         this.group = group;
         this.lock = lock;
@@ -89,7 +90,8 @@ public final class RatisJournal implements AutoCloseable {
                         new CommonLevel(
                                 division,
                                 RatisSettings.parameters(
-                                        config, GrpcServices.Customizer.getDefaultInstance())));
+                                        config, GrpcServices.Customizer.getDefaultInstance())),
+                        loss);
         watch.start();
     }
 
@@ -138,7 +140,7 @@ public final class RatisJournal implements AutoCloseable {
         try {
             config.admission().ifPresent(admission -> introduce(admission, server));
             server.start();
-            RaftServer.Division division = server.getDivision(RaftGroupId.valueOf(seat.cluster()));
+            RaftServer.Division division = server.getDivision(RaftGroupId.valueOf(seat.cell()));
             machine.termFrom(division.getInfo()::getCurrentTerm);
             if (config.admission().isEmpty()
                     && division.getRaftConf().getCurrentPeers().stream()
@@ -161,7 +163,8 @@ public final class RatisJournal implements AutoCloseable {
                     server,
                     division,
                     confirmation,
-                    membership);
+                    membership,
+                    loss);
         } catch (IOException | JournalException | RuntimeException broken) {
             close(server);
             throw explained(config, broken);
@@ -209,7 +212,7 @@ public final class RatisJournal implements AutoCloseable {
         try {
             return RaftServer.newBuilder()
                     .setServerId(RaftPeerId.valueOf(seat.id()))
-                    .setGroup(RaftGroup.valueOf(RaftGroupId.valueOf(seat.cluster()), peers))
+                    .setGroup(RaftGroup.valueOf(RaftGroupId.valueOf(seat.cell()), peers))
                     .setProperties(properties)
                     .setParameters(transport)
                     .setStateMachineRegistry(group -> {

@@ -89,8 +89,15 @@ record Seat(UUID cluster, String id) {
         return id.indexOf('~') < 0;
     }
 
+    /// {@return id of the Raft group} A cell is a part of a cluster with a journal of its own.
+    /// There is one, which has the cluster's id; further ones would be further groups of the same
+    /// server.
+    UUID cell() {
+        return cluster;
+    }
+
     /// {@return where the Raft group's files are}
     Path group(Path directory) {
-        return directory.resolve(cluster.toString());
+        return directory.resolve(cell().toString());
     }
 }

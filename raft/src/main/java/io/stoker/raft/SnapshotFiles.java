@@ -48,12 +48,27 @@ final class SnapshotFiles extends SimpleStateMachineStorage {
             };
 
     private volatile @Nullable Path received;
+    private volatile boolean none;
 
     @Override
     public void init(RaftStorage storage) throws IOException {
         received = storage.getStorageDir().getTmpDir().toPath();
         super.init(storage);
         deleteUnfinished(storage.getStorageDir().getStateMachineDir().toPath());
+    }
+
+    /// Ratis asks for each entry, and while there is none would list the directory each time.
+    @Override
+    public @Nullable SingleFileSnapshotInfo getLatestSnapshot() {
+        return none ? null : super.getLatestSnapshot();
+    }
+
+    @Override
+    public synchronized @Nullable SingleFileSnapshotInfo updateLatestSnapshot(
+            @Nullable SingleFileSnapshotInfo found) {
+        SingleFileSnapshotInfo newest = super.updateLatestSnapshot(found);
+        none = newest == null;
+        return newest;
     }
 
     /// A process that is killed while it writes a snapshot leaves a part of it.

@@ -24,7 +24,11 @@ final class NodeClass {
     /// What makes nodes one class.
     record Key(Realm realm, List<Gpu> gpus) {
         static Key of(NodeSpec spec) {
-            return new Key(spec.realm(), spec.gpus().stream().map(Gpu::of).toList());
+            List<Gpu> gpus = new ArrayList<>(spec.gpus().size());
+            for (GpuSpec gpu : spec.gpus()) {
+                gpus.add(Gpu.of(gpu));
+            }
+            return new Key(spec.realm(), List.copyOf(gpus));
         }
     }
 
@@ -39,7 +43,9 @@ final class NodeClass {
                     gpu.memoryMib(),
                     gpu.sharing(),
                     gpu.virtual() && gpu.slices().isEmpty(),
-                    gpu.slices().stream().map(MigDevice::slices).toList());
+                    gpu.slices().isEmpty()
+                            ? List.of()
+                            : gpu.slices().stream().map(MigDevice::slices).toList());
         }
 
         /// {@return whether such a worker may use it}

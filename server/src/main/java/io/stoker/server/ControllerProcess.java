@@ -1,9 +1,13 @@
 package io.stoker.server;
 
+import io.grpc.Metadata;
 import io.grpc.Server;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallExecutorSupplier;
 import io.grpc.inprocess.InProcessServerBuilder;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
 import io.stoker.model.NodeState;
+import io.stoker.protocol.proto.AgentsGrpc;
 import io.stoker.raft.JournalConfig;
 import io.stoker.raft.JournalException;
 import io.stoker.raft.JournalMember;
@@ -17,15 +21,20 @@ import io.stoker.server.shell.StartForecasts;
 import io.stoker.server.slurm.SlurmCommands;
 import io.stoker.server.trust.Doorkeeper;
 import io.stoker.server.trust.OwnUser;
+import io.stoker.server.trust.Refusals;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -35,6 +44,7 @@ public final class ControllerProcess implements AutoCloseable {
 
     private static final int MAX_MESSAGE_BYTES = 16 << 20;
     private static final long NOTE_SECONDS = 5;
+    private static final int LEAST_AGENT_THREADS = 4;
     private static final Logger LOG = LoggerFactory.getLogger(ControllerProcess.class);
 
     private final LiveShell shell;
@@ -68,22 +78,33 @@ public final class ControllerProcess implements AutoCloseable {
     /// @param agents where agents connect; port 0 chooses a free one
     /// @param shell how the live shell runs
     /// @param heartbeatMillis how often agents shall speak
+    /// @param aggregateFrom so many nodes of one block have an aggregator
     /// @param door keeps strangers out of the agents' port; absent where only this machine reaches
     ///   it: then agents of other users are kept out ([OwnUser])
+    /// @param refusals hears of nodes that are not let in
     public record Config(
             JournalConfig journal,
             InetSocketAddress agents,
             ShellConfig shell,
             long heartbeatMillis,
-            Optional<Doorkeeper> door) {
+            int aggregateFrom,
+            Optional<Doorkeeper> door,
+            Refusals refusals) {
 
-        /// A controller whose agents are on this machine.
+        /// A controller whose agents are on this machine, and speak to it without aggregators.
         public Config(
                 JournalConfig journal,
                 InetSocketAddress agents,
                 ShellConfig shell,
                 long heartbeatMillis) {
-            this(journal, agents, shell, heartbeatMillis, Optional.empty());
+            this(
+                    journal,
+                    agents,
+                    shell,
+                    heartbeatMillis,
+                    Integer.MAX_VALUE,
+                    Optional.empty(),
+                    new Refusals());
         }
     }
 
@@ -99,7 +120,9 @@ public final class ControllerProcess implements AutoCloseable {
                 new AgentsEndpoint(
                         shell,
                         config.heartbeatMillis(),
-                        new GuardedScripts(shell, SlurmCommands::new));
+                        config.aggregateFrom(),
+                        new GuardedScripts(shell, SlurmCommands::new),
+                        config.refusals());
         shell.attach(endpoint);
         shell.tellOfLead(endpoint);
         shell.attach(endpoint.logs());
@@ -143,13 +166,43 @@ public final class ControllerProcess implements AutoCloseable {
         NettyServerBuilder port =
                 config.door().isPresent()
                         ? config.door().get().open(config.agents(), name -> nodeThere(shell, name))
-                        : NettyServerBuilder.forAddress(config.agents()).intercept(new OwnUser());
-        return port.executor(Executors.newVirtualThreadPerTaskExecutor())
+                        : OwnUser.open(config.agents(), config.refusals());
+        // Joining needs no certificate and waits for the disk: it gets none of the threads that
+        // leases hang on.
+        Executor others = Executors.newVirtualThreadPerTaskExecutor();
+        return port.executor(agentThreads())
+                .callExecutor(
+                        new ServerCallExecutorSupplier() {
+                            @Override
+                            public <A, B> @Nullable Executor getExecutor(
+                                    ServerCall<A, B> call, Metadata headers) {
+                                return AgentsGrpc.SERVICE_NAME.equals(
+                                                call.getMethodDescriptor().getServiceName())
+                                        ? null
+                                        : others;
+                            }
+                        })
                 .maxInboundMessageSize(MAX_MESSAGE_BYTES)
                 .permitKeepAliveTime(2, TimeUnit.SECONDS)
                 .permitKeepAliveWithoutCalls(true)
                 .addService(endpoint)
                 .build();
+    }
+
+    /// Not virtual threads: those wait in one line with all callers of the API, for seconds when a
+    /// new leader meets a crowd, and leases end meanwhile. These end by themselves when idle.
+    private static Executor agentThreads() {
+        int count = Math.max(LEAST_AGENT_THREADS, Runtime.getRuntime().availableProcessors());
+        var threads =
+                new ThreadPoolExecutor(
+                        count,
+                        count,
+                        1,
+                        TimeUnit.MINUTES,
+                        new LinkedBlockingQueue<>(),
+                        Thread.ofPlatform().daemon().name("stoker-agents-", 0).factory());
+        threads.allowCoreThreadTimeOut(true);
+        return threads;
     }
 
     private static List<String> otherAgentsPorts(JournalLink journal) {

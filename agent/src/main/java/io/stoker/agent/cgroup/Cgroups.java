@@ -141,6 +141,10 @@ public sealed interface Cgroups permits Version1, Version2, Cgroups.None {
     /// Removes one group. In a real tree only the directory itself counts; a copy made of plain
     /// files is emptied first. Groups that a container's engine made inside go too.
     static void removeGroup(Path group) throws IOException {
+        // Most have neither members nor groups inside, and then their files need not be looked at.
+        if (group.toFile().delete()) {
+            return;
+        }
         try (DirectoryStream<Path> inner =
                 Files.newDirectoryStream(group, entry -> Files.isDirectory(entry))) {
             for (Path one : inner) {

@@ -21,7 +21,7 @@ public record Isolation(String driver, Set<Held> held, String note) {
         CPU,
         /// A worker that starts processes without end fills its own limit, not the node.
         PROCESSES,
-        /// Workers' reading and writing comes behind that of everything else on the node.
+        /// A worker reads and writes no faster than the node's owner allows.
         IO,
         /// A worker cannot open GPUs that are not its own.
         DEVICES;

@@ -8,10 +8,16 @@ import java.util.List;
 /// @param memoryMib main memory in MiB, 0 for no limit
 /// @param processes processes and threads together, 0 for no limit
 /// @param hiddenDevices devices that it may not open, as `c MAJOR:MINOR`
-public record Limits(int cpuMilli, long memoryMib, int processes, List<String> hiddenDevices) {
+/// @param diskRate how fast it may read and write
+public record Limits(
+        int cpuMilli,
+        long memoryMib,
+        int processes,
+        List<String> hiddenDevices,
+        DiskRate diskRate) {
 
     /// All that the machine has.
-    public static final Limits NONE = new Limits(0, 0, 0, List.of());
+    public static final Limits NONE = new Limits(0, 0, 0, List.of(), DiskRate.NONE);
 
     public Limits {
         hiddenDevices = List.copyOf(hiddenDevices);
@@ -19,11 +25,11 @@ public record Limits(int cpuMilli, long memoryMib, int processes, List<String> h
 
     /// {@return a limit of CPU and memory alone}
     public static Limits of(int cpuMilli, long memoryMib) {
-        return new Limits(cpuMilli, memoryMib, 0, List.of());
+        return new Limits(cpuMilli, memoryMib, 0, List.of(), DiskRate.NONE);
     }
 
     /// {@return the same with other processes}
     public Limits withProcesses(int value) {
-        return new Limits(cpuMilli, memoryMib, value, hiddenDevices);
+        return new Limits(cpuMilli, memoryMib, value, hiddenDevices, diskRate);
     }
 }

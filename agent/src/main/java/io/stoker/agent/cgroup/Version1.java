@@ -27,22 +27,19 @@ record Version1(Map<Held, Path> groups) implements Cgroups {
     static Optional<Cgroups> open(Places places, List<String> tried) {
         Map<Held, Path> groups = new EnumMap<>(Held.class);
         for (Held held : Held.values()) {
-            controller(held)
-                    .flatMap(controller -> parent(places, controller, tried))
-                    .ifPresent(parent -> groups.put(held, parent));
+            parent(places, controller(held), tried).ifPresent(parent -> groups.put(held, parent));
         }
         boolean useful = groups.containsKey(Held.MEMORY) || groups.containsKey(Held.CPU);
         return useful ? Optional.of(new Version1(groups)) : Optional.empty();
     }
 
-    /// Weights of version 1 need a disk scheduler that hardly any kernel still has.
-    private static Optional<String> controller(Held held) {
+    private static String controller(Held held) {
         return switch (held) {
-            case MEMORY -> Optional.of("memory");
-            case CPU -> Optional.of("cpu");
-            case PROCESSES -> Optional.of("pids");
-            case DEVICES -> Optional.of("devices");
-            case IO -> Optional.empty();
+            case MEMORY -> "memory";
+            case CPU -> "cpu";
+            case PROCESSES -> "pids";
+            case DEVICES -> "devices";
+            case IO -> "blkio";
         };
     }
 
@@ -104,6 +101,14 @@ record Version1(Map<Held, Path> groups) implements Cgroups {
             Path group = make(Held.DEVICES, name, made);
             for (String device : limits.hiddenDevices()) {
                 Files.writeString(group.resolve("devices.deny"), device + " rwm");
+            }
+        }
+        if (groups.containsKey(Held.IO) && !limits.diskRate().disks().isEmpty()) {
+            Path group = make(Held.IO, name, made);
+            for (String disk : limits.diskRate().disks()) {
+                String line = disk + " " + limits.diskRate().bytesPerSecond();
+                Files.writeString(group.resolve("blkio.throttle.read_bps_device"), line);
+                Files.writeString(group.resolve("blkio.throttle.write_bps_device"), line);
             }
         }
         return new Cell(made, oomCounter, "");

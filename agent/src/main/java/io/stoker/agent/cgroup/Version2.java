@@ -131,7 +131,8 @@ record Version2(Path mount, Path parent, List<String> controllers) implements Cg
         boolean limitMemory = limits.memoryMib() > 0 && controllers.contains("memory");
         boolean limitCpu = limits.cpuMilli() > 0 && controllers.contains("cpu");
         boolean limitProcesses = limits.processes() > 0 && controllers.contains("pids");
-        if (!limitMemory && !limitCpu && !limitProcesses) {
+        List<String> disks = controllers.contains("io") ? limits.diskRate().disks() : List.of();
+        if (!limitMemory && !limitCpu && !limitProcesses && disks.isEmpty()) {
             return Cell.NONE;
         }
         Path group = Files.createDirectories(parent.resolve(name));
@@ -145,6 +146,10 @@ record Version2(Path mount, Path parent, List<String> controllers) implements Cg
         if (limitCpu) {
             long quotaMicros = Math.max(1_000, PERIOD_MICROS * limits.cpuMilli() / 1_000);
             Files.writeString(group.resolve("cpu.max"), quotaMicros + " " + PERIOD_MICROS);
+        }
+        for (String disk : disks) {
+            long bytes = limits.diskRate().bytesPerSecond();
+            Files.writeString(group.resolve("io.max"), disk + " rbps=" + bytes + " wbps=" + bytes);
         }
         if (limitProcesses) {
             Files.writeString(group.resolve("pids.max"), Integer.toString(limits.processes()));

@@ -12,6 +12,7 @@ import io.stoker.agent.store.Origin;
 import io.stoker.agent.store.Retention;
 import io.stoker.agent.store.StoreSettings;
 import io.stoker.agent.store.Taken;
+import io.stoker.agent.trust.PeerSecret;
 import io.stoker.model.CheckpointReport;
 import io.stoker.protocol.proto.CheckpointPlaces;
 import io.stoker.protocol.proto.CheckpointsKept;

@@ -6,6 +6,7 @@ import io.grpc.StatusRuntimeException;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.stoker.agent.store.CheckpointSource;
 import io.stoker.agent.store.ContentId;
+import io.stoker.agent.trust.PeerSecret;
 import io.stoker.protocol.proto.CheckpointPeersGrpc;
 import io.stoker.protocol.proto.ReadChunksRequest;
 import io.stoker.protocol.proto.ReadManifestRequest;

@@ -11,6 +11,7 @@ import io.stoker.agent.store.CheckpointStore;
 import io.stoker.agent.store.ContentId;
 import io.stoker.agent.store.Loan;
 import io.stoker.agent.store.MissingChunkException;
+import io.stoker.agent.trust.PeerSecret;
 import io.stoker.protocol.proto.CheckpointPeersGrpc;
 import io.stoker.protocol.proto.ManifestBytes;
 import io.stoker.protocol.proto.ReadChunksRequest;

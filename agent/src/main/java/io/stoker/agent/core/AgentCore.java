@@ -504,9 +504,10 @@ public final class AgentCore {
 
     private void converse(long now) {
         long silentMillis = now - lease.heardAt();
+        // Where another may lead, two heartbeats without an answer are enough to look for it.
         long patienceMillis =
                 controllers.several()
-                        ? 3 * heartbeatMillis
+                        ? 5 * heartbeatMillis / 2
                         : Math.max(lease.millis() / 2, 3 * heartbeatMillis);
         if (!lease.none() && silentMillis > patienceMillis) {
             actions.add(new AgentAction.CloseStream("no answer to heartbeats"));

@@ -10,11 +10,17 @@ import java.nio.file.Path;
 /// @param images folder of root file systems that jobs may name, empty for the agent's own
 /// @param user name of the user that workers run as, empty for the agent's own
 /// @param privateTmp whether each worker has a `/tmp` of its own
+/// @param diskMibPerSecond what one worker may read from each disk, and write to it; 0 for no limit
 public record Confinement(
-        int processes, boolean newPrivileges, String images, String user, boolean privateTmp) {
+        int processes,
+        boolean newPrivileges,
+        String images,
+        String user,
+        boolean privateTmp,
+        long diskMibPerSecond) {
 
     /// What suits most nodes.
-    public static final Confinement USUAL = new Confinement(0, false, "", "", false);
+    public static final Confinement USUAL = new Confinement(0, false, "", "", false, 0);
 
     public Confinement {
         if (processes < 0) {
@@ -25,17 +31,17 @@ public record Confinement(
 
     /// {@return the usual with another number of processes}
     public static Confinement toProcesses(int value) {
-        return new Confinement(value, false, "", "", false);
+        return new Confinement(value, false, "", "", false, 0);
     }
 
     /// {@return the usual with another folder of root file systems}
     public static Confinement withImages(Path value) {
-        return new Confinement(0, false, value.toString(), "", false);
+        return new Confinement(0, false, value.toString(), "", false, 0);
     }
 
     /// {@return the usual with another user and a `/tmp` for each worker}
     public static Confinement asUser(String value) {
-        return new Confinement(0, false, "", value, true);
+        return new Confinement(0, false, "", value, true, 0);
     }
 
     /// {@return the folder of root file systems}

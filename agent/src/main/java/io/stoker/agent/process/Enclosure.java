@@ -1,5 +1,6 @@
 package io.stoker.agent.process;
 
+import io.stoker.agent.cgroup.DiskRate;
 import io.stoker.agent.cgroup.Isolation;
 import io.stoker.agent.cgroup.Limits;
 import io.stoker.agent.container.Engine;
@@ -12,6 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.stream.Collectors;
@@ -33,6 +35,7 @@ final class Enclosure {
     private final Optional<JobUser> user;
     private final boolean root;
     private final Privileges privileges = new Privileges();
+    private final Optional<Spawn> spawn = Spawn.find();
 
     /// @param isolation the limits that control groups hold here
     Enclosure(Confinement confinement, Isolation isolation, List<GpuSpec> gpus) {
@@ -110,12 +113,17 @@ final class Enclosure {
     }
 
     /// {@return what a worker may use that holds this}
-    Limits limits(Allocation holds) {
+    Limits limits(Allocation holds) throws IOException {
         return new Limits(
                 holds.cpuMilli(),
                 holds.memoryMib(),
                 processes,
-                hidesDevices ? devices.without(holds.gpuMask()) : List.of());
+                hidden(holds),
+                DiskRate.of(Path.of("/sys/block"), confinement.diskMibPerSecond()));
+    }
+
+    private List<String> hidden(Allocation holds) {
+        return hidesDevices ? devices.without(holds.gpuMask()) : List.of();
     }
 
     /// {@return files of the real GPUs that a worker holds}
@@ -127,7 +135,7 @@ final class Enclosure {
     void renumber(Order.StartWorker order, SortedMap<String, String> variables) {
         Allocation holds = order.allocation();
         if (holds.migSlices() == 0
-                && !limits(holds).hiddenDevices().isEmpty()
+                && !hidden(holds).isEmpty()
                 && !order.spec().environment().containsKey("CUDA_VISIBLE_DEVICES")) {
             variables.put(
                     "CUDA_VISIBLE_DEVICES",
@@ -152,5 +160,30 @@ final class Enclosure {
             privileges.giveUp();
         }
         return builder.start();
+    }
+
+    /// Starts a worker's shim, which reads nothing and prints into the log.
+    ///
+    /// @param command one of [#command]
+    Spawn.Child start(List<String> command, Map<String, String> environment, Path work, Path log)
+            throws IOException {
+        if (!confinement.newPrivileges()) {
+            privileges.giveUp();
+        }
+        Optional<Spawn.Child> child =
+                spawn.flatMap(one -> one.start(Shim.inItsSession(command), environment, work, log));
+        if (child.isPresent()) {
+            return child.get();
+        }
+        ProcessBuilder builder =
+                new ProcessBuilder(command)
+                        .directory(work.toFile())
+                        .redirectInput(Path.of("/dev/null").toFile())
+                        .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()))
+                        .redirectErrorStream(true);
+        builder.environment().clear();
+        builder.environment().putAll(environment);
+        Process process = builder.start();
+        return new Spawn.Child(process.pid(), process.onExit().thenApply(Process::exitValue));
     }
 }

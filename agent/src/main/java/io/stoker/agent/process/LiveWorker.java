@@ -16,7 +16,7 @@ record LiveWorker(
         WorkerDirectory.Spec spec,
         Cell cell,
         ProcessStat shim,
-        Optional<Process> child) {
+        Optional<Spawn.Child> child) {
 
     /// {@return the shims of the steps that run inside it, beside its own program}
     List<ProcessStat> steps() {
@@ -28,6 +28,6 @@ record LiveWorker(
     }
 
     boolean alive() {
-        return child.isPresent() ? child.get().isAlive() : shim.alive();
+        return child.isPresent() ? !child.get().code().isDone() : shim.alive();
     }
 }

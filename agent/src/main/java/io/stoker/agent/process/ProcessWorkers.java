@@ -65,6 +65,9 @@ public final class ProcessWorkers implements AutoCloseable {
     private final Map<WorkerKey, Path> asking = new ConcurrentHashMap<>();
     private final ExecutorService launchers;
 
+    /// Apart from the launchers: an end frees GPUs, and must not wait behind a thousand starts.
+    private final ExecutorService finishers;
+
     /// @param timer runs short tasks at a time
     public ProcessWorkers(
             Directories directories,
@@ -98,16 +101,8 @@ public final class ProcessWorkers implements AutoCloseable {
         this.steps =
                 new StepProcesses(key -> Optional.ofNullable(live.get(key)), signals, enclosure);
         this.listener = listener;
-        ThreadPoolExecutor pool =
-                new ThreadPoolExecutor(
-                        LAUNCHERS,
-                        LAUNCHERS,
-                        2,
-                        TimeUnit.SECONDS,
-                        new LinkedBlockingQueue<>(),
-                        Thread.ofPlatform().daemon().name("stoker-launch-", 0).factory());
-        pool.allowCoreThreadTimeOut(true);
-        this.launchers = pool;
+        this.launchers = pool("stoker-launch-");
+        this.finishers = pool("stoker-finish-");
         timer.scheduleWithFixedDelay(
                 this::watchAdopted,
                 ADOPTED_POLL_MILLIS,
@@ -115,6 +110,19 @@ public final class ProcessWorkers implements AutoCloseable {
                 TimeUnit.MILLISECONDS);
         timer.scheduleWithFixedDelay(
                 this::lookForLife, LIFE_POLL_MILLIS, LIFE_POLL_MILLIS, TimeUnit.MILLISECONDS);
+    }
+
+    private static ExecutorService pool(String name) {
+        ThreadPoolExecutor pool =
+                new ThreadPoolExecutor(
+                        LAUNCHERS,
+                        LAUNCHERS,
+                        2,
+                        TimeUnit.SECONDS,
+                        new LinkedBlockingQueue<>(),
+                        Thread.ofPlatform().daemon().name(name, 0).factory());
+        pool.allowCoreThreadTimeOut(true);
+        return pool;
     }
 
     /// Starts a worker soon, and tells the listener.
@@ -166,9 +174,9 @@ public final class ProcessWorkers implements AutoCloseable {
 
     private void watch(WorkerKey key, LiveWorker started) {
         enter(key, started);
-        Process child = started.child().orElseThrow();
+        Spawn.Child child = started.child().orElseThrow();
         listener.up(key, child.pid());
-        child.onExit().thenRunAsync(() -> finish(key, started), launchers);
+        child.code().thenRunAsync(() -> finish(key, started), finishers);
     }
 
     private void enter(WorkerKey key, LiveWorker worker) {
@@ -274,13 +282,13 @@ public final class ProcessWorkers implements AutoCloseable {
         adopted.forEach((key, worker) -> {
             if (!worker.alive()) {
                 adopted.remove(key);
-                launchers.execute(() -> finish(key, worker));
+                finishers.execute(() -> finish(key, worker));
             }
         });
     }
 
     private void finish(WorkerKey key, LiveWorker worker) {
-        Optional<Integer> status = worker.child().map(Process::exitValue);
+        Optional<Integer> status = worker.child().map(child -> child.code().join());
         WorkerExit exit = Ends.of(worker.directory(), worker.spec(), worker.cell(), status);
         leftovers.sweep(worker);
         live.remove(key);
@@ -296,5 +304,6 @@ public final class ProcessWorkers implements AutoCloseable {
     @Override
     public void close() {
         launchers.shutdown();
+        finishers.shutdown();
     }
 }

@@ -55,4 +55,9 @@ final class Shim {
         command.addAll(argv);
         return command;
     }
+
+    /// {@return such a command for who makes the session himself}
+    static List<String> inItsSession(List<String> command) {
+        return command.subList(1, command.size());
+    }
 }

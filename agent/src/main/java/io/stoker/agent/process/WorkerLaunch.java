@@ -144,17 +144,14 @@ record WorkerLaunch(
         } else {
             argv = enclosure.confine(directory, argv);
         }
-        ProcessBuilder builder =
-                new ProcessBuilder(enclosure.command(directory.path(), cell.joins(), argv))
-                        .directory(work.toFile())
-                        .redirectInput(Path.of("/dev/null").toFile())
-                        .redirectOutput(ProcessBuilder.Redirect.appendTo(directory.log().toFile()))
-                        .redirectErrorStream(true);
-        builder.environment().clear();
-        builder.environment().putAll(outside);
-        Process child;
+        Spawn.Child child;
         try {
-            child = enclosure.start(builder);
+            child =
+                    enclosure.start(
+                            enclosure.command(directory.path(), cell.joins(), argv),
+                            outside,
+                            work,
+                            directory.log());
         } catch (IOException failed) {
             leftovers.remove(cell);
             throw failed;

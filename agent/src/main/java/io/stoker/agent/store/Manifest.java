@@ -8,6 +8,7 @@ import io.stoker.protocol.proto.CheckpointPiece;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.Set;
@@ -105,7 +106,13 @@ record Manifest(ContentId id, CheckpointManifest content, byte[] bytes) {
     static void requireInsideLink(String path, String link) throws IOException {
         requireInside(path);
         String parent = path.substring(0, path.lastIndexOf('/') + 1);
-        requireInside(link.startsWith("/") ? link : Path.of(parent + link).normalize().toString());
+        try {
+            requireInside(
+                    link.startsWith("/") ? link : Path.of(parent + link).normalize().toString());
+        } catch (InvalidPathException noPath) {
+            throw new IOException(
+                    "the link %s names no path: %s".formatted(path, noPath.getReason()), noPath);
+        }
     }
 
     /// @throws IOException when a path leads out of the directory in which it is looked up

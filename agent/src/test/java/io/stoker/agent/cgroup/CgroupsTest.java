@@ -110,7 +110,10 @@ class CgroupsTest {
         file("devices/cgroup.procs", "");
         Cgroups cgroups = choose();
 
-        Cell cell = cgroups.create("7.1.0", new Limits(0, 0, 4_096, List.of("c 195:1", "c 195:3")));
+        Cell cell =
+                cgroups.create(
+                        "7.1.0",
+                        new Limits(0, 0, 4_096, List.of("c 195:1", "c 195:3"), DiskRate.NONE));
         file("pids/stoker/7.1.0/pids.events", "max 2\n");
         boolean refused = cell.forksRefused();
         String before = text("pids/stoker/7.1.0/pids.max");
@@ -199,5 +202,35 @@ class CgroupsTest {
         assertThat(isolation.note()).isNotBlank();
         assertThat(Path.of("/sys/fs/cgroup/cpu/stoker-probe")).doesNotExist();
         assertThat(Path.of("/sys/fs/cgroup/stoker-probe")).doesNotExist();
+    }
+
+    private Limits twoMibASecond() throws IOException {
+        file("block/vda/dev", "254:0\n");
+        file("block/vda/device", "");
+        file("block/zram0/dev", "252:0\n");
+        return new Limits(0, 0, 0, List.of(), DiskRate.of(mount.resolve("block"), 2));
+    }
+
+    @Test
+    void limitsDisksThroughVersion1() throws IOException {
+        version1();
+        file("blkio/cgroup.procs", "");
+
+        choose().create("7.1.0", twoMibASecond());
+
+        assertThat(text("blkio/stoker/7.1.0/blkio.throttle.read_bps_device"))
+                .isEqualTo("254:0 2097152");
+        assertThat(text("blkio/stoker/7.1.0/blkio.throttle.write_bps_device"))
+                .isEqualTo("254:0 2097152");
+    }
+
+    @Test
+    void limitsDisksThroughVersion2() throws IOException {
+        version2();
+        file("stoker/cgroup.subtree_control", "cpu memory io\n");
+
+        choose().create("7.1.0", twoMibASecond());
+
+        assertThat(text("stoker/7.1.0/io.max")).isEqualTo("254:0 rbps=2097152 wbps=2097152");
     }
 }

@@ -8,6 +8,7 @@ import io.stoker.agent.store.ContentId;
 import io.stoker.agent.store.Kept;
 import io.stoker.agent.store.Origin;
 import io.stoker.agent.store.StoreSettings;
+import io.stoker.agent.trust.PeerSecret;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -35,7 +35,13 @@ class SilenceWatchTest {
         ProcessStat leader =
                 new ProcessStat(
                         stat.pid(), stat.parent(), stat.state(), stat.pid(), stat.startTicks());
-        return new LiveWorker(directory, spec, Cell.NONE, leader, process);
+        return new LiveWorker(
+                directory,
+                spec,
+                Cell.NONE,
+                leader,
+                process.map(one ->
+                        new Spawn.Child(one.pid(), one.onExit().thenApply(Process::exitValue))));
     }
 
     @AfterEach

@@ -60,7 +60,7 @@ public final class ClusterProcess implements AutoCloseable {
                 plan.demo().map(demo -> parts.keep(DemoFleet.attach(shell, demo)));
         choosePolicies(settings);
         Metrics metrics = parts.keep(Metrics.of(shell, Version.NUMBER));
-        guard.register(metrics.registry());
+        controller.endpoint().register(metrics.registry());
         Optional<FaultInjector> injector = fleet.map(FaultInjector.class::cast);
         boolean open = settings.truth(Setting.INSECURE_LOOPBACK);
         if (!open) {
@@ -195,7 +195,9 @@ public final class ClusterProcess implements AutoCloseable {
                                     agents.socketAddress(),
                                     ShellConfig.DEFAULT.withBrain(brain(settings)),
                                     settings.millis(Setting.HEARTBEAT),
-                                    guard.door(Setting.AGENTS)));
+                                    Integer.parseInt(settings.text(Setting.AGGREGATE_FROM)),
+                                    guard.door(Setting.AGENTS),
+                                    guard.refusals()));
             if (journal.admission().isEmpty() || Newcomer.isIn(controller.journal())) {
                 return controller;
             }

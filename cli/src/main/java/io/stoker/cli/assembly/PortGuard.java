@@ -1,6 +1,5 @@
 package io.stoker.cli.assembly;
 
-import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import io.stoker.cli.CliFailure;
 import io.stoker.cli.config.Address;
 import io.stoker.cli.config.Setting;
@@ -8,6 +7,7 @@ import io.stoker.cli.config.Settings;
 import io.stoker.protocol.trust.Credentials;
 import io.stoker.protocol.trust.Holder;
 import io.stoker.server.trust.Doorkeeper;
+import io.stoker.server.trust.Refusals;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.DatagramSocket;
@@ -33,11 +33,13 @@ final class PortGuard implements AutoCloseable {
     private final Settings settings;
     private final Path data;
     private final Optional<Doorkeeper> door;
+    private final Refusals refusals;
 
     private PortGuard(Settings settings, Path data, Optional<Doorkeeper> door) {
         this.settings = settings;
         this.data = data;
         this.door = door;
+        this.refusals = door.map(Doorkeeper::refusals).orElseGet(Refusals::new);
     }
 
     /// {@return whether a port speaks TLS}
@@ -128,9 +130,9 @@ final class PortGuard implements AutoCloseable {
         }
     }
 
-    /// Counts who is not let in.
-    void register(PrometheusRegistry registry) {
-        door.ifPresent(one -> one.refusals().register(registry));
+    /// {@return who counts those that are not let in, at whatever port}
+    Refusals refusals() {
+        return refusals;
     }
 
     /// Leaves word for `stoker certs join`, which is another process.

@@ -113,6 +113,11 @@ public enum Setting {
             "",
             Kind.COUNT,
             "processes and threads that one worker may have on this node; default 1024 a core, 4096 at least"),
+    NODE_DISK_RATE(
+            "nodeDiskRate",
+            "",
+            Kind.SIZE,
+            "what one worker may read from each disk of this node in a second, and write to it, such as 500MiB; default no limit"),
     NEW_PRIVILEGES(
             "newPrivileges",
             "false",
@@ -181,6 +186,11 @@ public enum Setting {
             "8s",
             Kind.SPAN,
             "silence after which a node is lost and its jobs start elsewhere"),
+    AGGREGATE_FROM(
+            "aggregateFrom",
+            "32",
+            Kind.COUNT,
+            "so many nodes of one block send their heartbeats through one of them; above 128, none do"),
     POLICY_ORDER("policy.order", "priority", Kind.ORDER, "who goes next, in a new cluster"),
     POLICY_PLACE("policy.place", "best-fit", Kind.PLACE, "where jobs go, in a new cluster"),
     LOG_LEVEL("log.level", "info", Kind.LEVEL, "least severe message that is logged"),

@@ -125,7 +125,8 @@ public final class Settings {
                 truth(Setting.NEW_PRIVILEGES),
                 text(Setting.NODE_IMAGES),
                 text(Setting.JOB_USER),
-                truth(Setting.PRIVATE_TMP));
+                truth(Setting.PRIVATE_TMP),
+                Quantities.memoryMib(text(Setting.NODE_DISK_RATE)).orElse(0));
     }
 
     /// {@return what keeps workers on one GPU of this node apart}

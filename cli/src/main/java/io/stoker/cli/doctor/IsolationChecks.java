@@ -69,7 +69,7 @@ final class IsolationChecks {
                     Check.note(
                             subject,
                             "not limited: jobs that read and write much slow down the controller's journal",
-                            "keep the data directory on a disk of its own, or boot with cgroup version 2");
+                            "keep the data directory on a disk of its own, or mount the io (version 1: blkio) controller and set nodeDiskRate");
             case DEVICES ->
                     Check.note(
                             subject,

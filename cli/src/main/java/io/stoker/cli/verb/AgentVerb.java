@@ -65,6 +65,7 @@ public final class AgentVerb implements Verb {
                 Setting.NODE_LOGS,
                 Setting.NODE_IMAGES,
                 Setting.NODE_PROCESSES,
+                Setting.NODE_DISK_RATE,
                 Setting.NEW_PRIVILEGES,
                 Setting.JOB_USER,
                 Setting.PRIVATE_TMP,

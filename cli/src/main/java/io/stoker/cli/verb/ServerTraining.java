@@ -12,11 +12,22 @@ import io.stoker.cli.logging.Logging;
 import io.stoker.cli.wire.Json;
 import io.stoker.cli.wire.JsonReader;
 import io.stoker.cli.wire.ServerClient;
+import io.stoker.model.StateImage;
+import io.stoker.raft.Backup;
+import io.stoker.raft.JournalException;
+import io.stoker.simulator.edge.experiment.Experiment;
+import io.stoker.simulator.edge.experiment.Experiments;
+import io.stoker.simulator.edge.experiment.Simulation;
+import io.stoker.simulator.edge.trace.TraceFolder;
+import io.stoker.simulator.report.RunTally;
+import io.stoker.simulator.shell.SimulatedCluster;
+import io.stoker.simulator.workload.Arrivals;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /// Starts a cluster in a temporary directory, uses it and stops it, so that the launcher can record
@@ -27,6 +38,14 @@ final class ServerTraining {
 
     /// Enough for the methods on a job's way to leave a profile behind.
     private static final int SHORT_JOBS = 1_500;
+
+    private static final int RELAYED_JOBS = 300;
+
+    private static final String BUSY =
+            """
+            cluster: {nodes: 2000, gpus: 8, type: H100}
+            workload: {generate: poisson, jobs: 15000, jobsPerMinute: 100000, meanDuration: 600s, gpus: [1], workers: [1]}
+            """;
 
     private static final List<String> PATHS =
             List.of(
@@ -66,14 +85,68 @@ final class ServerTraining {
                         data,
                         true,
                         Optional.of(new ClusterPlan.DemoPlan(2, 2, 0, 1, false)));
+        withSeveral(settings, data.resolve("several"));
         ClusterProcess process = ClusterProcess.start(plan);
         try (AutoCloseable _ = Demo.deleting(process, data)) {
-            use(new ServerClient(URI.create(process.url()), Optional.empty()));
+            use(client(process));
         } catch (Exception broken) {
             throw new IOException("training: " + broken, broken);
         }
         Logging.stop();
         return ExitCode.OK;
+    }
+
+    /// What a controller does when seconds count: it starts from a snapshot, follows another, and
+    /// passes requests on.
+    private static void withSeveral(Settings settings, Path data) throws IOException {
+        try {
+            Backup.restore(busyState(), data.resolve("c1/journal"), System.currentTimeMillis());
+        } catch (JournalException refused) {
+            throw new IOException("training: " + refused, refused);
+        }
+        try (ClusterProcess first = controller(settings, data, "c1", Optional.empty());
+                ClusterProcess second =
+                        controller(settings, data, "c2", Optional.of(client(first)))) {
+            ServerClient follower = client(second);
+            Json held = JsonReader.read("{\"run\":\"true\",\"held\":true}");
+            for (int job = 0; job < RELAYED_JOBS; job++) {
+                follower.post("/api/v1/jobs", held);
+            }
+            follower.get("/api/v1/controllers?consistent=true");
+        }
+    }
+
+    private static ClusterProcess controller(
+            Settings settings, Path data, String name, Optional<ServerClient> join) {
+        return ClusterProcess.start(
+                new ClusterPlan(
+                        settings.with(Setting.NODE_NAME, name, "training"),
+                        data.resolve(name),
+                        false,
+                        Optional.empty(),
+                        join));
+    }
+
+    private static ServerClient client(ClusterProcess process) {
+        return new ServerClient(URI.create(process.url()), Optional.empty());
+    }
+
+    /// {@return the state of a simulated cluster in the middle of its work}
+    private static StateImage busyState() {
+        Experiment experiment =
+                new Experiments(new TraceFolder(Optional.empty(), Path.of("")))
+                        .parse("training", BUSY, "training", Path.of(""), Map.of());
+        Arrivals arrivals = experiment.workload().arrivals(1, 0);
+        var cluster =
+                new SimulatedCluster(
+                        Simulation.scenario(experiment, arrivals),
+                        new RunTally(
+                                SimulatedCluster.START_AT,
+                                arrivals.atMillis(arrivals.count() - 1)));
+        while (cluster.arrived() < arrivals.count()) {
+            cluster.step();
+        }
+        return cluster.state().image();
     }
 
     private static void use(ServerClient client) {

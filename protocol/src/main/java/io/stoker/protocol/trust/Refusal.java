@@ -18,8 +18,15 @@ public enum Refusal {
     WRONG_NAME,
     /// A token to join that is unknown, was used, or is too old.
     BAD_TOKEN,
-    /// Joins under a name that a machine has.
-    NAME_TAKEN;
+    /// Joins or registers under a name that a machine has.
+    NAME_TAKEN,
+    /// Its clock is too far from the controller's.
+    CLOCK_SKEW,
+    /// Speaks of an attempt that is over.
+    OLD_EPOCH,
+    /// A heartbeat that an aggregator brought, and that its node did not seal on its present
+    /// stream.
+    BAD_SEAL;
 
     /// {@return the word for it in metrics}
     public String word() {

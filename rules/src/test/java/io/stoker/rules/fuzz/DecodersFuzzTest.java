@@ -3,26 +3,44 @@ package io.stoker.rules.fuzz;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
+import io.stoker.agent.AgentReaders;
+import io.stoker.agent.notify.NotifyReaders;
 import io.stoker.agent.notify.SaidLine;
 import io.stoker.agent.slurm.CommandLine;
 import io.stoker.agent.slurm.SlurmOptions;
+import io.stoker.agent.store.StoreReaders;
 import io.stoker.cli.CliFailure;
 import io.stoker.cli.foreign.ForeignSystem;
 import io.stoker.cli.wire.JsonReader;
 import io.stoker.cli.wire.YamlReader;
 import io.stoker.control.ClusterState;
 import io.stoker.control.StateMachine;
+import io.stoker.model.JobSpec;
 import io.stoker.protocol.CheckpointCodec;
 import io.stoker.protocol.CommandCodec;
 import io.stoker.protocol.MalformedException;
 import io.stoker.protocol.SnapshotCodec;
 import io.stoker.protocol.WordsCodec;
+import io.stoker.protocol.proto.CheckpointEntry;
+import io.stoker.protocol.proto.CheckpointFile;
+import io.stoker.protocol.proto.CheckpointManifest;
+import io.stoker.protocol.proto.CheckpointPiece;
 import io.stoker.protocol.proto.FromAgent;
 import io.stoker.protocol.proto.Node;
+import io.stoker.protocol.proto.StartWorker;
+import io.stoker.protocol.proto.StopWorker;
 import io.stoker.protocol.proto.ToAgent;
+import io.stoker.protocol.trust.Authority;
+import io.stoker.protocol.trust.Holder;
 import io.stoker.protocol.trust.JoinToken;
 import io.stoker.protocol.trust.KeyRequest;
+import io.stoker.protocol.trust.TrustReaders;
+import io.stoker.protocol.trust.UntrustedException;
+import io.stoker.raft.Backup;
+import io.stoker.raft.JournalException;
+import io.stoker.server.access.TokenText;
 import io.stoker.server.jobfile.Format;
 import io.stoker.server.jobfile.JobFile;
 import io.stoker.server.jobfile.Quantities;
@@ -38,11 +56,13 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.InstantSource;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.SplittableRandom;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -352,5 +372,103 @@ class DecodersFuzzTest {
                                 TraceException.class));
             }
         }
+    }
+
+    private Path inFile(byte[] bytes) throws IOException {
+        return Files.write(directory.resolve("input"), bytes);
+    }
+
+    @Test
+    void ordersAndAnAgentsOwnFiles() {
+        var start =
+                StartWorker.newBuilder()
+                        .setJobId(7)
+                        .setEpoch(3)
+                        .setSpec(WordsCodec.encode(JobSpec.named("a")))
+                        .addGangNodes("n1")
+                        .addGangRanks(0)
+                        .setApiToken("t");
+        var stop = StopWorker.newBuilder().setJobId(7).setCause("NODE");
+        holds(
+                List.of(
+                        ToAgent.newBuilder().setStart(start).build().toByteArray(),
+                        ToAgent.newBuilder().setStop(stop).build().toByteArray()),
+                INPUTS * 5,
+                Trial.bytes(
+                        "order",
+                        AgentReaders::order,
+                        MalformedException.class,
+                        InvalidProtocolBufferException.class));
+        String lines =
+                "start 7 3 0 process\nread 7 3 0 9\ncheckpoint 7 3 0 11 CAEQAQ==\nexit 7 3 0 12 0 SUCCESS x\nseen 12\nterm 4 c\nnext 13\n";
+        holds(
+                List.of(lines.getBytes(UTF_8)),
+                INPUTS,
+                Trial.text(
+                        "agent's journal",
+                        text -> AgentReaders.journal(inFile(text.getBytes(UTF_8))),
+                        UncheckedIOException.class));
+        String progress =
+                "{\"step\":12,\"of\":50,\"loss\":2.1,\"checkpointStep\":10,\"checkpointPath\":\"a\"}";
+        holds(
+                List.of(progress.getBytes(UTF_8)),
+                INPUTS,
+                Trial.text(
+                        "progress",
+                        text -> NotifyReaders.progress(text.getBytes(UTF_8)),
+                        IOException.class));
+    }
+
+    @Test
+    void checkpointsAndBackups() {
+        var piece =
+                CheckpointPiece.newBuilder()
+                        .setChunks(ByteString.copyFrom(new byte[32]))
+                        .addSizes(5);
+        var manifest =
+                CheckpointManifest.newBuilder()
+                        .setName("step-1")
+                        .addEntries(
+                                CheckpointEntry.newBuilder()
+                                        .setPath("a/newest")
+                                        .setLink("../model"))
+                        .addEntries(
+                                CheckpointEntry.newBuilder()
+                                        .setPath("model")
+                                        .setFile(
+                                                CheckpointFile.newBuilder()
+                                                        .setSize(5)
+                                                        .addPieces(piece)));
+        holds(
+                List.of(manifest.build().toByteArray()),
+                INPUTS * 5,
+                Trial.bytes("manifest", StoreReaders::manifest, IOException.class));
+        byte[] pack = ("STOKPACK" + "\0".repeat(88) + "PACKDONE").getBytes(UTF_8);
+        holds(
+                List.of(pack),
+                INPUTS,
+                Trial.bytes("pack", bytes -> StoreReaders.pack(inFile(bytes)), IOException.class));
+        holds(
+                List.of(Backup.encode(new ClusterState().image())),
+                INPUTS,
+                Trial.bytes("backup", bytes -> Backup.read(inFile(bytes)), JournalException.class));
+    }
+
+    @Test
+    void bearerTokensAndRevocations() throws IOException {
+        holds(
+                List.of(TokenText.made(new SplittableRandom(1)).text().getBytes(UTF_8)),
+                INPUTS,
+                Trial.text("token", TokenText::parse, IllegalArgumentException.class));
+        Authority authority = Authority.open(directory.resolve("ca"), InstantSource.system());
+        authority.issue(Holder.node("n1"), authority.certificate().getPublicKey(), List.of());
+        authority.revoke(Holder.node("n1"));
+        holds(
+                List.of(authority.revocations().getBytes(UTF_8)),
+                INPUTS,
+                Trial.text(
+                        "revocations",
+                        text -> TrustReaders.revocations(text, authority),
+                        UntrustedException.class));
     }
 }

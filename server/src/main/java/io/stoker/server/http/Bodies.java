@@ -40,7 +40,12 @@ final class Bodies {
 
     /// {@return what the body describes: a job, or a schedule of it}
     static JobFile.Accepted file(Request request, long now, Views views) {
-        JobFile.Result result = JobFile.parse(tree(request, true), defaults(request, now, views));
+        return file(tree(request), request, now, views);
+    }
+
+    /// {@return the same of a body that was read already}
+    static JobFile.Accepted file(Tree body, Request request, long now, Views views) {
+        JobFile.Result result = JobFile.parse(body, defaults(request, now, views));
         return switch (result) {
             case JobFile.Accepted accepted -> accepted;
             case JobFile.Refused refused ->
@@ -52,15 +57,14 @@ final class Bodies {
         return new JobFile.Defaults(now, Callers.submitter(request), jobNamed(views));
     }
 
-    /// {@return whether the body is a workflow rather than one job}
-    static boolean isWorkflow(Request request) {
-        return WorkflowFile.isWorkflow(tree(request, true));
+    /// {@return the body, which is JSON or YAML}
+    static Tree tree(Request request) {
+        return tree(request, true);
     }
 
     /// {@return the workflow that the body describes}
-    static Workflow workflow(Request request, long now, Views views) {
-        WorkflowFile.Result result =
-                WorkflowFile.parse(tree(request, true), defaults(request, now, views));
+    static Workflow workflow(Tree body, Request request, long now, Views views) {
+        WorkflowFile.Result result = WorkflowFile.parse(body, defaults(request, now, views));
         return switch (result) {
             case WorkflowFile.Accepted accepted -> accepted.workflow();
             case WorkflowFile.Refused refused ->

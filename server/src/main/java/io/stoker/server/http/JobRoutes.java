@@ -8,6 +8,8 @@ import io.stoker.model.JobImage;
 import io.stoker.model.JobSpec;
 import io.stoker.model.SaveReason;
 import io.stoker.server.jobfile.JobFile;
+import io.stoker.server.jobfile.Tree;
+import io.stoker.server.jobfile.WorkflowFile;
 import io.stoker.server.shell.Controller;
 import io.stoker.server.shell.Views;
 import java.util.List;
@@ -177,10 +179,11 @@ final class JobRoutes {
 
     private Reply submit(Request request) {
         long now = controller.now();
-        if (Bodies.isWorkflow(request)) {
-            return new WorkflowRoutes(asking).submit(request);
+        Tree body = Bodies.tree(request);
+        if (WorkflowFile.isWorkflow(body)) {
+            return new WorkflowRoutes(asking).submit(request, body);
         }
-        JobFile.Accepted file = Bodies.file(request, now, views);
+        JobFile.Accepted file = Bodies.file(body, request, now, views);
         if (file.schedule().isPresent()) {
             ScheduleRoutes schedules = new ScheduleRoutes(asking);
             return request.query().flag("dryRun")

@@ -3,6 +3,7 @@ package io.stoker.server.http;
 import io.stoker.raft.JournalMember;
 import io.stoker.server.shell.Controller;
 import io.stoker.server.shell.LeaderLookout;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.ConnectException;
@@ -44,6 +45,7 @@ final class Relay implements AutoCloseable {
     private static final String RELAYED = "stoker-relayed";
 
     private static final String CONSISTENT = "stoker-consistent";
+    private static final String EVENTS = "text/event-stream";
     private static final String KEY = "idempotency-key";
 
     /// What callers say that handlers read. `Origin` is not among it: it was compared with the name
@@ -74,6 +76,10 @@ final class Relay implements AutoCloseable {
         HttpClient.Builder builder =
                 HttpClient.newBuilder()
                         .version(HttpClient.Version.HTTP_1_1)
+
+                        // Nothing that it runs waits, and each change of thread costs as much as
+                        // the work.
+                        .executor(Runnable::run)
                         .connectTimeout(CONNECT);
         tls.ifPresent(builder::sslContext);
         this.client = builder.build();
@@ -183,8 +189,7 @@ final class Relay implements AutoCloseable {
     private Optional<Reply> passOn(
             Request request, JournalMember leader, boolean repeatable, long until) {
         CompletableFuture<HttpResponse<InputStream>> answer =
-                client.sendAsync(
-                        outgoing(request, leader), HttpResponse.BodyHandlers.ofInputStream());
+                client.sendAsync(outgoing(request, leader), Relay::body);
         long patience = now() + ANSWER_MILLIS;
         while (true) {
             try {
@@ -213,6 +218,15 @@ final class Relay implements AutoCloseable {
                 throw new ProblemException(Problem.of(ProblemCode.NOT_READY, "the server stops"));
             }
         }
+    }
+
+    /// An answer counts as given when it is whole, so one that stops half way is silence like any
+    /// other. Only a stream of events has no end to wait for.
+    private static HttpResponse.BodySubscriber<InputStream> body(HttpResponse.ResponseInfo head) {
+        return head.headers().firstValue("content-type").orElse("").startsWith(EVENTS)
+                ? HttpResponse.BodySubscribers.ofInputStream()
+                : HttpResponse.BodySubscribers.mapping(
+                        HttpResponse.BodySubscribers.ofByteArray(), ByteArrayInputStream::new);
     }
 
     private static ProblemException uncertain(JournalMember leader) {
@@ -252,7 +266,7 @@ final class Relay implements AutoCloseable {
                     }
                 });
         String type = answer.headers().firstValue("content-type").orElse("");
-        if (type.startsWith("text/event-stream")) {
+        if (type.startsWith(EVENTS)) {
             return Optional.of(
                     new Reply.Live(
                             answer.statusCode(),

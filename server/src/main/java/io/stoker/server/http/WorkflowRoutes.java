@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.stoker.model.Command;
 import io.stoker.model.Workflow;
+import io.stoker.server.jobfile.Tree;
 import io.stoker.server.shell.Controller;
 import java.util.List;
 
@@ -27,15 +28,15 @@ final class WorkflowRoutes {
                                 "/api/v1/workflows",
                                 TAG,
                                 "Submits jobs that need each other",
-                                this::submit)
+                                request -> submit(request, Bodies.tree(request)))
                         .query("dryRun", "boolean", "only check the file")
                         .query("user", "string", "who submits, when the file names nobody")
                         .takes("WorkflowFile")
                         .replies("Workflow"));
     }
 
-    Reply submit(Request request) {
-        Workflow workflow = Bodies.workflow(request, controller.now(), controller.views());
+    Reply submit(Request request, Tree body) {
+        Workflow workflow = Bodies.workflow(body, request, controller.now(), controller.views());
         if (request.query().flag("dryRun")) {
             return Reply.json(shape(workflow, List.of()).put("dryRun", true));
         }

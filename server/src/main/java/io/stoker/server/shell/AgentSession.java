@@ -1,5 +1,6 @@
 package io.stoker.server.shell;
 
+import com.google.protobuf.ByteString;
 import io.grpc.stub.StreamObserver;
 import io.stoker.control.Input;
 import io.stoker.control.Outcome;
@@ -10,11 +11,13 @@ import io.stoker.model.NodeImage;
 import io.stoker.model.NodeSpec;
 import io.stoker.model.NodeState;
 import io.stoker.model.Order;
+import io.stoker.model.Rejection;
 import io.stoker.model.RunningWorker;
 import io.stoker.model.WorkerExit;
 import io.stoker.protocol.CheckpointCodec;
 import io.stoker.protocol.MalformedException;
 import io.stoker.protocol.WordsCodec;
+import io.stoker.protocol.proto.Bundle;
 import io.stoker.protocol.proto.CheckpointPlaces;
 import io.stoker.protocol.proto.CheckpointSeen;
 import io.stoker.protocol.proto.CheckpointsKept;
@@ -27,27 +30,27 @@ import io.stoker.protocol.proto.Refused;
 import io.stoker.protocol.proto.Register;
 import io.stoker.protocol.proto.Registered;
 import io.stoker.protocol.proto.ReportSeen;
+import io.stoker.protocol.proto.Sealed;
 import io.stoker.protocol.proto.ToAgent;
 import io.stoker.protocol.proto.WorkerExited;
-import io.stoker.protocol.proto.WorkerProgress;
 import io.stoker.protocol.proto.WorkerStarted;
 import io.stoker.protocol.trust.Holder;
+import io.stoker.protocol.trust.Refusal;
 import io.stoker.protocol.trust.Revocations;
+import io.stoker.protocol.trust.Seal;
 import io.stoker.protocol.trust.UntrustedException;
-import io.stoker.server.shell.Views.GpuReading;
 import io.stoker.server.trust.Peer;
 import java.time.Instant;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongFunction;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// One agent's stream. gRPC calls it from one thread at a time; sending is locked, because orders
-/// and answers come from the brain's thread.
+/// and answers come from the brain's thread. Heartbeats also come on an aggregator's thread.
 final class AgentSession implements StreamObserver<FromAgent> {
 
     private static final Logger LOG = LoggerFactory.getLogger(AgentSession.class);
@@ -56,13 +59,19 @@ final class AgentSession implements StreamObserver<FromAgent> {
     /// How long an agent waits here for a leader to be chosen: less than it waits for an answer.
     private static final long LEADER_MILLIS = 2_000;
 
+    /// Beyond it, times in merged logs and ends that workers are told of mislead.
+    private static final long MOST_SKEW_MILLIS = 300_000;
+
     private final AgentsEndpoint endpoint;
     private final LiveShell shell;
     private final StreamObserver<ToAgent> toAgent;
     private final long heartbeatMillis;
     private final Optional<Peer> peer = Peer.current();
     private final Object sending = new Object();
-    private Revocations told = Revocations.NONE;
+    private final AtomicLong newestHeartbeat = new AtomicLong();
+    private volatile Optional<Seal> seal = Optional.empty();
+
+    private volatile Revocations told = Revocations.NONE;
     private boolean ended;
     private volatile int nodeId = NOT_REGISTERED;
     private volatile List<String> toldControllers = List.of();
@@ -87,6 +96,7 @@ final class AgentSession implements StreamObserver<FromAgent> {
             switch (message.getMessageCase()) {
                 case REGISTER -> register(message.getRegister());
                 case HEARTBEAT -> heartbeat(message.getHeartbeat());
+                case HEARTBEATS -> bundle(message.getHeartbeats());
                 case STARTED -> started(message.getStarted());
                 case EXITED -> exited(message.getExited());
                 case CHECKPOINT -> checkpoint(message.getCheckpoint());
@@ -112,15 +122,44 @@ final class AgentSession implements StreamObserver<FromAgent> {
             end("wrong_name", peer.get().refuseToBe(Holder.node(spec.name())));
             return;
         }
+        try {
+            requireClock(spec.name(), message);
+            endpoint.requireFree(spec.name(), message.getIncarnation());
+        } catch (UntrustedException refused) {
+            endpoint.refused(refused);
+            end(refused.refusal().word(), String.valueOf(refused.getMessage()));
+            return;
+        }
+
         List<RunningWorker> running =
                 message.getRunningList().stream().map(WordsCodec::decode).toList();
         var asked = new Asked(spec, message.getIncarnation(), running, message.getNumber());
-        // A thread of its own: it may wait until there is a leader.
+
         if (shell.term() == 0) {
-            Thread.startVirtualThread(() -> findLeader(asked));
+            findLeader(asked);
         } else {
             register(asked);
         }
+    }
+
+    /// A node that has workers is let in with any clock: leases do not depend on it, and it may be
+    /// that of a new leader which is wrong.
+    private void requireClock(String node, Register message) throws UntrustedException {
+        long aheadMillis = message.getClockMillis() - shell.now();
+        if (message.getClockMillis() == 0 || Math.abs(aheadMillis) <= MOST_SKEW_MILLIS) {
+            return;
+        }
+        String why =
+                "clock of node %s: expected at most %d s from the controller's, found %d s %s; set both by NTP"
+                        .formatted(
+                                node,
+                                MOST_SKEW_MILLIS / 1_000,
+                                Math.abs(aheadMillis) / 1_000,
+                                aheadMillis > 0 ? "ahead" : "behind");
+        if (message.getRunningCount() == 0) {
+            throw new UntrustedException(Refusal.CLOCK_SKEW, why);
+        }
+        LOG.warn(why);
     }
 
     /// What an agent says when it registers.
@@ -139,7 +178,7 @@ final class AgentSession implements StreamObserver<FromAgent> {
                     // It may have been under way when another controller took over.
                     boolean late = failure == null && !shell.views().ready();
                     if (late || outcome instanceof Outcome.NotLeader) {
-                        Thread.startVirtualThread(() -> findLeader(asked));
+                        findLeader(asked);
                     } else {
                         registered(asked.spec(), outcome, failure);
                     }
@@ -147,7 +186,11 @@ final class AgentSession implements StreamObserver<FromAgent> {
     }
 
     private void findLeader(Asked asked) {
-        switch (endpoint.lookout().await(LEADER_MILLIS)) {
+        endpoint.lookout().soon(LEADER_MILLIS).thenAccept(place -> found(asked, place));
+    }
+
+    private void found(Asked asked, LeaderLookout.Place place) {
+        switch (place) {
             case LeaderLookout.Here() -> register(asked);
             case LeaderLookout.There(var leader) -> notLeader(leader.agents());
             case LeaderLookout.Nobody() -> notLeader("");
@@ -175,6 +218,8 @@ final class AgentSession implements StreamObserver<FromAgent> {
         }
         int id = (int) done.subject();
         nodeId = id;
+        ByteString key = Seal.newKey();
+        seal = Optional.of(new Seal(id, key));
         toldControllers = endpoint.controllers();
         send(
                 ToAgent.newBuilder()
@@ -185,6 +230,7 @@ final class AgentSession implements StreamObserver<FromAgent> {
                                         .setHeartbeatMillis(heartbeatMillis)
                                         .setPeerSecret(endpoint.peerSecret())
                                         .setCluster(endpoint.cluster())
+                                        .setSealKey(key)
                                         .addAllControllers(toldControllers))
                         .build());
         endpoint.opened(id, this);
@@ -201,59 +247,90 @@ final class AgentSession implements StreamObserver<FromAgent> {
                 spec.gpus().size());
     }
 
+    /// The node's lease hangs on the answer: only a leader that has not been replaced may give it.
     private void heartbeat(Heartbeat message) {
+        newestHeartbeat.accumulateAndGet(message.getSequence(), Math::max);
+        endpoint.countDirect();
+        hear(message).ifPresent(seen -> endpoint.proof().then(() -> send(withControllers(seen))));
+    }
+
+    /// Takes a heartbeat of this node that an aggregator brought. Each counts once: who repeats an
+    /// old one keeps no dead node alive.
+    ///
+    /// @return the answer, to be given once the lead is proved; empty when it does not count
+    Optional<Sealed> carried(Sealed sealed) {
+        if (seal.isEmpty() || (peer.isPresent() && !believed(peer.get()))) {
+            return Optional.empty();
+        }
+        Optional<Heartbeat> said = seal.get().open(Seal.From.NODE, sealed, Heartbeat.parser());
+        if (said.isEmpty()) {
+            endpoint.refused(
+                    new UntrustedException(
+                            Refusal.BAD_SEAL,
+                            "an aggregator brought a heartbeat of node %d without its present seal"
+                                    .formatted(nodeId)));
+            return Optional.empty();
+        }
+        long sequence = said.get().getSequence();
+        if (newestHeartbeat.getAndAccumulate(sequence, Math::max) >= sequence) {
+            return Optional.empty();
+        }
+        // It may be lost on the way, so only an answer on the stream counts as having told of them.
+        List<String> controllers = endpoint.controllers();
+        List<String> news = controllers.equals(toldControllers) ? List.of() : controllers;
+        try {
+            return hear(said.get())
+                    .map(seen ->
+                            ToAgent.newBuilder().setHeartbeatSeen(seen.addAllControllers(news)))
+                    .map(answer ->
+                            seal.get()
+                                    .close(Seal.From.LEADER, answer.setTerm(shell.term()).build()));
+        } catch (IllegalArgumentException misuse) {
+            end("malformed", String.valueOf(misuse.getMessage()));
+            return Optional.empty();
+        }
+    }
+
+    private void bundle(Bundle heartbeats) {
+        if (nodeId != NOT_REGISTERED) {
+            ToAgent answer =
+                    ToAgent.newBuilder().setHeartbeatsSeen(endpoint.carried(heartbeats)).build();
+            endpoint.proof().then(() -> send(answer));
+        }
+    }
+
+    private Optional<HeartbeatSeen.Builder> hear(Heartbeat message) {
         int id = nodeId;
         if (id == NOT_REGISTERED) {
-            return;
+            return Optional.empty();
         }
         Optional<NodeImage> node = shell.views().node(id);
         if (node.isEmpty() || node.get().state() == NodeState.LOST) {
             end("register_again", "the lease ran out; register again");
-            return;
+            return Optional.empty();
         }
         peer.ifPresent(this::tellRevocations);
         shell.viewStore().heard(id, shell.now());
         shell.tell(new Input.Heartbeat(id));
-        if (message.getGpusCount() > 0) {
-            shell.telemetry(
-                    id,
-                    message.getGpusList().stream()
-                            .map(gpu ->
-                                    new GpuReading(
-                                            gpu.getIndex(),
-                                            gpu.getAvailable(),
-                                            false,
-                                            gpu.getUtilizationRatio(),
-                                            gpu.getMemoryUsedBytes(),
-                                            gpu.getTemperatureCelsius(),
-                                            gpu.getPowerWatts(),
-                                            gpu.getEnergyMillijoules(),
-                                            gpu.getXid(),
-                                            gpu.getEccUncorrected()))
-                            .toList());
-        }
-        for (WorkerProgress progress : message.getProgressList()) {
-            shell.viewStore().progress(shell.now(), words(progress));
-            endpoint.gangs().said(shell.now(), progress);
-        }
-        endpoint.gangs().silent(shell.now(), id, message.getSilentList());
-        message.getUseList().forEach(use -> shell.viewStore().use(look(id, use)));
-        // The node's lease hangs on this answer: only a leader that has not been replaced may give
-        // it.
-        long sequence = message.getSequence();
-        endpoint.proof().then(() -> seen(sequence));
+        new NodeNews(shell, endpoint.gangs()).hear(id, message);
+        HeartbeatSeen.Builder seen = HeartbeatSeen.newBuilder().setSequence(message.getSequence());
+        return Optional.of(
+                switch (endpoint.duty(node.get(), message)) {
+                    case RackGroups.Direct() -> seen;
+                    case RackGroups.Aggregate() -> seen.setAggregate(true);
+                    case RackGroups.Through(String aggregator) -> seen.setAggregator(aggregator);
+                });
     }
 
     /// Controllers that came or went since the agent was told of them last are named too: it must
     /// know whom to ask when this one is gone.
-    private void seen(long sequence) {
-        HeartbeatSeen.Builder seen = HeartbeatSeen.newBuilder().setSequence(sequence);
+    private ToAgent withControllers(HeartbeatSeen.Builder seen) {
         List<String> controllers = endpoint.controllers();
         if (!controllers.equals(toldControllers)) {
             toldControllers = controllers;
             seen.addAllControllers(controllers);
         }
-        send(ToAgent.newBuilder().setHeartbeatSeen(seen).build());
+        return ToAgent.newBuilder().setHeartbeatSeen(seen).build();
     }
 
     /// {@return whether an agent may speak for a node: that of its certificate. An agent in the
@@ -303,42 +380,6 @@ final class AgentSession implements StreamObserver<FromAgent> {
         return owner.isPresent();
     }
 
-    /// A worker's GPUs are measured by its node, not by itself.
-    private WorkerUse.Look look(int nodeId, io.stoker.protocol.proto.WorkerUse m) {
-        long gpuMask =
-                shell.views().job(m.getJobId()).stream()
-                        .flatMap(job -> job.attempts().stream())
-                        .filter(attempt -> attempt.epoch() == m.getEpoch())
-                        .flatMap(attempt -> attempt.workers().stream())
-                        .filter(worker -> worker.allocation().rank() == m.getRank())
-                        .mapToLong(worker -> worker.allocation().gpuMask())
-                        .findFirst()
-                        .orElse(0);
-        List<GpuReading> gpus =
-                shell.views().telemetry(nodeId).stream()
-                        .filter(gpu -> gpu.available() && (gpuMask >>> gpu.index() & 1) == 1)
-                        .toList();
-        return new WorkerUse.Look(
-                shell.now(),
-                m.getJobId(),
-                m.getEpoch(),
-                m.getRank(),
-                m.getCpuMillis(),
-                m.getMemoryBytes(),
-                !gpus.isEmpty(),
-                gpus.stream().mapToDouble(GpuReading::utilizationRatio).average().orElse(0),
-                gpus.stream().mapToLong(GpuReading::memoryUsedBytes).max().orElse(0));
-    }
-
-    private static JobProgress.Words words(WorkerProgress m) {
-        Map<String, JobProgress.StepValue> scalars = new LinkedHashMap<>();
-        for (WorkerProgress.Scalar one : m.getScalarsList()) {
-            scalars.put(one.getName(), new JobProgress.StepValue(one.getStep(), one.getValue()));
-        }
-        return new JobProgress.Words(
-                m.getJobId(), m.getEpoch(), m.getRank(), m.getStep(), m.getOf(), scalars);
-    }
-
     private void checkpoint(CheckpointSeen m) throws MalformedException {
         if (elsewhere(m.getJobId(), m.getEpoch(), m.getRank())) {
             return;
@@ -382,6 +423,12 @@ final class AgentSession implements StreamObserver<FromAgent> {
     private void report(long number, LongFunction<Command> commandAt) {
         CompletableFuture<Outcome> outcome = shell.propose(commandAt);
         outcome.thenAccept(answer -> {
+            if (answer instanceof Outcome.Refused(Rejection.StaleEpoch stale)) {
+                endpoint.refused(
+                        new UntrustedException(
+                                Refusal.OLD_EPOCH,
+                                "a report of node %d: %s".formatted(nodeId, stale.message())));
+            }
             if (!(answer instanceof Outcome.NotLeader)) {
                 send(
                         ToAgent.newBuilder()

@@ -1,22 +1,34 @@
 package io.stoker.server.shell;
 
 import io.grpc.stub.StreamObserver;
+import io.prometheus.metrics.core.metrics.CounterWithCallback;
+import io.prometheus.metrics.core.metrics.GaugeWithCallback;
+import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import io.stoker.control.Fleet;
+import io.stoker.control.Registration;
 import io.stoker.model.AttemptImage;
 import io.stoker.model.JobImage;
+import io.stoker.model.NodeImage;
+import io.stoker.model.NodeState;
 import io.stoker.model.Order;
 import io.stoker.protocol.proto.AgentsGrpc;
+import io.stoker.protocol.proto.Bundle;
 import io.stoker.protocol.proto.FromAgent;
 import io.stoker.protocol.proto.GangWord;
+import io.stoker.protocol.proto.Heartbeat;
 import io.stoker.protocol.proto.KeptCheckpoint;
 import io.stoker.protocol.proto.LogChunk;
 import io.stoker.protocol.proto.LogLines;
 import io.stoker.protocol.proto.Pair;
+import io.stoker.protocol.proto.Sealed;
 import io.stoker.protocol.proto.SlurmAnswer;
 import io.stoker.protocol.proto.SlurmAsk;
 import io.stoker.protocol.proto.ToAgent;
+import io.stoker.protocol.trust.Refusal;
+import io.stoker.protocol.trust.UntrustedException;
 import io.stoker.raft.JournalMember;
 import io.stoker.raft.JournalStatus;
+import io.stoker.server.trust.Refusals;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -25,6 +37,9 @@ import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /// The fleet of real agents: one gRPC stream each. What agents say becomes inputs and commands;
@@ -32,6 +47,7 @@ import org.jspecify.annotations.Nullable;
 public final class AgentsEndpoint extends AgentsGrpc.AgentsImplBase implements Fleet, LeadListener {
 
     private static final long LOOK_NANOS = 1_000_000_000;
+    private static final Pattern PORT = Pattern.compile("\\d{1,5}");
 
     private final LiveShell shell;
     private final ScriptCommands scripts;
@@ -42,13 +58,26 @@ public final class AgentsEndpoint extends AgentsGrpc.AgentsImplBase implements F
     private final GangWatch gangs;
     private final LeaderLookout lookout;
     private final LeadProof proof;
+    private final RackGroups racks;
+    private final Refusals refusals;
+    private final LongAdder directHeartbeats = new LongAdder();
+    private final LongAdder carriedHeartbeats = new LongAdder();
     private volatile List<String> controllers = List.of();
     private volatile long lookedAt = System.nanoTime() - 2 * LOOK_NANOS;
 
     /// @param shell whom agents speak to
     /// @param heartbeatMillis how often agents shall speak
+    /// @param aggregateFrom so many nodes of one block have an aggregator
     /// @param scripts answers what batch scripts ask
-    public AgentsEndpoint(LiveShell shell, long heartbeatMillis, ScriptCommands scripts) {
+    /// @param refusals hears of who is not let in
+    public AgentsEndpoint(
+            LiveShell shell,
+            long heartbeatMillis,
+            int aggregateFrom,
+            ScriptCommands scripts,
+            Refusals refusals) {
+        this.racks = new RackGroups(aggregateFrom, heartbeatMillis);
+        this.refusals = refusals;
         this.shell = shell;
         this.scripts = scripts;
         this.heartbeatMillis = heartbeatMillis;
@@ -116,9 +145,110 @@ public final class AgentsEndpoint extends AgentsGrpc.AgentsImplBase implements F
         return sessions.size();
     }
 
+    /// A second agent under one name would end the jobs of the first, which still run.
+    ///
+    /// @throws UntrustedException while the lease of another one lasts that is connected or has
+    ///   work
+    void requireFree(String name, String incarnation) throws UntrustedException {
+        Optional<NodeImage> node =
+                shell.views().nodeByName(name).filter(one -> one.state() != NodeState.LOST);
+        if (node.isPresent()
+                && inUse(node.get())
+                && !Registration.read(node.get().incarnation())
+                        .sameLife(new Registration(incarnation, 0))) {
+            throw new UntrustedException(
+                    Refusal.NAME_TAKEN,
+                    "nodeName: another agent speaks for %s; stop it, or choose another name with --name"
+                            .formatted(name));
+        }
+    }
+
+    private boolean inUse(NodeImage node) {
+        boolean works =
+                node.heldCpuMilli() > 0
+                        || node.heldMemoryMib() > 0
+                        || node.heldMilli().stream().anyMatch(milli -> milli > 0);
+        return sessions.containsKey(node.id()) || (works && node.spec().leaseMillis() > 0);
+    }
+
+    void refused(UntrustedException why) {
+        refusals.accept(why);
+    }
+
+    void countDirect() {
+        directHeartbeats.increment();
+    }
+
+    /// {@return what a node does with heartbeats after this one}
+    RackGroups.Duty duty(NodeImage node, Heartbeat heartbeat) {
+        // Others will call it: a node names a port of its own address, and nothing else.
+        String at = heartbeat.getAggregatesAt();
+        int colon = at.lastIndexOf(':');
+        boolean own =
+                colon > 0
+                        && at.substring(0, colon).equals(node.spec().address())
+                        && PORT.matcher(at.substring(colon + 1)).matches();
+        return heartbeat.hasAggregatesAt()
+                ? racks.heard(
+                        node.id(),
+                        node.spec(),
+                        own ? at : "",
+                        TimeUnit.NANOSECONDS.toMillis(System.nanoTime()))
+                : new RackGroups.Direct();
+    }
+
+    /// Takes the heartbeats that an aggregator brought.
+    ///
+    /// @return their answers, to be given once the lead is proved
+    Bundle carried(Bundle heartbeats) {
+        if (heartbeats.getItemsCount() > RackGroups.MOST_NODES) {
+            throw new IllegalArgumentException(
+                    "heartbeats: expected at most %d, found %d"
+                            .formatted(RackGroups.MOST_NODES, heartbeats.getItemsCount()));
+        }
+        Bundle.Builder answers = Bundle.newBuilder().setNumber(heartbeats.getNumber());
+        for (Sealed one : heartbeats.getItemsList()) {
+            AgentSession session = sessions.get(one.getNodeId());
+            Optional<Sealed> answer = session == null ? Optional.empty() : session.carried(one);
+            answer.ifPresent(_ -> carriedHeartbeats.increment());
+            answers.addItems(answer.orElse(Sealed.getDefaultInstance()));
+        }
+        return answers.build();
+    }
+
+    /// {@return numbers of the nodes that are aggregators now}
+    public List<Integer> aggregators() {
+        return racks.aggregators();
+    }
+
+    /// {@return how many heartbeats aggregators have brought that counted}
+    public long carriedHeartbeats() {
+        return carriedHeartbeats.sum();
+    }
+
+    /// Shows how nodes are heard, and who was not let in.
+    public void register(PrometheusRegistry registry) {
+        refusals.register(registry);
+        GaugeWithCallback.builder()
+                .name("stoker_aggregators")
+                .help("Nodes that carry the heartbeats of their neighbours")
+                .callback(callback -> callback.call(aggregators().size()))
+                .register(registry);
+        CounterWithCallback.builder()
+                .name("stoker_heartbeats_total")
+                .help("Heartbeats of nodes, by the way they came")
+                .labelNames("way")
+                .callback(callback -> {
+                    callback.call(directHeartbeats.sum(), "direct");
+                    callback.call(carriedHeartbeats(), "aggregator");
+                })
+                .register(registry);
+    }
+
     void opened(int nodeId, AgentSession session) {
         @Nullable AgentSession old = sessions.put(nodeId, session);
         if (old != null && old != session) {
+            racks.gone(nodeId);
             old.end("replaced", "the node registered again on another stream");
         }
     }
@@ -127,6 +257,7 @@ public final class AgentsEndpoint extends AgentsGrpc.AgentsImplBase implements F
         if (sessions.remove(nodeId, session)) {
             checkpoints.gone(nodeId);
             gangs.gone(nodeId);
+            racks.gone(nodeId);
         }
     }
 

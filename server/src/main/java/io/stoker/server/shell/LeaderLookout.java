@@ -72,6 +72,14 @@ public final class LeaderLookout {
         return new Nobody();
     }
 
+    /// {@return the same for who has no thread to wait with} What follows it must not block.
+    CompletableFuture<Place> soon(long mostMillis) {
+        Place place = now();
+        return place instanceof Nobody
+                ? look().copy().completeOnTimeout(place, mostMillis, TimeUnit.MILLISECONDS)
+                : CompletableFuture.completedFuture(place);
+    }
+
     /// Somebody could not reach the controller that is said to lead.
     public synchronized void unreachable(JournalMember leader) {
         shunned = leader.name();
@@ -82,7 +90,7 @@ public final class LeaderLookout {
         if (next.isDone()) {
             CompletableFuture<Place> found = new CompletableFuture<>();
             next = found;
-            Thread.ofVirtual().name("stoker-lookout").start(() -> look(found));
+            Thread.ofPlatform().daemon().name("stoker-lookout").start(() -> look(found));
         }
         return next;
     }

@@ -46,6 +46,10 @@ public final class LiveShell implements Controller, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(LiveShell.class);
     private static final int MOST_MESSAGES_PER_TURN = 4_096;
 
+    /// An entry costs the members as much as dozens of commands. Fewer than these wait for the
+    /// entry that is under way, and gather company.
+    private static final int WORTH_AN_ENTRY = 64;
+
     private final ShellConfig config;
     private final InstantSource clock;
     private final SteadyClock time;
@@ -89,7 +93,7 @@ public final class LiveShell implements Controller, AutoCloseable {
         this.entryCommands = config.mostCommandsPerEntry();
         this.brain = new Brain(config.brain(), new ClusterState());
         this.views = new ViewStore();
-        this.views.reset(brain.state());
+        this.views.reset(brain.state(), brain.state().image());
         this.lookout = new LeaderLookout(views, this::members);
         this.thread = Thread.ofPlatform().name("stoker-brain").daemon(true).unstarted(this::run);
     }
@@ -313,7 +317,7 @@ public final class LiveShell implements Controller, AutoCloseable {
             case Message.Entry m -> entry(now, m);
             case Message.Restored m -> {
                 brain = new Brain(config.brain(), StateRestorer.restore(m.image()));
-                views.reset(brain.state());
+                views.reset(brain.state(), m.image());
                 appliedIndex = brain.state().appliedIndex();
                 m.done().complete(null);
             }
@@ -446,7 +450,8 @@ public final class LiveShell implements Controller, AutoCloseable {
             answers.forEach(Runnable::run);
             answers.clear();
         }
-        while (!proposals.isEmpty() && entriesInFlight < config.mostEntriesInFlight()) {
+        while (proposals.size() >= (entriesInFlight == 0 ? 1 : WORTH_AN_ENTRY)
+                && entriesInFlight < config.mostEntriesInFlight()) {
             append();
         }
     }

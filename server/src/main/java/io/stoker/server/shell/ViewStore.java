@@ -73,8 +73,9 @@ public final class ViewStore implements Views {
     private final Set<String> touchedQueues = new LinkedHashSet<>();
 
     /// Forgets everything and shows `state` instead.
-    void reset(ClusterState state) {
-        StateImage image = state.image();
+    ///
+    /// @param image that the state was restored from
+    void reset(ClusterState state, StateImage image) {
         jobs.clear();
         moving.clear();
         nodes.clear();
@@ -89,7 +90,7 @@ public final class ViewStore implements Views {
         decisions.clear();
         externalIds.clear();
         nodeNames.clear();
-        image.jobs().forEach(this::show);
+        image.jobs().forEach(job -> show(state.restoredImage(job)));
         image.nodes().forEach(this::show);
         image.queues().forEach(queue -> queues.put(queue.name(), queue));
         touchedQueues.addAll(queues.keySet());

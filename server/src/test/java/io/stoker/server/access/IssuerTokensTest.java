@@ -25,8 +25,11 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.Base64;
 import java.util.Date;
 import java.util.List;
+import java.util.SplittableRandom;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -180,5 +183,25 @@ class IssuerTokensTest {
                                         new ECDSASigner(second))))
                 .isInstanceOf(Tokens.Known.class);
         assertThat(fetched).isEqualTo(2);
+    }
+
+    @Test
+    void noDamagedTokenLetsAnybodyIn() throws JOSEException {
+        String honest = signed(claims());
+        var random = new SplittableRandom(1);
+        for (int i = 0; i < 1_000; i++) {
+            String[] parts = honest.split("\\.");
+            int part = random.nextInt(parts.length);
+            byte[] bytes = Base64.getUrlDecoder().decode(parts[part]);
+            int place = random.nextInt(bytes.length);
+            bytes[place] ^= (byte) random.nextInt(1, 256);
+            parts[part] =
+                    Base64.getUrlEncoder()
+                            .withoutPadding()
+                            .encodeToString(
+                                    random.nextBoolean() ? bytes : Arrays.copyOf(bytes, place));
+
+            assertThat(tokens.identify(String.join(".", parts))).isInstanceOf(Tokens.Refused.class);
+        }
     }
 }

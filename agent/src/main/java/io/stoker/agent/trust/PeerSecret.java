@@ -1,4 +1,4 @@
-package io.stoker.agent.checkpoints;
+package io.stoker.agent.trust;
 
 import io.grpc.CallCredentials;
 import io.grpc.Metadata;
@@ -8,7 +8,6 @@ import io.grpc.ServerInterceptor;
 import io.grpc.Status;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
-import io.stoker.agent.trust.SecureLines;
 import io.stoker.protocol.trust.Credentials;
 import io.stoker.protocol.trust.Holder;
 import java.nio.charset.StandardCharsets;
@@ -21,7 +20,7 @@ import java.util.stream.Stream;
 /// What nodes show each other before one hands anything out: each has it from their controller, and
 /// another one with each new leader. While nodes come to a new leader one after the other, the one
 /// before counts too. Between machines a certificate comes first. Safe for use by several threads.
-final class PeerSecret {
+public final class PeerSecret {
     private static final Metadata.Key<String> KEY =
             Metadata.Key.of("stoker-peer-secret", Metadata.ASCII_STRING_MARSHALLER);
 
@@ -29,22 +28,22 @@ final class PeerSecret {
     private volatile List<String> texts = List.of();
 
     /// @param certificate absent where all nodes are on one machine
-    PeerSecret(Optional<Credentials> certificate) {
+    public PeerSecret(Optional<Credentials> certificate) {
         this.certificate = certificate;
     }
 
     /// {@return a port that asks for a certificate and the secret}
-    NettyServerBuilder guard(NettyServerBuilder port) {
+    public NettyServerBuilder guard(NettyServerBuilder port) {
         return SecureLines.at(port, certificate).intercept(guard());
     }
 
     /// {@return a channel to another node}
-    NettyChannelBuilder open(NettyChannelBuilder channel) {
+    public NettyChannelBuilder open(NettyChannelBuilder channel) {
         return SecureLines.to(channel, certificate, Holder.Kind.NODE, Holder.Kind.CONTROLLER);
     }
 
     /// @param newest what the controller said last; empty lets nobody in
-    void set(String newest) {
+    public void set(String newest) {
         if (newest.isEmpty()) {
             texts = List.of();
         } else if (!texts.stream().findFirst().equals(Optional.of(newest))) {
@@ -85,7 +84,7 @@ final class PeerSecret {
     }
 
     /// {@return shows the secret with each call}
-    CallCredentials credentials() {
+    public CallCredentials credentials() {
         return new CallCredentials() {
             @Override
             public void applyRequestMetadata(

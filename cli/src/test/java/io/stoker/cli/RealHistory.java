@@ -1,0 +1,172 @@
+package io.stoker.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.stoker.chaos.history.Call;
+import io.stoker.chaos.history.JobCall;
+import io.stoker.chaos.history.JobModel;
+import io.stoker.chaos.history.Linearizability;
+import io.stoker.chaos.history.Watched;
+import io.stoker.cli.wire.Json;
+import io.stoker.cli.wire.JsonWriter;
+import io.stoker.cli.wire.ServerClient;
+import io.stoker.model.JobState;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
+
+/// Callers that submit, look up and cancel the same jobs at real controllers, one at each, and a
+/// watcher who goes from one controller to the next. What they were told is put before the checkers
+/// that trials use.
+final class RealHistory implements AutoCloseable {
+
+    private static final long PAUSE_NANOS = 50_000_000;
+    private static final int CALLS_A_JOB = 10;
+
+    private final Map<Integer, List<Call<JobCall>>> calls = new ConcurrentHashMap<>();
+    private final Map<Integer, Long> numbers = new ConcurrentHashMap<>();
+    private final AtomicInteger turns = new AtomicInteger();
+    private final List<Watched> shown = new ArrayList<>();
+    private final ExecutorService people = Executors.newVirtualThreadPerTaskExecutor();
+    private volatile boolean over;
+
+    /// @param controllers each asks one controller alone
+    RealHistory(List<ServerClient> controllers) {
+        for (ServerClient one : controllers) {
+            people.execute(() -> {
+                for (; !over; LockSupport.parkNanos(PAUSE_NANOS)) {
+                    call(one, turns.getAndIncrement());
+                }
+            });
+        }
+        people.execute(() -> {
+            for (int turn = 0; !over; turn++, LockSupport.parkNanos(10 * PAUSE_NANOS)) {
+                try {
+                    watch(entries(controllers.get(turn % controllers.size())));
+                } catch (CliFailure away) {
+                    // The next one, then.
+                }
+            }
+        });
+    }
+
+    private void call(ServerClient controller, int turn) {
+        int job = turn / CALLS_A_JOB;
+        Long number = numbers.get(job);
+        List<Call<JobCall>> own = calls.computeIfAbsent(job, _ -> new CopyOnWriteArrayList<>());
+        boolean submits = number == null || turn % CALLS_A_JOB == 3;
+        boolean cancels = !submits && turn % CALLS_A_JOB == 5;
+        long askedAt = System.nanoTime();
+        try {
+            JobCall told =
+                    submits
+                            ? submit(controller, job)
+                            : cancels ? cancel(controller, number) : look(controller, number);
+            own.add(new Call<>(askedAt, System.nanoTime(), told));
+        } catch (CliFailure failed) {
+            if (submits || cancels) {
+                own.add(
+                        new Call<>(
+                                askedAt,
+                                Call.NEVER,
+                                submits ? new JobCall.Submit(0) : new JobCall.Cancel(true)));
+            } else if (failed.exitCode() == ExitCode.NOT_FOUND) {
+                own.add(
+                        new Call<>(
+                                askedAt,
+                                System.nanoTime(),
+                                new JobCall.Look(false, JobState.PENDING)));
+            }
+        }
+    }
+
+    private JobCall submit(ServerClient controller, int job) {
+        long number =
+                controller
+                        .call(
+                                "POST",
+                                "/api/v1/jobs",
+                                "application/json",
+                                "{\"run\":\"true\",\"held\":true}",
+                                "history-" + job)
+                        .body()
+                        .at("metadata.id")
+                        .whole();
+        numbers.put(job, number);
+        return new JobCall.Submit(number);
+    }
+
+    private static JobCall cancel(ServerClient controller, long number) {
+        controller.post("/api/v1/jobs/%d/cancel".formatted(number), new Json.Obj(Map.of()));
+        return new JobCall.Cancel(true);
+    }
+
+    private static JobCall look(ServerClient controller, long number) {
+        Json job = controller.get("/api/v1/jobs/%d?consistent=true".formatted(number));
+        return new JobCall.Look(true, JobState.valueOf(job.at("status.state").text()));
+    }
+
+    /// {@return a number for the events of each entry that a controller has applied, from the
+    /// first}
+    private static List<Integer> entries(ServerClient controller) {
+        int applied =
+                Integer.parseInt(
+                        controller
+                                .get("/api/v1/events?limit=1")
+                                .at("metadata.resourceVersion")
+                                .text());
+        int[] sums = new int[applied];
+        long after = 0;
+        Json page;
+        do {
+            page =
+                    controller.get(
+                            "/api/v1/events?limit=1000&fields=index,time,type,object.id&after="
+                                    + after);
+            for (Json event : page.at("items").items()) {
+                int place = (int) event.at("index").whole() - 1;
+                if (place < applied) {
+                    sums[place] = 31 * sums[place] + JsonWriter.line(event).hashCode();
+                }
+            }
+            after = page.at("metadata.lastSequence").whole();
+        } while (page.at("metadata.remainingItemCount").whole() > 0);
+        return Arrays.stream(sums).boxed().toList();
+    }
+
+    private void watch(List<Integer> entries) {
+        for (int place = shown.size(); place < entries.size(); place++) {
+            shown.add(new Watched.Entry(place + 1, entries.get(place)));
+        }
+    }
+
+    /// Checks all of it, once it is closed.
+    ///
+    /// @param leader what it has is what was committed
+    void check(ServerClient leader) {
+        assertThat(calls.values().stream().flatMap(List::stream).map(Call::what))
+                .contains(new JobCall.Look(true, JobState.CANCELLED));
+        calls.values()
+                .forEach(own ->
+                        assertThat(Linearizability.holds(new JobModel(), own))
+                                .as("%s", own)
+                                .isTrue());
+        assertThat(shown).isNotEmpty();
+        List<Integer> committed = entries(leader);
+        watch(committed);
+        assertThat(Watched.fault(shown, committed)).isEmpty();
+    }
+
+    @Override
+    public void close() {
+        over = true;
+        people.close();
+    }
+}

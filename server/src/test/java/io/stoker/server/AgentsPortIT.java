@@ -1,0 +1,249 @@
+package io.stoker.server;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.grpc.ManagedChannel;
+import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
+import io.grpc.stub.StreamObserver;
+import io.stoker.model.Command;
+import io.stoker.model.JobSpec;
+import io.stoker.model.NodeSpec;
+import io.stoker.model.Realm;
+import io.stoker.protocol.WordsCodec;
+import io.stoker.protocol.proto.AgentsGrpc;
+import io.stoker.protocol.proto.Bundle;
+import io.stoker.protocol.proto.FromAgent;
+import io.stoker.protocol.proto.Heartbeat;
+import io.stoker.protocol.proto.HeartbeatSeen;
+import io.stoker.protocol.proto.Register;
+import io.stoker.protocol.proto.RunningWorker;
+import io.stoker.protocol.proto.Sealed;
+import io.stoker.protocol.proto.ToAgent;
+import io.stoker.protocol.proto.WorkerStarted;
+import io.stoker.protocol.trust.Refusal;
+import io.stoker.protocol.trust.Seal;
+import io.stoker.raft.JournalConfig;
+import io.stoker.server.shell.ShellConfig;
+import io.stoker.server.trust.Refusals;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.function.Predicate;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/// What a real controller answers to agents that say exactly what a test wants.
+@Timeout(60)
+class AgentsPortIT {
+
+    @TempDir Path directory;
+    private final Refusals refusals = new Refusals();
+    private ControllerProcess controller;
+    private ManagedChannel channel;
+
+    @BeforeEach
+    void start() throws Exception {
+        int raft;
+        try (var free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            raft = free.getLocalPort();
+        }
+        controller =
+                ControllerProcess.start(
+                        new ControllerProcess.Config(
+                                JournalConfig.single(directory, "127.0.0.1", raft),
+                                new InetSocketAddress("127.0.0.1", 0),
+                                ShellConfig.DEFAULT,
+                                1_000,
+                                2,
+                                Optional.empty(),
+                                refusals));
+        channel =
+                NettyChannelBuilder.forAddress("127.0.0.1", controller.agentsPort())
+                        .usePlaintext()
+                        .build();
+    }
+
+    @AfterEach
+    void stop() {
+        channel.shutdownNow();
+        controller.close();
+    }
+
+    private static Register.Builder node(String name) {
+        NodeSpec spec =
+                NodeSpec.simulated(name, 1, "H100").toBuilder()
+                        .realm(Realm.REAL)
+                        .address("127.0.0.1")
+                        .build();
+        return Register.newBuilder().setNode(WordsCodec.encode(spec)).setIncarnation("first");
+    }
+
+    /// One agent's stream, which has asked to register.
+    private final class Line implements StreamObserver<ToAgent> {
+        private final BlockingQueue<ToAgent> heard = new LinkedBlockingQueue<>();
+        private final StreamObserver<FromAgent> out = AgentsGrpc.newStub(channel).connect(this);
+        private final ToAgent answer;
+
+        Line(Register.Builder register) throws Exception {
+            answer =
+                    ask(
+                            FromAgent.newBuilder().setRegister(register),
+                            one -> one.hasRegistered() || one.hasRefused());
+            // The brain's thread answers first, and notes the stream then.
+            controller.shell().upToDate().get();
+        }
+
+        ToAgent ask(FromAgent.Builder message, Predicate<ToAgent> answers)
+                throws InterruptedException {
+            out.onNext(message.build());
+            ToAgent next = heard.take();
+            while (!answers.test(next)) {
+                next = heard.take();
+            }
+            return next;
+        }
+
+        HeartbeatSeen beat(Heartbeat.Builder heartbeat) throws InterruptedException {
+            return ask(FromAgent.newBuilder().setHeartbeat(heartbeat), ToAgent::hasHeartbeatSeen)
+                    .getHeartbeatSeen();
+        }
+
+        Sealed carry(Sealed heartbeat) throws InterruptedException {
+            return ask(
+                            FromAgent.newBuilder()
+                                    .setHeartbeats(Bundle.newBuilder().addItems(heartbeat)),
+                            ToAgent::hasHeartbeatsSeen)
+                    .getHeartbeatsSeen()
+                    .getItems(0);
+        }
+
+        Seal seal() {
+            return new Seal(
+                    answer.getRegistered().getNodeId(), answer.getRegistered().getSealKey());
+        }
+
+        @Override
+        public void onNext(ToAgent message) {
+            heard.add(message);
+        }
+
+        @Override
+        public void onError(Throwable failure) {}
+
+        @Override
+        public void onCompleted() {}
+    }
+
+    @Test
+    void aSecondAgentCannotTakeTheNameOfOneThatIsThere() throws Exception {
+        Line first = new Line(node("n1"));
+
+        Line second = new Line(node("n1").setIncarnation("second"));
+
+        assertThat(second.answer.getRefused().getMessage()).contains("n1", "--name");
+        assertThat(refusals.count(Refusal.NAME_TAKEN)).isOne();
+        assertThat(first.beat(Heartbeat.newBuilder().setSequence(1)).getSequence()).isOne();
+        assertThat(new Line(node("n1").setNumber(1)).answer.hasRegistered())
+                .as("the first one, on a new stream")
+                .isTrue();
+    }
+
+    @Test
+    void theNameOfALostNodeIsFree() throws Exception {
+        int id = new Line(node("n1")).answer.getRegistered().getNodeId();
+        controller.shell().propose(at -> new Command.LoseNode(at, id, "test")).get();
+
+        assertThat(new Line(node("n1").setIncarnation("second")).answer.hasRegistered()).isTrue();
+    }
+
+    @Test
+    void aWrongClockKeepsANodeOutUnlessJobsWouldEndForIt() throws Exception {
+        Register.Builder late = node("n1").setClockMillis(System.currentTimeMillis() - 3_600_000);
+
+        assertThat(new Line(late).answer.getRefused().getMessage())
+                .contains("clock of node n1", "300 s", "behind", "NTP");
+        assertThat(refusals.count(Refusal.CLOCK_SKEW)).isOne();
+        assertThat(
+                        new Line(late.addRunning(RunningWorker.newBuilder().setJobId(1)))
+                                .answer.hasRegistered())
+                .isTrue();
+    }
+
+    @Test
+    void anAggregatorCanNeitherRepeatNorMakeUpAHeartbeat() throws Exception {
+        Line aggregator = new Line(node("n1"));
+        Seal own = new Line(node("n2")).seal();
+        Sealed honest = own.close(Seal.From.NODE, Heartbeat.newBuilder().setSequence(1).build());
+        Sealed madeUp =
+                aggregator
+                        .seal()
+                        .close(Seal.From.NODE, Heartbeat.newBuilder().setSequence(2).build())
+                        .toBuilder()
+                        .setNodeId(honest.getNodeId())
+                        .build();
+
+        ToAgent answer =
+                own.open(Seal.From.LEADER, aggregator.carry(honest), ToAgent.parser())
+                        .orElseThrow();
+
+        assertThat(answer.getHeartbeatSeen().getSequence()).isOne();
+        assertThat(answer.getTerm()).isEqualTo(controller.shell().term());
+        assertThat(aggregator.carry(honest)).isEqualTo(Sealed.getDefaultInstance());
+        assertThat(aggregator.carry(madeUp)).isEqualTo(Sealed.getDefaultInstance());
+        assertThat(controller.endpoint().carriedHeartbeats()).isOne();
+        assertThat(refusals.count(Refusal.BAD_SEAL)).isOne();
+    }
+
+    @Test
+    void anAggregatorCannotSendItsNeighboursToAnotherAddress() throws Exception {
+        new Line(node("n1")).beat(Heartbeat.newBuilder().setAggregatesAt(""));
+        Line aggregator = new Line(node("n2"));
+
+        aggregator.beat(Heartbeat.newBuilder().setAggregatesAt("127.0.0.9:80"));
+        assertThat(controller.endpoint().aggregators()).isEmpty();
+
+        aggregator.beat(Heartbeat.newBuilder().setAggregatesAt("127.0.0.1:80"));
+        assertThat(controller.endpoint().aggregators()).hasSize(1);
+    }
+
+    @Test
+    void aReportOfAnOldEpochIsCountedAndNeedNotBeRepeated() throws Exception {
+        var old = WorkerStarted.newBuilder().setJobId(1).setEpoch(1).setReport(5);
+
+        ToAgent answer =
+                new Line(node("n1"))
+                        .ask(FromAgent.newBuilder().setStarted(old), ToAgent::hasReportSeen);
+
+        assertThat(answer.getReportSeen().getReport()).isEqualTo(5);
+        assertThat(refusals.count(Refusal.OLD_EPOCH)).isOne();
+    }
+
+    @Test
+    void aNodeWithWorkKeepsItsNameWhileItLooksForItsLeader() throws Exception {
+        NodeSpec spec =
+                WordsCodec.decode(node("n1").getNode()).toBuilder().leaseMillis(600_000).build();
+        controller
+                .shell()
+                .propose(at -> new Command.RegisterNode(at, spec, "first", List.of(), 3))
+                .get();
+        controller
+                .shell()
+                .propose(at -> new Command.SubmitJob(at, JobSpec.named("a"), Optional.empty()))
+                .get();
+        while (controller.shell().views().node(0).orElseThrow().heldMilli().getFirst() == 0) {
+            controller.shell().upToDate().get();
+        }
+
+        assertThat(new Line(node("n1").setIncarnation("second")).answer.getRefused().getCode())
+                .isEqualTo("name_taken");
+        assertThat(new Line(node("n1").setNumber(4)).answer.hasRegistered()).isTrue();
+    }
+}
