@@ -49,6 +49,7 @@
     <picocli.version>4.7.7</picocli.version>
     <snakeyaml.version>3.0.1</snakeyaml.version>
     <fastcsv.version>4.4.0</fastcsv.version>
+    <re2j.version>1.8</re2j.version>
     <zstd.version>1.5.7-6</zstd.version>
     <kryo.version>5.7.1</kryo.version>
     <junit.version>6.1.3</junit.version>
@@ -91,6 +92,7 @@
       <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId><version>${picocli.version}</version></dependency>
       <dependency><groupId>org.snakeyaml</groupId><artifactId>snakeyaml-engine</artifactId><version>${snakeyaml.version}</version></dependency>
       <dependency><groupId>de.siegmar</groupId><artifactId>fastcsv</artifactId><version>${fastcsv.version}</version></dependency>
+      <dependency><groupId>com.google.re2j</groupId><artifactId>re2j</artifactId><version>${re2j.version}</version></dependency>
       <dependency><groupId>com.github.luben</groupId><artifactId>zstd-jni</artifactId><version>${zstd.version}</version></dependency>
       <dependency><groupId>com.esotericsoftware</groupId><artifactId>kryo</artifactId><version>${kryo.version}</version></dependency>
       <dependency><groupId>com.nimbusds</groupId><artifactId>nimbus-jose-jwt</artifactId><version>${nimbus.version}</version></dependency>

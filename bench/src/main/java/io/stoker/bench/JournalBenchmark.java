@@ -1,6 +1,7 @@
 package io.stoker.bench;
 
 import io.stoker.model.Command;
+import io.stoker.model.FeatureLevel;
 import io.stoker.model.JobSpec;
 import io.stoker.model.StateImage;
 import io.stoker.protocol.CommandCodec;
@@ -18,7 +19,6 @@ import java.nio.file.StandardOpenOption;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -30,9 +30,13 @@ import java.util.concurrent.CompletableFuture;
 /// Appends to a durable journal of one or more members on one disk: commands of about 256 bytes, by
 /// how many share one entry and so one sync. After each case, the same bytes are written and synced
 /// without a journal: what the disk gives at that moment.
+///
+/// Every command submits another job. With `jobs=sweep` they differ in their names and a label,
+/// with `jobs=mixed` neighbours have other users too, so that each is written whole. The label is
+/// as long as makes 256 bytes a command on disk either way.
 final class JournalBenchmark implements Benchmark {
 
-    private static final int WARMUP = 5_000;
+    private static final int COMMAND_BYTES = 256;
     private static final long PLAIN_NANOS = 1_000_000_000L;
 
     @Override
@@ -48,10 +52,12 @@ final class JournalBenchmark implements Benchmark {
     @Override
     public SortedMap<String, String> defaults() {
         SortedMap<String, String> defaults = new TreeMap<>();
-        defaults.put("batch", "1,16,256,4096");
+        defaults.put("batch", "1,16,256,1000");
+        defaults.put("jobs", "sweep");
+        defaults.put("warmUp", "200000");
         defaults.put("commands", "200000");
         defaults.put("entries", "2000");
-        defaults.put("inFlight", "8");
+        defaults.put("inFlight", "4");
         defaults.put("members", "1");
         defaults.put("directory", "");
         return defaults;
@@ -59,6 +65,11 @@ final class JournalBenchmark implements Benchmark {
 
     @Override
     public BenchResult run(Parameters parameters) throws IOException, InterruptedException {
+        String jobs = parameters.text("jobs");
+        if (!List.of("sweep", "mixed").contains(jobs)) {
+            throw new IllegalArgumentException("jobs: expected sweep or mixed, found " + jobs);
+        }
+        int users = jobs.equals("sweep") ? 1 : 2;
         String where = parameters.text("directory");
         Path folder =
                 where.isEmpty()
@@ -70,9 +81,13 @@ final class JournalBenchmark implements Benchmark {
         double cpu = 0;
         try (Members members = new Members(folder, parameters.whole("members"))) {
             RatisJournal journal = members.leader();
-            Command command = command();
-            append(journal, command, 64, WARMUP / 64, 8);
+            journal.append(
+                            List.of(new Command.RaiseFeatureLevel(0, FeatureLevel.NEWEST)),
+                            new long[1])
+                    .join();
+            append(journal, submissions(16, users), parameters.whole("warmUp") / 16, 32);
             for (int batch : parameters.wholes("batch")) {
+                List<Command> entry = submissions(batch, users);
                 int entries =
                         Math.max(
                                 1,
@@ -81,13 +96,12 @@ final class JournalBenchmark implements Benchmark {
                                         parameters.whole("commands") / batch));
                 double cpuBefore = LiveCluster.ownCpuSeconds();
                 long start = System.nanoTime();
-                double[] millis =
-                        append(journal, command, batch, entries, parameters.whole("inFlight"));
+                double[] millis = append(journal, entry, entries, parameters.whole("inFlight"));
                 double seconds = (System.nanoTime() - start) / 1e9;
                 double used = LiveCluster.ownCpuSeconds() - cpuBefore;
                 long commands = (long) entries * batch;
                 rate = commands / used;
-                double plain = plain(folder, command, batch);
+                double plain = plain(folder, entry);
                 wall += seconds;
                 cpu += used;
                 rows.add(
@@ -120,9 +134,8 @@ final class JournalBenchmark implements Benchmark {
 
     /// {@return how long each append took, sorted}
     private static double[] append(
-            RatisJournal journal, Command command, int batch, int entries, int inFlight) {
-        List<Command> commands = Collections.nCopies(batch, command);
-        long[] requestIds = new long[batch];
+            RatisJournal journal, List<Command> commands, int entries, int inFlight) {
+        long[] requestIds = new long[commands.size()];
         double[] millis = new double[entries];
         ArrayDeque<CompletableFuture<?>> open = new ArrayDeque<>();
         for (int i = 0; i < entries; i++) {
@@ -141,9 +154,8 @@ final class JournalBenchmark implements Benchmark {
     }
 
     /// {@return commands a second when their bytes are appended to a file, with one sync a batch}
-    private static double plain(Path folder, Command command, int batch) throws IOException {
-        ByteBuffer bytes =
-                ByteBuffer.wrap(CommandCodec.encode(Collections.nCopies(batch, command)));
+    private static double plain(Path folder, List<Command> entry) throws IOException {
+        ByteBuffer bytes = ByteBuffer.wrap(CommandCodec.encode(entry));
         Path file = folder.resolve("plain");
         int count = 0;
         long start = System.nanoTime();
@@ -157,7 +169,7 @@ final class JournalBenchmark implements Benchmark {
         }
         double seconds = (System.nanoTime() - start) / 1e9;
         Files.delete(file);
-        return count * (double) batch / seconds;
+        return count * (double) entry.size() / seconds;
     }
 
     /// Members of one journal, all in this process.
@@ -201,12 +213,21 @@ final class JournalBenchmark implements Benchmark {
         }
     }
 
-    private static Command command() {
-        JobSpec spec = JobSpec.named("bench");
-        Command bare = new Command.SubmitJob(1_790_000_000_000L, spec, Optional.empty());
-        int missing = Math.max(1, 256 - CommandCodec.encode(bare).length - 12);
-        TreeMap<String, String> labels = new TreeMap<>(Map.of("pad", "x".repeat(missing)));
-        return new Command.SubmitJob(1_790_000_000_000L, spec.withLabels(labels), Optional.empty());
+    private static List<Command> submissions(int count, int users) {
+        int bare = CommandCodec.encode(submissions(count, users, 0)).length / count;
+        return submissions(count, users, COMMAND_BYTES - bare);
+    }
+
+    private static List<Command> submissions(int count, int users, int padding) {
+        List<Command> commands = new ArrayList<>();
+        for (int i = 0; i < count; i++) {
+            JobSpec job =
+                    JobSpec.named("bench-" + i)
+                            .withUser("user" + i % users)
+                            .withLabels(new TreeMap<>(Map.of("pad", i + "x".repeat(padding))));
+            commands.add(new Command.SubmitJob(1_790_000_000_000L, job, Optional.empty()));
+        }
+        return commands;
     }
 
     /// Takes what is committed and keeps nothing.

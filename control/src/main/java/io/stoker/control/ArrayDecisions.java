@@ -61,7 +61,7 @@ final class ArrayDecisions {
     /// {@return the refusal of conditions by index on what has no such indices}
     static Optional<Rejection> mismatch(
             ClusterState state, Optional<ArrayRules> own, DependencyRules rules) {
-        for (Condition condition : rules.conditions()) {
+        for (Condition condition : distinct(rules)) {
             if (condition.kind() != Kind.AFTERCORR) {
                 continue;
             }
@@ -77,6 +77,12 @@ final class ArrayDecisions {
             }
         }
         return Optional.empty();
+    }
+
+    private static List<Condition> distinct(DependencyRules rules) {
+        return rules.conditions().size() < 2
+                ? rules.conditions()
+                : rules.conditions().stream().distinct().toList();
     }
 
     /// Ends an array: its tasks with records one by one, the rest with it.
@@ -230,7 +236,7 @@ final class ArrayDecisions {
         if (array == null || array.tasks == null) {
             return;
         }
-        for (Condition condition : array.spec.dependencies().conditions()) {
+        for (Condition condition : distinct(array.spec.dependencies())) {
             Job other = state.jobs.get(condition.jobId());
             if (condition.kind() == Kind.AFTERCORR && other != null && other.tasks != null) {
                 ArrayProgress theirs = other.tasks;

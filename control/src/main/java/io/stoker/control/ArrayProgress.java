@@ -21,8 +21,11 @@ final class ArrayProgress implements WaitingTasks {
     final ArrayRules rules;
     final long arrayId;
     private final int size;
-    private final BitSet left;
-    private final BitSet ended;
+
+    /// Both are let go of once all tasks have ended.
+    private BitSet left;
+
+    private BitSet ended;
     private final BitSet succeeded;
     private final int[] ends;
     private int leftCount;
@@ -57,12 +60,13 @@ final class ArrayProgress implements WaitingTasks {
         this.rules = rules;
         this.arrayId = arrayId;
         this.size = rules.count();
-        this.left = image.left().toBits();
-        this.ended = image.ended().toBits();
+        this.leftCount = image.left().size();
+        this.endedCount = image.ended().size();
+        this.left = allEnded() ? new BitSet(0) : image.left().toBits();
+        this.ended = allEnded() ? new BitSet(0) : image.ended().toBits();
         this.succeeded = image.succeeded().toBits();
         this.ends = image.ends().stream().mapToInt(Integer::intValue).toArray();
-        this.leftCount = left.cardinality();
-        this.endedCount = ended.cardinality();
+
         this.begun = image.begun();
         this.allBegunAt = image.allBegunAt();
         this.account = image.account();
@@ -81,12 +85,12 @@ final class ArrayProgress implements WaitingTasks {
     @Override
     public long first(long atLeast) {
         int place = left.nextClearBit((int) Math.max(from, atLeast - arrayId - 1));
-        return place < size ? ArrayTask.numberOf(arrayId, place) : 0;
+        return place < size && !allEnded() ? ArrayTask.numberOf(arrayId, place) : 0;
     }
 
     /// {@return whether the task at this place has no record of its own and has not ended}
     boolean waits(int place) {
-        return place >= 0 && place < size && !left.get(place);
+        return place >= 0 && place < size && !allEnded() && !left.get(place);
     }
 
     boolean allEnded() {
@@ -98,7 +102,7 @@ final class ArrayProgress implements WaitingTasks {
     }
 
     boolean hasEnded(int place) {
-        return place >= 0 && ended.get(place);
+        return place >= 0 && (allEnded() ? place < size : ended.get(place));
     }
 
     int endedIn(JobState state) {
@@ -127,12 +131,17 @@ final class ArrayProgress implements WaitingTasks {
     /// All tasks that wait end with the array.
     void endRest(JobState state) {
         int rest = count();
-        BitSet waiting = (BitSet) left.clone();
-        waiting.flip(0, size);
-        ended.or(waiting);
-        left.set(0, size);
         leftCount = size;
         endedCount += rest;
+        if (allEnded()) {
+            left = new BitSet(0);
+            ended = new BitSet(0);
+        } else {
+            BitSet waiting = (BitSet) left.clone();
+            waiting.flip(0, size);
+            ended.or(waiting);
+            left.set(0, size);
+        }
         begun += rest;
         ends[state.ordinal()] += rest;
         from = size;
@@ -156,8 +165,8 @@ final class ArrayProgress implements WaitingTasks {
         List<Integer> counts = new ArrayList<>(ends.length);
         Arrays.stream(ends).forEach(counts::add);
         return new ArrayImage(
-                Places.of(left),
-                Places.of(ended),
+                allEnded() ? Places.first(size) : Places.of(left),
+                allEnded() ? Places.first(size) : Places.of(ended),
                 Places.of(succeeded),
                 counts,
                 running,

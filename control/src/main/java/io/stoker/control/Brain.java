@@ -72,6 +72,8 @@ public final class Brain {
     /// @param input what happened
     /// @param effects is told what to do, in order
     /// @throws Invariant.Violation for a bug of ours; the replica must stop
+    /// @throws PlanningFailure for one in a scheduling cycle; the replica may go on with a new
+    ///   brain
     public void step(long now, Input input, Consumer<Effect> effects) {
         out.effects = effects;
         switch (input) {
@@ -105,6 +107,7 @@ public final class Brain {
                 wakeAskedFor = Long.MAX_VALUE;
                 loops.forEach(loop -> loop.lead(now, state(), out));
             }
+            case Input.PausePlanning p -> scheduling.pause(p.untilAt());
             case Input.Follow() -> leading = false;
             case Input.PlanNow() -> {
                 if (leading) {

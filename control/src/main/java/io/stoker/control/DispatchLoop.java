@@ -189,6 +189,7 @@ final class DispatchLoop implements Loop {
             Attempt attempt = job == null ? null : job.attemptOf(each.epoch());
             boolean ours =
                     attempt != null
+                            && each.rank() >= 0
                             && each.rank() < attempt.workers.size()
                             && attempt.workers.get(each.rank()).holding
                             && attempt.workers.get(each.rank()).allocation.nodeId() == nodeId;

@@ -44,6 +44,9 @@ public sealed interface Input {
     /// Somebody wants a scheduling cycle although nothing changed.
     record PlanNow() implements Input {}
 
+    /// No scheduling cycle before this time, epoch milliseconds; all else goes on. Soft.
+    record PausePlanning(long untilAt) implements Input {}
+
     /// This replica leads from now on: its loops act.
     ///
     /// @param term in which it was elected: a later leader has a higher one

@@ -24,6 +24,7 @@ final class SchedulingLoop implements Loop {
     private final BrainConfig config;
     private boolean dirty;
     private int plansInFlight;
+    private long pausedUntil;
 
     /// The first tick, the last one that was, and the next one that was asked for.
     private long firstTickAt;
@@ -168,25 +169,23 @@ final class SchedulingLoop implements Loop {
             dirty |= state.policy.elastic();
             pauseOverAt = Long.MAX_VALUE;
         }
-        if (dirty && plansInFlight == 0) {
+        if (now < pausedUntil) {
+            actions.wakeAt(pausedUntil);
+        } else if (dirty && plansInFlight == 0) {
             dirty = false;
-            CyclePlan cycle =
-                    Planner.plan(
-                            state.scheduling,
-                            state.policy,
-                            state::queuePaused,
-                            now,
-                            config.mostPlacementsPerPlan());
-            if (!cycle.plan().isEmpty()) {
+            CyclePlan cycle = plan(now, state);
+            Plan plan = PlanSize.cut(cycle.plan(), PlanSize.MOST_PLACES);
+            if (!plan.isEmpty()) {
                 plansInFlight++;
                 dirty =
-                        cycle.plan().placements().size() >= config.mostPlacementsPerPlan()
-                                || takesKeptPlace(state, cycle.plan());
-                actions.propose(new Command.CommitPlan(now, cycle.plan()));
+                        plan != cycle.plan()
+                                || plan.placements().size() >= config.mostPlacementsPerPlan()
+                                || takesKeptPlace(state, plan);
+                actions.propose(new Command.CommitPlan(now, plan));
             }
             againAt = cycle.againAt();
             stirred = false;
-            leftWaiting = state.pendingCount() > cycle.plan().placements().size();
+            leftWaiting = state.pendingCount() > plan.placements().size();
             stillUntil =
                     config.plansUnasked() || !leftWaiting
                             ? now
@@ -207,9 +206,25 @@ final class SchedulingLoop implements Loop {
         askForTick(now, state, actions);
     }
 
+    private CyclePlan plan(long now, ClusterState state) {
+        try {
+            return Planner.plan(
+                    state.scheduling,
+                    state.policy,
+                    state::queuePaused,
+                    now,
+                    config.mostPlacementsPerPlan());
+        } catch (RuntimeException bug) {
+            throw new PlanningFailure(bug);
+        }
+    }
+
+    void pause(long untilAt) {
+        pausedUntil = untilAt;
+    }
+
     // Nodes that close let nothing start, but they change why jobs wait. No default branch: whoever
-    // adds
-    // an event decides here.
+    // adds an event decides here.
     private static boolean callsForACycle(Event event) {
         return switch (event) {
             case Event.JobSubmitted _,

@@ -171,4 +171,12 @@ final class CronRuleTest {
         long at = new CronRule(rule, zone).nextAfter(Instant.parse(after).toEpochMilli());
         return Instant.ofEpochMilli(at).toString();
     }
+
+    @Test
+    void aDayThatMustBeASundayMayBeManyYearsAway() {
+        long first = Instant.parse("2026-12-27T00:00:00Z").toEpochMilli();
+
+        assertThat(Instant.ofEpochMilli(CronRule.utc("0 0 27 12 */7").nextAfter(first)))
+                .isEqualTo("2037-12-27T00:00:00Z");
+    }
 }

@@ -94,7 +94,7 @@ public record ArrayRules(List<Range> ranges, int throttle) {
     }
 
     /// {@return the least index of this array that the other has not, -1 when it has all} Costs one
-    /// look at each index.
+    /// look at each range of both.
     public int firstNotIn(ArrayRules other) {
         int at = 0;
         for (Range range : ranges) {
@@ -107,6 +107,12 @@ public record ArrayRules(List<Range> ranges, int throttle) {
                         || (index - other.ranges.get(at).first()) % other.ranges.get(at).step()
                                 != 0) {
                     return (int) index;
+                }
+                // With a step that fits, all others in that range are there; else the next one is
+                // not.
+                Range theirs = other.ranges.get(at);
+                if (range.step() % theirs.step() == 0) {
+                    index += (theirs.last() - index) / range.step() * range.step();
                 }
             }
         }

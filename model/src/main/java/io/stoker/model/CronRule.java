@@ -29,8 +29,8 @@ public record CronRule(String expression, String zone) {
     /// The zone of a rule that names none.
     public static final String DEFAULT_ZONE = "UTC";
 
-    // 29 February is at most eight years away (1896 to 1904, 2096 to 2104).
-    private static final int MOST_DAYS = 9 * 366;
+    // 29 February on a given weekday is at most forty years away (2088 to 2128).
+    private static final int MOST_DAYS = 41 * 366;
 
     /// @throws IllegalArgumentException that names the field, what was found and the way out
     public CronRule {

@@ -12,8 +12,12 @@ public final class FeatureLevel {
     /// Everything up to the first version that knew of levels.
     public static final int FIRST = 1;
 
+    /// Of jobs that are submitted one after the other, the journal holds what differs. Snapshots
+    /// hold once what the tasks of an array have in common.
+    public static final int SIMILAR_JOBS = 2;
+
     /// The newest level that this version understands.
-    public static final int NEWEST = 1;
+    public static final int NEWEST = SIMILAR_JOBS;
 
     private FeatureLevel() {}
 }

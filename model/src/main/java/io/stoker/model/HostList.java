@@ -11,6 +11,7 @@ public final class HostList {
     private static final int MOST_NAMES = 100_000;
 
     private static final int MOST_DIGITS = 9;
+    private static final int LONGEST_NAME = 128;
 
     /// Most brackets in one name: `rack[1-2]n[1-8]` has two.
     private static final int MOST_BRACKETS = 16;
@@ -110,6 +111,11 @@ public final class HostList {
             throw malformed(one);
         }
         int close = one.indexOf(']');
+        if (one.replaceAll("\\[[^]]*]", "").length() > LONGEST_NAME) {
+            throw new IllegalArgumentException(
+                    "nodes: expected names of at most %d characters, found longer ones"
+                            .formatted(LONGEST_NAME));
+        }
         String prefix = one.substring(0, open);
         List<String> rest = new ArrayList<>();
         expand(one.substring(close + 1), rest);

@@ -2,14 +2,17 @@ package io.stoker.model;
 
 import java.util.AbstractMap;
 import java.util.AbstractSet;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.Iterator;
+import java.util.List;
 import java.util.Map;
 import java.util.NoSuchElementException;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /// Texts by name, in name order, which never change: environments, labels, parameters.
@@ -48,6 +51,46 @@ final class Texts extends AbstractMap<String, String> implements SortedMap<Strin
             pairs[at++] = entry.getValue();
         }
         return new Texts(pairs);
+    }
+
+    /// Adds the values of a map to a list, in name order.
+    static void addValues(SortedMap<String, String> map, List<String> values) {
+        String[] pairs = ((Texts) from(map)).pairs;
+        for (int at = 1; at < pairs.length; at += 2) {
+            values.add(pairs[at]);
+        }
+    }
+
+    /// {@return the same names, each with what `change` makes of its value, asked in name order;
+    /// the same map when it hands every value back}
+    static SortedMap<String, String> map(
+            SortedMap<String, String> map, UnaryOperator<String> change) {
+        Texts texts = (Texts) from(map);
+        String[] changed = texts.pairs;
+        for (int at = 1; at < changed.length; at += 2) {
+            String value = change.apply(changed[at]);
+            if (!value.equals(changed[at])) {
+                changed = changed == texts.pairs ? changed.clone() : changed;
+                changed[at] = value;
+            }
+        }
+        return changed == texts.pairs ? texts : new Texts(changed);
+    }
+
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof Texts texts
+                ? Arrays.equals(pairs, texts.pairs)
+                : super.equals(other);
+    }
+
+    @Override
+    public int hashCode() {
+        int sum = 0;
+        for (int at = 0; at < pairs.length; at += 2) {
+            sum += pairs[at].hashCode() ^ pairs[at + 1].hashCode();
+        }
+        return sum;
     }
 
     private static Map<String, String> inNameOrder(Map<String, String> map) {

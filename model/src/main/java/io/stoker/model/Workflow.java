@@ -63,6 +63,12 @@ public record Workflow(String name, List<Step> steps) {
                         "task_id: expected one of its own for each job, found %s twice"
                                 .formatted(job.externalId().get()));
             }
+            int conditions = steps.get(i).needs().size() + job.dependencies().conditions().size();
+            if (conditions > DependencyRules.MAX_CONDITIONS) {
+                throw new IllegalArgumentException(
+                        "needs: expected at most %d needs and dependencies together, found %d in %s"
+                                .formatted(DependencyRules.MAX_CONDITIONS, conditions, job.name()));
+            }
             for (Need need : steps.get(i).needs()) {
                 if (need.kind() == DependencyRules.Kind.SINGLETON
                         || need.step() < 0

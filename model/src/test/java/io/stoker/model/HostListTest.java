@@ -54,4 +54,10 @@ class HostListTest {
     void refusesANameWithBracketsWithoutEnd() {
         refusesWhatIsNoList("a" + "[1]".repeat(50_000));
     }
+
+    @Test
+    void aLongNameIsNotMultiplied() {
+        assertThatThrownBy(() -> HostList.names("x".repeat(129) + "[1-99999]"))
+                .hasMessageContaining("at most 128 characters");
+    }
 }

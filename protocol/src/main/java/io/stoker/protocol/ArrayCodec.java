@@ -3,10 +3,12 @@ package io.stoker.protocol;
 import io.stoker.model.ArrayImage;
 import io.stoker.model.ArrayRules;
 import io.stoker.model.ArrayTask;
+import io.stoker.model.FeatureLevel;
 import io.stoker.model.Places;
 import io.stoker.protocol.proto.ArrayProgressRecord;
 import io.stoker.protocol.proto.ArrayRange;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 
 /// Arrays and their tasks, both ways.
@@ -56,7 +58,7 @@ final class ArrayCodec {
                 message.getThrottle());
     }
 
-    static ArrayProgressRecord encode(ArrayImage image) {
+    static ArrayProgressRecord encode(ArrayImage image, int featureLevel) {
         ArrayProgressRecord.Builder record =
                 ArrayProgressRecord.newBuilder()
                         .addAllEnds(image.ends())
@@ -64,11 +66,14 @@ final class ArrayCodec {
                         .setBegun(image.begun())
                         .setAllBegunAt(image.allBegunAt())
                         .setAccount(ImageCodec.encode(image.account()));
-        for (long word : image.left().words()) {
-            record.addLeft(word);
-        }
-        for (long word : image.ended().words()) {
-            record.addEnded(word);
+        Places all = Places.first(image.ended().size());
+        if (featureLevel >= FeatureLevel.SIMILAR_JOBS
+                && image.left().equals(all)
+                && image.ended().equals(all)) {
+            record.setAllEnded(all.size());
+        } else {
+            Arrays.stream(image.left().words()).forEach(record::addLeft);
+            Arrays.stream(image.ended().words()).forEach(record::addEnded);
         }
         for (long word : image.succeeded().words()) {
             record.addSucceeded(word);
@@ -77,9 +82,10 @@ final class ArrayCodec {
     }
 
     static ArrayImage decode(ArrayProgressRecord record) throws MalformedException {
+        int all = record.getAllEnded();
         return new ArrayImage(
-                places(record.getLeftList()),
-                places(record.getEndedList()),
+                all > 0 ? Places.first(all) : places(record.getLeftList()),
+                all > 0 ? Places.first(all) : places(record.getEndedList()),
                 places(record.getSucceededList()),
                 record.getEndsList(),
                 record.getRunning(),

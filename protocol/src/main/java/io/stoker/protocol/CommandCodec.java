@@ -7,6 +7,7 @@ import io.stoker.model.NodeSpec;
 import io.stoker.model.RunningWorker;
 import io.stoker.protocol.proto.BatchRecord;
 import io.stoker.protocol.proto.CommandRecord;
+import io.stoker.protocol.proto.SimilarJobsRecord;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,16 +21,39 @@ public final class CommandCodec {
 
     private CommandCodec() {}
 
-    /// {@return the batch as bytes; equal batches give equal bytes}
+    /// {@return the batch as bytes, for members of this version}
     ///
     /// @throws IllegalArgumentException when it would exceed [#MAX_BATCH_BYTES]
     public static byte[] encode(List<Command> commands) {
+        return encode(commands, FeatureLevel.NEWEST);
+    }
+
+    /// {@return the batch as bytes; equal batches give equal bytes}
+    ///
+    /// @param understood the feature level of the oldest member that will read it
+    /// @throws IllegalArgumentException when it would exceed [#MAX_BATCH_BYTES]
+    public static byte[] encode(List<Command> commands, int understood) {
         var batch = BatchRecord.newBuilder().setFormat(level(commands));
-        for (Command command : commands) {
-            batch.addCommands(record(command));
+        for (int next = 0; next < commands.size(); ) {
+            Command command = commands.get(next++);
+            CommandRecord record = record(command);
+            if (understood >= FeatureLevel.SIMILAR_JOBS
+                    && command instanceof Command.SubmitJob first) {
+                SimilarJobsRecord similar = SimilarJobs.encode(first, commands, next);
+                if (similar.getChangesCount() > 0) {
+                    record =
+                            record.toBuilder()
+                                    .setSubmitJob(
+                                            record.getSubmitJob().toBuilder().setSimilar(similar))
+                                    .build();
+                    batch.setFormat(Math.max(batch.getFormat(), FeatureLevel.SIMILAR_JOBS));
+                    next += similar.getChangesCount();
+                }
+            }
+            batch.addCommands(record);
         }
         BatchRecord message = batch.build();
-        if (message.getSerializedSize() > MAX_BATCH_BYTES) {
+        if (Integer.toUnsignedLong(message.getSerializedSize()) > MAX_BATCH_BYTES) {
             throw new IllegalArgumentException(
                     "journal entry: expected at most %d bytes, found %d in %d commands"
                             .formatted(
@@ -47,11 +71,6 @@ public final class CommandCodec {
     /// {@return one command as bytes, without the frame of a batch}
     public static byte[] encode(Command command) {
         return record(command).toByteArray();
-    }
-
-    /// {@return bytes that one command takes in a batch, about}
-    public static int sizeBytes(Command command) {
-        return record(command).getSerializedSize() + 4;
     }
 
     /// {@return the batch in these bytes}
@@ -81,7 +100,12 @@ public final class CommandCodec {
         JobSeries jobs = new JobSeries();
         for (CommandRecord record : batch.getCommandsList()) {
             try {
-                commands.add(command(record, jobs));
+                Command command = command(record, jobs);
+                commands.add(command);
+                if (command instanceof Command.SubmitJob first
+                        && record.getSubmitJob().hasSimilar()) {
+                    SimilarJobs.decode(first, record.getSubmitJob().getSimilar(), commands);
+                }
             } catch (MalformedException inner) {
                 throw inner.within(
                         "commands[%d].%s".formatted(commands.size(), record.getCommandCase()));

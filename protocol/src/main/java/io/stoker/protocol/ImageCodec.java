@@ -34,7 +34,7 @@ final class ImageCodec {
 
     private ImageCodec() {}
 
-    static JobRecord encode(JobImage job) {
+    static JobRecord encode(JobImage job, int featureLevel) {
         var record =
                 JobRecord.newBuilder()
                         .setId(job.id())
@@ -58,7 +58,7 @@ final class ImageCodec {
             record.addClaim(WordsCodec.encode(worker));
         }
         job.cause().ifPresent(cause -> record.setCause(RecordCodec.encode(cause)));
-        job.tasks().ifPresent(tasks -> record.setTasks(ArrayCodec.encode(tasks)));
+        job.tasks().ifPresent(tasks -> record.setTasks(ArrayCodec.encode(tasks, featureLevel)));
         job.promise().ifPresent(promise -> record.setPromise(encode(promise)));
         if (!job.checkpoints().equals(Checkpoints.NONE)) {
             record.setCheckpoints(CheckpointCodec.encode(job.checkpoints()));

@@ -41,7 +41,6 @@ import java.util.zip.CRC32C;
 /// The last piece holds a checksum over all others.
 public final class SnapshotCodec {
 
-    private static final int MAX_PIECE_BYTES = 64 << 20;
     private static final int FINISHED_PER_PIECE = 4_096;
 
     private SnapshotCodec() {}
@@ -50,8 +49,12 @@ public final class SnapshotCodec {
     public static void write(StateImage image, OutputStream out) throws IOException {
         Writer writer = new Writer(out);
         writer.put(PieceRecord.newBuilder().setHeader(header(image)));
+        TaskPrograms programs = new TaskPrograms();
+        boolean shortens = image.featureLevel() >= FeatureLevel.SIMILAR_JOBS;
         for (JobImage job : image.jobs()) {
-            writer.put(PieceRecord.newBuilder().setJob(ImageCodec.encode(job)));
+            var record = ImageCodec.encode(job, image.featureLevel());
+            writer.put(
+                    PieceRecord.newBuilder().setJob(shortens ? programs.shorten(record) : record));
         }
         for (NodeImage node : image.nodes()) {
             writer.put(PieceRecord.newBuilder().setNode(ImageCodec.encode(node)));
@@ -257,11 +260,10 @@ public final class SnapshotCodec {
                     break;
                 }
             }
-            if (size < 0 || size > MAX_PIECE_BYTES) {
-                throw new MalformedException(
-                        where,
-                        "expected a piece of at most %d bytes, found %d"
-                                .formatted(MAX_PIECE_BYTES, size));
+            // Whatever was written must be read. A wrong size costs no more memory than the file
+            // has bytes.
+            if (size < 0) {
+                throw new MalformedException(where, "expected the size of a piece, found " + size);
             }
             return size;
         }
@@ -272,6 +274,7 @@ public final class SnapshotCodec {
 
         private final List<HeaderRecord> headers = new ArrayList<>(1);
         private final JobSeries series = new JobSeries();
+        private final TaskPrograms programs = new TaskPrograms();
         private final List<JobImage> jobs = new ArrayList<>();
         private final List<NodeImage> nodes = new ArrayList<>();
         private final List<QueueSpec> queues = new ArrayList<>();
@@ -291,7 +294,7 @@ public final class SnapshotCodec {
             }
             switch (piece.getPieceCase()) {
                 case HEADER -> headers.add(known(piece.getHeader()));
-                case JOB -> jobs.add(ImageCodec.decode(piece.getJob(), series));
+                case JOB -> jobs.add(ImageCodec.decode(programs.complete(piece.getJob()), series));
                 case NODE -> nodes.add(ImageCodec.decode(piece.getNode()));
                 case QUEUE -> queues.add(RecordCodec.decode(piece.getQueue()));
                 case FAULT -> faults.add(ImageCodec.decode(piece.getFault()));

@@ -131,7 +131,7 @@ class CommandCodecTest {
     @Test
     void refusesABatchOfANewerVersion() {
         assertMalformed(
-                BatchRecord.newBuilder().setFormat(2), "batch.format: expected 1 to 1, found 2");
+                BatchRecord.newBuilder().setFormat(99), "batch.format: expected 1 to 2, found 99");
     }
 
     @Test

@@ -24,10 +24,13 @@ final class CommonLevel {
     private static final Logger LOG = LoggerFactory.getLogger(CommonLevel.class);
 
     private final RaftServer.Division division;
+    private final int own;
     private final Parameters parameters;
 
+    /// @param own the newest level that this member understands
     /// @param parameters how members speak to each other
-    CommonLevel(RaftServer.Division division, Parameters parameters) {
+    CommonLevel(RaftServer.Division division, int own, Parameters parameters) {
+        this.own = own;
         this.division = division;
         this.parameters = parameters;
     }
@@ -35,7 +38,10 @@ final class CommonLevel {
     /// {@return the newest level that all members understand; empty when one of them is silent}
     OptionalInt ask() {
         Collection<RaftPeer> members = division.getRaftConf().getAllPeers();
-        int common = Integer.MAX_VALUE;
+        if (members.size() == 1) {
+            return OptionalInt.of(own);
+        }
+        int common = own;
         try (RaftClient client = client(members)) {
             for (RaftPeer member : members) {
                 Message answer =

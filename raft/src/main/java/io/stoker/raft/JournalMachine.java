@@ -98,6 +98,11 @@ final class JournalMachine extends BaseStateMachine {
         term = source;
     }
 
+    /// {@return the newest feature level of this program}
+    int understands() {
+        return understands;
+    }
+
     /// {@return whether this member leads and understands more than the cluster uses}
     boolean mayRaise() {
         return leading() && understands > featureLevel;
@@ -177,9 +182,9 @@ final class JournalMachine extends BaseStateMachine {
         if (failure.isPresent()) {
             return CompletableFuture.failedFuture(failure.get());
         }
-        List<Command> batch;
+        List<Command> batch = proposals.readBack(entry.getStateMachineLogEntry());
         try {
-            batch = commandsOf(entry);
+            batch = batch.isEmpty() ? commandsOf(entry) : batch;
         } catch (JournalException unreadable) {
             return fail(unreadable);
         }

@@ -1,5 +1,7 @@
 package io.stoker.raft;
 
+import io.stoker.model.Command;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -33,8 +35,10 @@ final class Proposals {
     }
 
     /// Notes a batch.
-    Proposal add(long[] requestIds) {
-        Proposal proposal = new Proposal(nextCall.getAndIncrement(), requestIds);
+    ///
+    /// @param readBack its commands as they were read from its bytes; none when they were not
+    Proposal add(List<Command> readBack, long[] requestIds) {
+        Proposal proposal = new Proposal(nextCall.getAndIncrement(), readBack, requestIds);
         open.put(proposal.call, proposal);
         return proposal;
     }
@@ -47,6 +51,15 @@ final class Proposals {
         }
     }
 
+    /// {@return the commands of an entry if this process has read them already, else none}
+    List<Command> readBack(StateMachineLogEntryProto entry) {
+        Proposal own =
+                entry.getClientId().equals(client.toByteString())
+                        ? open.get(entry.getCallId())
+                        : null;
+        return own == null ? List.of() : own.readBack;
+    }
+
     /// {@return the proposal that became `entry`, or one that nobody waits for}
     Proposal take(StateMachineLogEntryProto entry, int batchSize) {
         if (entry.getClientId().equals(client.toByteString())) {
@@ -55,7 +68,7 @@ final class Proposals {
                 return own;
             }
         }
-        return new Proposal(0, new long[batchSize]);
+        return new Proposal(0, List.of(), new long[batchSize]);
     }
 
     /// The first entry of a term was committed: whatever an older term left open is in no log.
@@ -101,14 +114,16 @@ final class Proposals {
     static final class Proposal {
 
         private final long call;
+        private final List<Command> readBack;
         private final long[] requestIds;
         private final CompletableFuture<Long> committed = new CompletableFuture<>();
 
         /// In which term it went into this member's log; 0 while it has not.
         private volatile long term;
 
-        private Proposal(long call, long[] requestIds) {
+        private Proposal(long call, List<Command> readBack, long[] requestIds) {
             this.call = call;
+            this.readBack = readBack;
             this.requestIds = requestIds;
         }
 

@@ -4,6 +4,7 @@ import io.stoker.model.Command;
 import io.stoker.model.FeatureLevel;
 import io.stoker.model.StateImage;
 import io.stoker.protocol.CommandCodec;
+import io.stoker.protocol.MalformedException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
@@ -89,6 +90,7 @@ public final class RatisJournal implements AutoCloseable {
                         machine,
                         new CommonLevel(
                                 division,
+                                machine.understands(),
                                 RatisSettings.parameters(
                                         config, GrpcServices.Customizer.getDefaultInstance())),
                         loss);
@@ -243,7 +245,7 @@ public final class RatisJournal implements AutoCloseable {
     ///   committed, just after it was handed to the listener, even if another member leads by then;
     ///   fails with [JournalException], which says whether the batch may still be committed
     /// @throws IllegalArgumentException when the batch is empty or takes more than
-    ///   [CommandCodec#MAX_BATCH_BYTES] bytes
+    ///   [CommandCodec#MAX_BATCH_BYTES] bytes, or when it cannot be read back from them
     public CompletableFuture<Long> append(List<Command> commands, long[] requestIds) {
         if (commands.isEmpty() || commands.size() != requestIds.length) {
             throw new IllegalArgumentException(
@@ -257,16 +259,37 @@ public final class RatisJournal implements AutoCloseable {
                             "a command needs feature level %d, but not every controller understands it; upgrade them all first"
                                     .formatted(level)));
         }
-        return append(CommandCodec.encode(commands), requestIds);
+        byte[] bytes = CommandCodec.encode(commands, machine.featureLevel());
+        // An entry that cannot be read would stop every member, and again at each start.
+        try {
+            return append(bytes, CommandCodec.decode(bytes), requestIds);
+        } catch (MalformedException unreadable) {
+            throw new IllegalArgumentException(
+                    "journal entry: cannot be kept as it is: " + unreadable.getMessage(),
+                    unreadable);
+        }
+    }
+
+    /// A single member need ask nobody: its listener is told at once when it [understands
+    /// more][JournalListener#understood] than the state uses.
+    public void offerLevelIfAlone() {
+        if (division.getRaftConf().getAllPeers().size() == 1) {
+            machine.offer(machine.understands());
+        }
     }
 
     /// Appends an entry as it is.
     CompletableFuture<Long> append(byte[] bytes, long[] requestIds) {
+        return append(bytes, List.of(), requestIds);
+    }
+
+    private CompletableFuture<Long> append(
+            byte[] bytes, List<Command> readBack, long[] requestIds) {
         Optional<JournalException> failure = machine.failure();
         if (failure.isPresent()) {
             return CompletableFuture.failedFuture(failure.get());
         }
-        Proposals.Proposal proposal = proposals.add(requestIds);
+        Proposals.Proposal proposal = proposals.add(readBack, requestIds);
         RaftClientRequest request =
                 RaftClientRequest.newBuilder()
                         .setClientId(proposals.client())

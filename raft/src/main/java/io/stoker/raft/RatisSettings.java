@@ -98,8 +98,9 @@ final class RatisSettings {
                 properties, SizeInBytes.valueOf(entry.getSize() + (2 << 20)));
         RaftServerConfigKeys.Log.setSegmentSizeMax(
                 properties, SizeInBytes.valueOf(config.limits().segmentBytes()));
+        // The entry that makes the file grow waits for the zeros: 20 ms at 4 MiB, 6 ms at 1 MiB.
         RaftServerConfigKeys.Log.setPreallocatedSize(
-                properties, SizeInBytes.valueOf(Math.min(4 << 20, config.limits().segmentBytes())));
+                properties, SizeInBytes.valueOf(Math.min(1 << 20, config.limits().segmentBytes())));
         RaftServerConfigKeys.Log.setSegmentCacheNumMax(properties, 2);
         RaftServerConfigKeys.Log.setSegmentCacheSizeMax(properties, SizeInBytes.valueOf(16 << 20));
         // A write is acknowledged after its own fdatasync, never before.

@@ -2,6 +2,7 @@ package io.stoker.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.List;
 import org.apache.ratis.proto.RaftProtos.StateMachineLogEntryProto;
 import org.junit.jupiter.api.Test;
 
@@ -10,7 +11,7 @@ class ProposalsTest {
     private static final JournalException LOST = new JournalException("the lead was lost");
 
     private final Proposals proposals = new Proposals();
-    private final Proposals.Proposal proposal = proposals.add(new long[] {7});
+    private final Proposals.Proposal proposal = proposals.add(List.of(), new long[] {7});
 
     @Test
     void refusesAtOnceWhatNeverGotIntoTheLog() {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.stoker.model.Command;
+import io.stoker.model.JobSpec;
 import io.stoker.model.StateImage;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -12,6 +13,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
@@ -206,6 +210,25 @@ class RatisJournalTest {
         }
         RatisJournal.open(config(), keeping(replayed)).close();
         assertThat(live).hasSize(1).isEqualTo(replayed);
+    }
+
+    @Test
+    void takesNoEntryThatItCouldNotReadAgain() throws Exception {
+        // Both halves of a character are written as "?", which makes one name of two.
+        JobSpec odd =
+                JobSpec.named("odd")
+                        .withLabels(new TreeMap<>(Map.of("\ud800", "a", "\ud801", "b")));
+        Command unreadable = new Command.SubmitJob(1, odd, Optional.empty());
+        Command next = new Command.CancelJob(2, 7, "ada", "");
+        List<Command> replayed = new ArrayList<>();
+        try (RatisJournal journal = RatisJournal.open(config(), keeping(new ArrayList<>()))) {
+            assertThatThrownBy(() -> journal.append(List.of(unreadable), new long[1]))
+                    .isInstanceOf(IllegalArgumentException.class)
+                    .hasMessageContaining("job.labels");
+            journal.append(List.of(next), new long[1]).get(60, TimeUnit.SECONDS);
+        }
+        RatisJournal.open(config(), keeping(replayed)).close();
+        assertThat(replayed).containsExactly(next);
     }
 
     @Test

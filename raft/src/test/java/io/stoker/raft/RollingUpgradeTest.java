@@ -3,6 +3,7 @@ package io.stoker.raft;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.stoker.model.Command;
+import io.stoker.model.FeatureLevel;
 import io.stoker.protocol.CommandCodec;
 import io.stoker.protocol.proto.BatchRecord;
 import java.io.IOException;
@@ -22,8 +23,8 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(180)
 class RollingUpgradeTest {
 
-    private static final int OLD = 1;
-    private static final int NEW = 2;
+    private static final int OLD = FeatureLevel.NEWEST;
+    private static final int NEW = OLD + 1;
 
     @TempDir Path directory;
 
@@ -51,6 +52,7 @@ class RollingUpgradeTest {
             try (RatisJournal old =
                     RatisJournal.open(second.admitted(admission), new Member(), OLD)) {
                 old.joined().get(60, TimeUnit.SECONDS);
+                leader.append(List.of(new Command.RaiseFeatureLevel(1, OLD)), new long[1]).get();
                 understood.clear();
                 assertThat(understood.poll(3, TimeUnit.SECONDS)).as("with an old one").isNull();
             }

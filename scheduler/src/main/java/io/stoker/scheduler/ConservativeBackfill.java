@@ -63,7 +63,8 @@ final class ConservativeBackfill implements TimeGuard {
     /// @param forward whether promises may move forward
     private record Plan(Timetable table, int most, boolean forward) {}
 
-    /// Made when it is first needed: most cycles are quiet.
+    /// Made when it is first needed: most cycles are quiet. Making it may void promises, so they
+    /// are read after it.
     private Plan plan() {
         if (plan.isEmpty()) {
             plan = Optional.of(make());
@@ -146,8 +147,8 @@ final class ConservativeBackfill implements TimeGuard {
 
     @Override
     public Room enter(QueuedJob job) {
-        Optional<Promise> own = promises.of(room.realm(), job.job.jobId());
         Timetable table = plan().table();
+        Optional<Promise> own = promises.of(room.realm(), job.job.jobId());
         if (own.isEmpty()) {
             return table.hold(job);
         }
@@ -185,8 +186,8 @@ final class ConservativeBackfill implements TimeGuard {
             return;
         }
         heard++;
-        Optional<Promise> own = promises.of(room.realm(), job.job.jobId());
         Timetable table = plan().table();
+        Optional<Promise> own = promises.of(room.realm(), job.job.jobId());
         if (own.isEmpty() || plan().forward()) {
             own.ifPresent(table::remove);
             Optional<Promise> next =

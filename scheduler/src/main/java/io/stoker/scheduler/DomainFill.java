@@ -145,7 +145,8 @@ final class DomainFill {
     /// @return whether all found one
     boolean fillIsland(int node, long island) {
         for (Part part : parts) {
-            for (int i = 0; i < part.workers(); i++) {
+            // A gang that waits for the island it prefers may have spares.
+            for (int i = 0; i < part.workers() + rules.spares(); i++) {
                 if (part.rooms().room(node, island) == 0) {
                     return false;
                 }

@@ -5,9 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.StreamObserver;
+import io.stoker.control.Outcome;
+import io.stoker.model.ArrayRules;
 import io.stoker.model.Command;
 import io.stoker.model.JobSpec;
 import io.stoker.model.NodeSpec;
+import io.stoker.model.PolicySpec;
 import io.stoker.model.Realm;
 import io.stoker.protocol.WordsCodec;
 import io.stoker.protocol.proto.AgentsGrpc;
@@ -245,5 +248,42 @@ class AgentsPortIT {
         assertThat(new Line(node("n1").setIncarnation("second")).answer.getRefused().getCode())
                 .isEqualTo("name_taken");
         assertThat(new Line(node("n1").setNumber(4)).answer.hasRegistered()).isTrue();
+    }
+
+    @Test
+    void aNodeThatSaysTooMuchOfItselfIsRefused() throws Exception {
+        Register.Builder huge = node("n1");
+        huge.getNodeBuilder().setMemoryMib(Long.MAX_VALUE);
+
+        assertThat(new Line(huge).answer.getRefused().getMessage())
+                .startsWith("node.memory: expected at most");
+        assertThat(
+                        new Line(node("n2").setIncarnation("x".repeat(129)))
+                                .answer
+                                .getRefused()
+                                .getMessage())
+                .startsWith("incarnation: expected at most 128");
+    }
+
+    @Test
+    void heartbeatsAndCommandsAreTakenAfterThePlannerFailed() throws Exception {
+        Line line = new Line(node("n1"));
+        var shell = controller.shell();
+        // Past the agents' port, which refuses it: the sum of memory overflows in fair share.
+        NodeSpec huge =
+                NodeSpec.simulated("huge", 1, "H100")
+                        .withRealm(Realm.REAL)
+                        .withCapacity(1_000, Long.MAX_VALUE);
+        shell.propose(at -> new Command.RegisterNode(at, huge, "first", List.of())).get();
+        shell.propose(at -> new Command.SetPolicy(at, PolicySpec.DEFAULT.withOrder("fair"), "test"))
+                .get();
+        JobSpec jobs = JobSpec.named("x").withArray(ArrayRules.parse("0-1"));
+        shell.propose(at -> new Command.SubmitJob(at, jobs, Optional.empty())).get();
+
+        assertThat(line.beat(Heartbeat.newBuilder().setSequence(1)).getSequence()).isOne();
+        assertThat(shell.propose(at -> new Command.CancelJob(at, 1, "test", "")).get())
+                .isInstanceOf(Outcome.Done.class);
+        assertThat(shell.image().get().jobs()).as("no task was placed").hasSize(1);
+        assertThat(shell.checkInvariants().get()).isEmpty();
     }
 }

@@ -2,7 +2,7 @@ package io.stoker.agent.logs;
 
 import com.google.protobuf.ByteString;
 import io.stoker.agent.core.WorkerKey;
-import io.stoker.model.BoundedPattern;
+import io.stoker.protocol.BoundedPattern;
 import io.stoker.protocol.proto.LogLines;
 import io.stoker.protocol.proto.ReadLines;
 import java.io.IOException;
@@ -31,7 +31,7 @@ public record LogLineReads(Path workers, Predicate<WorkerKey> silent) {
     /// Bytes that one request may look through for a pattern.
     private static final long MOST_SEARCHED = 32 << 20;
 
-    /// Characters that one request may look at for a pattern, each time anew.
+    /// Steps that one request may take for a pattern.
     private static final long MOST_STEPS = 300_000_000;
 
     /// What a line takes beside its text.
@@ -50,8 +50,8 @@ public record LogLineReads(Path workers, Predicate<WorkerKey> silent) {
             answer.setKnown(true);
             long changedAt = Files.getLastModifiedTime(log.text()).toMillis();
             new Search(request, answer, text, times, Gap.of(log), changedAt).run();
-        } catch (BoundedPattern.TooSlowException tooSlow) {
-            answer.setProblem(String.valueOf(tooSlow.getMessage()));
+        } catch (IllegalArgumentException noPattern) {
+            answer.setProblem(String.valueOf(noPattern.getMessage()));
         } catch (NoSuchFileException nothingSaid) {
             answer.setKnown(silent.test(key));
         } catch (IOException unreadable) {

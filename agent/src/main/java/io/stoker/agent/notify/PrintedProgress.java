@@ -1,6 +1,6 @@
 package io.stoker.agent.notify;
 
-import io.stoker.model.BoundedPattern;
+import io.stoker.protocol.BoundedPattern;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -42,7 +42,8 @@ final class PrintedProgress {
     private static final Pattern BREAK = Pattern.compile("[\\r\\n]+");
 
     private final Path log;
-    private final Optional<BoundedPattern> pattern;
+    private final String expression;
+    private Optional<BoundedPattern> pattern = Optional.empty();
     private long readTo;
     private long lookedAt;
     private boolean hopeless;
@@ -51,32 +52,28 @@ final class PrintedProgress {
     /// @param pattern how it prints its progress, as its job says; empty for the usual ways
     PrintedProgress(Path log, String pattern) {
         this.log = log;
-        this.pattern = Optional.of(pattern).filter(text -> !text.isEmpty()).map(BoundedPattern::of);
+        this.expression = pattern;
     }
 
     /// {@return what its newest lines say, oldest first}
     ///
     /// @param now epoch milliseconds
-    /// @throws BoundedPattern.TooSlowException once, when its job's pattern is; later there is
-    ///   nothing new
+    /// @throws IllegalArgumentException once, for a pattern that only an older version took
     List<Said> news(long now) {
         if (hopeless || now - lookedAt < PAUSE_MILLIS) {
             return List.of();
         }
         lookedAt = now;
-        List<Said> all = new ArrayList<>();
-        try {
-            for (String line : BREAK.split(newestLines())) {
-                if (pattern.isEmpty()) {
-                    all.addAll(usual(line));
-                } else if (pattern.get().foundIn(line)) {
-                    // Asked first, because that also gives up on a pattern that nests too deep.
-                    all.addAll(matched(pattern.get().in(line)));
-                }
+        if (pattern.isEmpty() && !expression.isEmpty()) {
+            try {
+                pattern = Optional.of(BoundedPattern.of(expression));
+            } finally {
+                hopeless = pattern.isEmpty();
             }
-        } catch (BoundedPattern.TooSlowException tooSlow) {
-            hopeless = true;
-            throw tooSlow;
+        }
+        List<Said> all = new ArrayList<>();
+        for (String line : BREAK.split(newestLines())) {
+            all.addAll(pattern.isEmpty() ? usual(line) : matched(pattern.get().groupsIn(line)));
         }
         return all;
     }
@@ -114,23 +111,17 @@ final class PrintedProgress {
         return one == '\n' || one == '\r';
     }
 
-    private static List<Said> matched(Matcher matcher) {
+    private static List<Said> matched(Map<String, String> groups) {
         List<Said> all = new ArrayList<>();
-        if (!matcher.find()) {
-            return all;
-        }
-        Map<String, Integer> groups = matcher.namedGroups();
-        long step = groups.containsKey("step") ? whole(matcher.group("step")) : -1;
+        long step = whole(groups.get("step"));
         if (step >= 0) {
-            long of = groups.containsKey("of") ? whole(matcher.group("of")) : 0;
-            all.add(new Said.Progress(step, Math.max(0, of)));
+            all.add(new Said.Progress(step, Math.max(0, whole(groups.get("of")))));
         }
-        for (String name : groups.keySet()) {
-            String text = matcher.group(name);
-            if (!name.equals("step") && !name.equals("of") && text != null) {
+        groups.forEach((name, text) -> {
+            if (!name.equals("step") && !name.equals("of")) {
                 number(text).ifPresent(value -> all.add(new Said.Scalar(name, value, step)));
             }
-        }
+        });
         return all;
     }
 

@@ -1,9 +1,9 @@
 package io.stoker.agent.notify;
 
 import io.stoker.agent.core.WorkerKey;
-import io.stoker.model.BoundedPattern;
 import io.stoker.model.CheckpointReport;
 import io.stoker.model.CheckpointReport.Outcome;
+import io.stoker.model.GpuRequest;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -15,7 +15,9 @@ import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.FileTime;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 
 /// One worker's voice: reads what its files say beyond what was read before. Used by one thread at
@@ -24,6 +26,9 @@ final class Voice {
 
     /// Most bytes read at once: a worker that says more is heard over several turns.
     static final int MOST_BYTES = 1 << 16;
+
+    /// Most reports of checkpoints from one turn: two from each GPU of the largest node.
+    private static final int MOST_REPORTS = 2 * GpuRequest.MAX_PER_NODE;
 
     private static final int MOST_EXPLAINED = 10;
     private static final long HALF_WRITTEN_MILLIS = 2_000;
@@ -129,9 +134,21 @@ final class Voice {
         List<CheckpointReport> told = new ArrayList<>();
         text.lines().filter(line -> !line.isBlank()).forEach(line -> take(line, now, told));
         long ago = now - toldAt;
-        told.forEach(one -> checkpoints.add(ago > 0 ? one.withAgoMillis(ago) : one));
+        thinned(told).forEach(one -> checkpoints.add(ago > 0 ? one.withAgoMillis(ago) : one));
         readTo += end;
         return !bytes.hasRemaining();
+    }
+
+    /// Each report becomes an entry of the cluster's journal. Of a flood, the newest for each part
+    /// and outcome are enough: they replace the others.
+    private static List<CheckpointReport> thinned(List<CheckpointReport> told) {
+        if (told.size() <= MOST_REPORTS) {
+            return told;
+        }
+        Map<Map.Entry<Outcome, Integer>, CheckpointReport> newest = new LinkedHashMap<>();
+        told.reversed()
+                .forEach(one -> newest.putIfAbsent(Map.entry(one.outcome(), one.part()), one));
+        return newest.values().stream().limit(MOST_REPORTS).toList().reversed();
     }
 
     private void take(String line, long now, List<CheckpointReport> checkpoints) {
@@ -176,8 +193,8 @@ final class Voice {
     private void readPrinted(long now) {
         try {
             printed.news(now).forEach(this::note);
-        } catch (BoundedPattern.TooSlowException tooSlow) {
-            explain("progressPattern: " + tooSlow.getMessage());
+        } catch (IllegalArgumentException noPattern) {
+            explain("progressPattern: " + noPattern.getMessage());
         }
     }
 

@@ -1,5 +1,6 @@
 package io.stoker.agent.process;
 
+import com.google.re2j.Pattern;
 import io.stoker.model.Cause;
 import io.stoker.model.ResultRules;
 import io.stoker.model.WorkerExit;
@@ -11,7 +12,6 @@ import java.nio.file.SimpleFileVisitor;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.regex.Pattern;
 
 /// What must lie in a job's output directory when a worker of it has succeeded. Written down at the
 /// start, so that an agent after this one knows it too.
@@ -82,6 +82,7 @@ record OutputPromise(Path folder, List<String> paths) {
         if (path.indexOf('*') < 0 && path.indexOf('?') < 0) {
             return Files.exists(folder.resolve(path));
         }
+        // Not the JDK's patterns: with many stars they try for years.
         Pattern pattern = Pattern.compile(expression(path));
         boolean[] found = {false};
         try {

@@ -12,6 +12,7 @@ import java.nio.file.attribute.FileTime;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 
 /// One worker's directory: what the agent must find again after its own death.
 ///
@@ -37,6 +38,8 @@ import java.util.Optional;
 ///
 /// @param path where it is
 record WorkerDirectory(Path path) {
+
+    private static final int MOST_FILE_BYTES = 1 << 20;
 
     /// What the agent wrote down before the start.
     ///
@@ -163,21 +166,22 @@ record WorkerDirectory(Path path) {
     }
 
     Optional<Spec> spec() {
-        return read("spec")
-                .map(text -> text.lines().toList())
-                .filter(lines -> lines.size() >= 3)
-                .map(lines ->
-                        new Spec(
-                                lines.get(0).substring("boot ".length()),
-                                Long.parseLong(lines.get(1).substring("memory ".length())),
-                                lines.get(2).substring("checkpoint ".length()),
-                                // Earlier versions wrote less.
-                                lines.size() < 4 ? "" : lines.get(3).substring(7),
-                                lines.size() < 5 ? 0 : Long.parseLong(lines.get(4).substring(6)),
-                                lines.size() < 6 ? 0 : Long.parseLong(lines.get(5).substring(6)),
-                                lines.size() < 7 ? "" : lines.get(6).substring(6),
-                                lines.size() < 8 ? 0 : Long.parseLong(lines.get(7).substring(6)),
-                                lines.size() < 9 ? "" : lines.get(8).substring(7)));
+        // Only a line feed ends a line here: a path may hold any other character.
+        return read("spec", text -> spec(List.of(text.split("\n"))));
+    }
+
+    private static Spec spec(List<String> lines) {
+        return new Spec(
+                lines.get(0).substring("boot ".length()),
+                Long.parseLong(lines.get(1).substring("memory ".length())),
+                lines.get(2).substring("checkpoint ".length()),
+                // Earlier versions wrote less.
+                lines.size() < 4 ? "" : lines.get(3).substring(7),
+                lines.size() < 5 ? 0 : Long.parseLong(lines.get(4).substring(6)),
+                lines.size() < 6 ? 0 : Long.parseLong(lines.get(5).substring(6)),
+                lines.size() < 7 ? "" : lines.get(6).substring(6),
+                lines.size() < 8 ? 0 : Long.parseLong(lines.get(7).substring(6)),
+                lines.size() < 9 ? "" : lines.get(8).substring(7));
     }
 
     /// {@return when the agent made the directory}
@@ -197,7 +201,7 @@ record WorkerDirectory(Path path) {
     /// {@return the exit code, once the shim has written all of it}
     Optional<Integer> exitCode() {
         return read("exit")
-                .filter(text -> text.endsWith("\n"))
+                .filter(text -> text.matches("\\d{1,3}\n"))
                 .map(text -> Integer.parseInt(text.strip()));
     }
 
@@ -224,11 +228,14 @@ record WorkerDirectory(Path path) {
     }
 
     void stopped(Cause cause) throws IOException {
+        if (!Files.isRegularFile(stopFile())) {
+            Files.deleteIfExists(stopFile()); // Writing to a named pipe would wait for ever.
+        }
         Files.writeString(stopFile(), cause.name());
     }
 
     Optional<Cause> stopped() {
-        return read("stopped").filter(text -> !text.isEmpty()).map(Cause::valueOf);
+        return read("stopped", Cause::valueOf);
     }
 
     /// Adds a line of the agent's own to the log, for whoever wonders why there is nothing else.
@@ -245,9 +252,17 @@ record WorkerDirectory(Path path) {
     }
 
     private Optional<String> read(String name) {
+        return read(name, text -> text);
+    }
+
+    /// {@return what a file means; nothing when a loss of power, or the worker, has spoilt it}
+    private <T> Optional<T> read(String name, Function<String, T> meaning) {
+        Path file = path.resolve(name);
         try {
-            return Optional.of(Files.readString(path.resolve(name)));
-        } catch (IOException absent) {
+            return Files.isRegularFile(file) && Files.size(file) <= MOST_FILE_BYTES
+                    ? Optional.of(meaning.apply(Files.readString(file)))
+                    : Optional.empty();
+        } catch (IOException | IllegalArgumentException | IndexOutOfBoundsException spoilt) {
             return Optional.empty();
         }
     }

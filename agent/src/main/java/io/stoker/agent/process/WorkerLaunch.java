@@ -77,8 +77,7 @@ record WorkerLaunch(
         NoticeFile.advise(directory, intervalMillis);
         gangs.know(key, order.gang());
         gangs.write(key);
-        Path checkpoints =
-                Files.createDirectories(directories.checkpoints(order.jobId(), spec.checkpoints()));
+        Path checkpoints = checkpointFolder(order.jobId(), spec.checkpoints());
         boolean contained = !order.spec().launch().image().isEmpty();
         Optional<Image> image = contained ? Optional.of(containers.image(order)) : Optional.empty();
         Path work = workingDirectory(order, directory, image);
@@ -159,6 +158,23 @@ record WorkerLaunch(
         ProcessStat shim =
                 ProcessStat.of(child.pid()).orElse(new ProcessStat(child.pid(), 0, 'X', 0, 0));
         return new LiveWorker(directory, spec, cell, shim, Optional.of(child));
+    }
+
+    /// A path of the job's own that cannot be made is its fault: it would be tried without end
+    /// else.
+    private Path checkpointFolder(long jobId, String shared)
+            throws IOException, Program.NotRunnable {
+        try {
+            return Files.createDirectories(directories.checkpoints(jobId, shared));
+        } catch (IOException impossible) {
+            if (shared.isEmpty()) {
+                throw impossible;
+            }
+            throw new Program.NotRunnable(
+                    126,
+                    "checkpoint.path: expected a folder that every node can make, but this one cannot: "
+                            + impossible.getMessage());
+        }
     }
 
     /// What others share belongs to whom it belongs.

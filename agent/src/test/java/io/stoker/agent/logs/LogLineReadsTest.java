@@ -110,12 +110,12 @@ class LogLineReadsTest {
     }
 
     @Test
-    void givesUpOnAPatternThatWouldSearchForEver() throws IOException {
+    void refusesAPatternThatWouldSearchForEver() throws IOException {
         print(1_000, "a".repeat(40) + "!\n");
 
         LogLines lines = reads.read(asked().setPattern("(a+)+\\1b").build());
 
-        assertThat(lines.getProblem()).contains("takes too long");
+        assertThat(lines.getProblem()).contains("without back references");
     }
 
     @Test

@@ -3,7 +3,6 @@ package io.stoker.agent.notify;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.stoker.model.BoundedPattern;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -69,13 +68,12 @@ class PrintedProgressTest {
     }
 
     @Test
-    void givesUpOnAPatternThatTakesTooLong() throws IOException {
+    void saysOnceThatAPatternCannotBeUsed() throws IOException {
         Path log = directory.resolve("log");
         var printed = new PrintedProgress(log, "(?<step>(a+)+)\\2b");
         Files.writeString(log, "a".repeat(40) + "!\n");
 
-        assertThatThrownBy(() -> printed.news(10_000))
-                .isInstanceOf(BoundedPattern.TooSlowException.class);
+        assertThatThrownBy(() -> printed.news(10_000)).isInstanceOf(IllegalArgumentException.class);
         assertThat(printed.news(20_000)).isEmpty();
     }
 }

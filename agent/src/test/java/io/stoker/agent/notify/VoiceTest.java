@@ -226,4 +226,18 @@ class VoiceTest {
         assertThat(nothing).isEmpty();
         assertThat(board.take()).isEqualTo(first);
     }
+
+    @Test
+    void passesOnTheNewestOfAFlood() throws IOException {
+        Files.writeString(checkpoints.resolve("a.pt"), "12345");
+        say(
+                "checkpoint --step 9 --path "
+                        + checkpoints.resolve("a.pt")
+                        + "\n"
+                        + "checkpoint refused\n".repeat(3_000));
+
+        assertThat(voice.listen(NOW).checkpoints())
+                .extracting(CheckpointReport::outcome)
+                .containsExactly(Outcome.SAVED, Outcome.REFUSED);
+    }
 }

@@ -10,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// What a worker must have left when it says that it succeeded.
@@ -55,5 +56,13 @@ class OutputPromiseTest {
         assertThat(end(1, "all", "part-{rank}")).isEqualTo(WorkerExit.SUCCESS);
         assertThat(end(2, "all", "part-{rank}").message()).contains("'part-2'");
         assertThat(end(0, "all", "part-{rank}").message()).contains("'all'");
+    }
+
+    @Test
+    @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+    void manyStarsDoNotTakeYears() throws IOException {
+        Files.createFile(folder.resolve("a".repeat(60)));
+
+        assertThat(end(0, "*a".repeat(20) + "*b").cause()).isEqualTo(Cause.MISSING_OUTPUT);
     }
 }

@@ -166,7 +166,7 @@ final class FaultRoutes {
             gpu = 0;
         }
         long duration = fields.thousandths("durationSeconds", 0, 86_400_000).orElse(0);
-        String message = fields.text("message").orElse("injected");
+        String message = fields.remark("message").orElse("injected");
         return new FaultInjector.Injection(
                 node.map(NodeImage::id).orElse(-1), kind, gpu, duration, message);
     }

@@ -274,7 +274,7 @@ final class JobRoutes {
     }
 
     private static String reason(Request request) {
-        return Bodies.fields(request, fields -> fields.text("reason").orElse(""));
+        return Bodies.fields(request, fields -> fields.remark("reason").orElse(""));
     }
 
     private Reply cancel(Request request) {

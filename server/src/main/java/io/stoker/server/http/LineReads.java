@@ -3,9 +3,9 @@ package io.stoker.server.http;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.stoker.model.AttemptImage;
-import io.stoker.model.BoundedPattern;
 import io.stoker.model.JobImage;
 import io.stoker.model.WorkerImage;
+import io.stoker.protocol.BoundedPattern;
 import io.stoker.server.jobfile.Quantities;
 import io.stoker.server.shell.Controller;
 import io.stoker.server.shell.WorkerLines;
@@ -22,7 +22,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.regex.PatternSyntaxException;
 
 /// Reads what a job's workers printed, line by line, all of them together in the order of time.
 final class LineReads {
@@ -210,11 +209,10 @@ final class LineReads {
         }
         try {
             BoundedPattern.of(pattern);
-        } catch (PatternSyntaxException malformed) {
+        } catch (IllegalArgumentException malformed) {
             throw Problem.parameter(
                     "grep",
-                    "expected a regular expression, found '%s': %s; \\ before a character takes its meaning away"
-                            .formatted(pattern, malformed.getDescription()));
+                    malformed.getMessage() + "; \\ before a character takes its meaning away");
         }
         return pattern;
     }

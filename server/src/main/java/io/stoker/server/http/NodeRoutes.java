@@ -219,7 +219,7 @@ final class NodeRoutes {
 
     private Reply drain(Request request) {
         NodeImage node = node(request);
-        String reason = Bodies.fields(request, fields -> fields.text("reason").orElse(""));
+        String reason = Bodies.fields(request, fields -> fields.remark("reason").orElse(""));
         return act(node, at -> new Command.DrainNode(at, node.id(), Callers.by(request), reason));
     }
 

@@ -1,6 +1,6 @@
 package io.stoker.server.http;
 
-import io.stoker.model.BoundedPattern;
+import io.stoker.protocol.BoundedPattern;
 import io.stoker.server.shell.WorkerLines;
 import io.stoker.server.shell.WorkerLines.Line;
 import io.stoker.server.shell.WorkerLines.Question;
@@ -81,12 +81,7 @@ final class RememberedLines {
             return Optional.empty();
         }
         List<Line> found = new ArrayList<>();
-        String message = problem;
-        try {
-            find(question, memory, found);
-        } catch (BoundedPattern.TooSlowException tooSlow) {
-            message = String.valueOf(tooSlow.getMessage());
-        }
+        find(question, memory, found);
         int first = question.tail() > 0 ? Math.max(0, found.size() - question.tail()) : 0;
         return Optional.of(
                 new WorkerLines(
@@ -95,7 +90,7 @@ final class RememberedLines {
                         Math.max(question.offset(), memory.to),
                         memory.lines.getLast().at(),
                         false,
-                        message));
+                        problem));
     }
 
     private static void find(Question question, Memory memory, List<Line> found) {

@@ -20,6 +20,8 @@ import java.util.regex.Pattern;
 /// thread-safe: one request's thread.
 public final class Fields {
 
+    private static final int LONGEST_REMARK = 1_000;
+
     private static final Pattern NUMBER =
             Pattern.compile("[-+]?\\d{1,18}(\\.\\d{1,18})?([eE][-+]?\\d{1,2})?");
 
@@ -85,6 +87,19 @@ public final class Fields {
         }
         wrong(name, "expected a text, found " + value.get().described());
         return Optional.empty();
+    }
+
+    /// {@return the words for people under the name, such as a reason} They are short, for the
+    /// state may hold them once for each job that they concern.
+    public Optional<String> remark(String name) {
+        Optional<String> text = text(name);
+        if (text.isPresent() && text.get().length() > LONGEST_REMARK) {
+            wrong(
+                    name,
+                    "expected at most %d characters, found %d"
+                            .formatted(LONGEST_REMARK, text.get().length()));
+        }
+        return text;
     }
 
     /// {@return the truth value under the name}

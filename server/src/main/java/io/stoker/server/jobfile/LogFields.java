@@ -2,6 +2,7 @@ package io.stoker.server.jobfile;
 
 import io.stoker.model.JobSpec;
 import io.stoker.model.LogRules;
+import io.stoker.protocol.BoundedPattern;
 
 /// Reads `progressPattern` and `keepLogs`.
 final class LogFields {
@@ -16,6 +17,11 @@ final class LogFields {
                         "progressPattern",
                         LogRules.DEFAULT,
                         () -> new LogRules(pattern, keepMillis));
+        try {
+            BoundedPattern.of(rules.progressPattern());
+        } catch (IllegalArgumentException notForNodes) {
+            fields.wrong("progressPattern", String.valueOf(notForNodes.getMessage()));
+        }
         return rules.equals(LogRules.DEFAULT) ? job : job.withLogs(rules);
     }
 }

@@ -48,7 +48,7 @@ public final class ReservationFields {
         int gpus = (int) fields.whole("gpus", 1, MOST_GPUS).orElse(0);
         List<String> queues = fields.texts("queues").orElse(List.of());
         List<String> users = fields.texts("users").orElse(List.of());
-        String note = fields.text("note").orElse("");
+        String note = fields.remark("note").orElse("");
         if (!endless && duration.isPresent() && duration.getAsLong() == 0) {
             fields.wrong("duration", "expected 1s or more, found 0; leave it out for no end");
         }

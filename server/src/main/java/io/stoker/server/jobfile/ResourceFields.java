@@ -52,6 +52,12 @@ final class ResourceFields {
         fields.notYet("localDisk", "local disk space is asked for with scratch");
         resources.ifPresent(Fields::finish);
         long cpuMilli = cpus.orElse(gpus.count() == 0 ? DEFAULT_CPU_MILLI : 0);
+        if (gpus.count() == 0 && cpuMilli == 0) {
+            // Any number of such workers would fit on one node.
+            fields.wrong(
+                    "cpus",
+                    "expected more than 0 for a worker without GPUs, such as 100m, found 0");
+        }
         WorkerRequest plain =
                 fields.made(
                         "cpus",

@@ -1,5 +1,6 @@
 package io.stoker.server.jobfile;
 
+import io.stoker.model.CheckpointReport;
 import io.stoker.model.CheckpointRules;
 import io.stoker.model.ElasticRules;
 import io.stoker.model.JobSpec;
@@ -145,6 +146,11 @@ final class SharingFields {
                     "store",
                     "expected `store: path` together with a path that all nodes share, or neither");
         }
-        return path;
+        return path.isEmpty()
+                ? path
+                : inner.made(
+                        "path",
+                        "",
+                        () -> JobSpec.requireText("path", path, CheckpointReport.LONGEST_PATH));
     }
 }

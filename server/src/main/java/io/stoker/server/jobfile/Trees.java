@@ -78,14 +78,15 @@ public final class Trees {
         }
     }
 
-    private static Tree jsonValue(JsonParser parser, JsonToken token) throws IOException {
+    private static Tree jsonValue(JsonParser parser, JsonToken token)
+            throws IOException, MalformedException {
         Mark mark = markOf(parser);
         return switch (token) {
             case START_OBJECT -> {
                 List<Tree.Entry> entries = new ArrayList<>();
                 while (parser.nextToken() == JsonToken.FIELD_NAME) {
-                    String key = parser.currentName();
                     Mark keyMark = markOf(parser);
+                    String key = unicode(parser.currentName(), "malformed_json", keyMark);
                     entries.add(
                             new Tree.Entry(key, keyMark, jsonValue(parser, parser.nextToken())));
                 }
@@ -100,7 +101,11 @@ public final class Trees {
                 }
                 yield new Tree.Items(values, mark);
             }
-            case VALUE_STRING -> new Tree.Scalar(Tree.Kind.TEXT, parser.getText(), mark);
+            case VALUE_STRING ->
+                    new Tree.Scalar(
+                            Tree.Kind.TEXT,
+                            unicode(parser.getText(), "malformed_json", mark),
+                            mark);
             case VALUE_NUMBER_INT, VALUE_NUMBER_FLOAT ->
                     new Tree.Scalar(Tree.Kind.NUMBER, parser.getText(), mark);
             case VALUE_TRUE, VALUE_FALSE ->
@@ -138,6 +143,22 @@ public final class Trees {
         }
     }
 
+    /// Escapes can spell half of a surrogate pair, which UTF-8, and so the journal, cannot hold.
+    private static String unicode(String text, String code, Mark mark) throws MalformedException {
+        for (int at = 0; at < text.length(); ) {
+            int point = text.codePointAt(at);
+            if (point >= Character.MIN_SURROGATE && point <= Character.MAX_SURROGATE) {
+                throw malformed(
+                        code,
+                        "expected whole characters, found U+%04X, half of a surrogate pair"
+                                .formatted(point),
+                        mark);
+            }
+            at += Character.charCount(point);
+        }
+        return text;
+    }
+
     private static MalformedException malformed(String code, String message, Mark mark) {
         return new MalformedException(new FileProblem(code, "", message, mark, List.of()));
     }
@@ -152,7 +173,22 @@ public final class Trees {
 
     /// Turns composed nodes into trees, counting values so that aliases cannot blow a file up.
     private static final class YamlWalk {
+        private static final int MOST_CHARACTERS = 4 << 20;
+
         private int values;
+        private long characters;
+
+        private String text(ScalarNode scalar) throws MalformedException {
+            characters += scalar.getValue().length();
+            if (characters > MOST_CHARACTERS) {
+                throw malformed(
+                        "malformed_yaml",
+                        "more than %d characters once its aliases are written out"
+                                .formatted(MOST_CHARACTERS),
+                        markOf(scalar));
+            }
+            return unicode(scalar.getValue(), "malformed_yaml", markOf(scalar));
+        }
 
         Tree value(Node node, int depth) throws MalformedException {
             Mark mark = markOf(node);
@@ -164,7 +200,7 @@ public final class Trees {
                 throw malformed("malformed_yaml", "more than " + Tree.MAX_VALUES + " values", mark);
             }
             if (node instanceof ScalarNode scalar) {
-                return new Tree.Scalar(kindOf(scalar), scalar.getValue(), mark);
+                return new Tree.Scalar(kindOf(scalar), text(scalar), mark);
             }
             if (node instanceof SequenceNode sequence) {
                 List<Tree> items = new ArrayList<>();
@@ -189,7 +225,7 @@ public final class Trees {
                             "expected a plain key, found a list or map",
                             markOf(tuple.getKeyNode()));
                 }
-                if (!seen.add(key.getValue())) {
+                if (!seen.add(text(key))) {
                     throw malformed(
                             "malformed_yaml",
                             "the key " + key.getValue() + " stands here twice",

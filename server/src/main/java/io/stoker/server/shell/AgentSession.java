@@ -117,6 +117,7 @@ final class AgentSession implements StreamObserver<FromAgent> {
     }
 
     private void register(Register message) throws MalformedException {
+        NodeLimits.require(message);
         NodeSpec spec = WordsCodec.decode(message.getNode());
         if (peer.isPresent() && !isFor(peer.get(), spec.name())) {
             end("wrong_name", peer.get().refuseToBe(Holder.node(spec.name())));
@@ -410,7 +411,11 @@ final class AgentSession implements StreamObserver<FromAgent> {
         if (elsewhere(m.getJobId(), m.getEpoch(), m.getRank())) {
             return;
         }
-        var exit = new WorkerExit(m.getCode(), WordsCodec.cause(m.getCause()), m.getMessage());
+        var exit =
+                new WorkerExit(
+                        m.getCode(),
+                        WordsCodec.cause(m.getCause()),
+                        NodeLimits.brief(m.getMessage()));
         report(
                 m.getReport(),
                 at ->
@@ -466,7 +471,7 @@ final class AgentSession implements StreamObserver<FromAgent> {
                         WordsCodec.faultKind(m.getKind()),
                         m.getGpu(),
                         m.getInjected(),
-                        m.getMessage());
+                        NodeLimits.brief(m.getMessage()));
         shell.propose(at -> new Command.ReportFault(at, id, report));
     }
 

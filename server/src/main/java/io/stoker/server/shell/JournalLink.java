@@ -28,6 +28,7 @@ public final class JournalLink implements JournalPort {
     public static JournalLink open(JournalConfig config, LiveShell shell) throws JournalException {
         var link = new JournalLink(RatisJournal.open(config, new Listener(shell)));
         shell.attach(link);
+        link.journal.offerLevelIfAlone();
         return link;
     }
 

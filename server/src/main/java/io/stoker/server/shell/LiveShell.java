@@ -8,6 +8,7 @@ import io.stoker.control.Input;
 import io.stoker.control.Invariant;
 import io.stoker.control.Invariants;
 import io.stoker.control.Outcome;
+import io.stoker.control.PlanningFailure;
 import io.stoker.control.StateRestorer;
 import io.stoker.control.SteadyClock;
 import io.stoker.model.Command;
@@ -46,6 +47,10 @@ public final class LiveShell implements Controller, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(LiveShell.class);
     private static final int MOST_MESSAGES_PER_TURN = 4_096;
 
+    /// Longer than a new brain waits for nodes with the usual lease, so that dead ones are still
+    /// found.
+    private static final long PLANNING_PAUSE_MILLIS = 60_000;
+
     /// An entry costs the members as much as dozens of commands. Fewer than these wait for the
     /// entry that is under way, and gather company.
     private static final int WORTH_AN_ENTRY = 64;
@@ -67,6 +72,7 @@ public final class LiveShell implements Controller, AutoCloseable {
 
     // Owned by the brain's thread from here on.
     private Brain brain;
+    private final HeapRoom heap = HeapRoom.ofThisProcess();
     private long wakeAt = Long.MAX_VALUE;
     private long nextRequestId = 1;
     private final Map<Long, CompletableFuture<Outcome>> asked = new LinkedHashMap<>();
@@ -283,7 +289,7 @@ public final class LiveShell implements Controller, AutoCloseable {
                 batch.clear();
                 if (wakeAt <= now) {
                     wakeAt = Long.MAX_VALUE;
-                    brain.step(now, new Input.Wake(), this::carryOut);
+                    wake(now);
                 }
                 flush();
             }
@@ -298,6 +304,22 @@ public final class LiveShell implements Controller, AutoCloseable {
         }
         var end = new IllegalStateException("the controller stopped");
         asked.values().forEach(answer -> answer.completeExceptionally(end));
+    }
+
+    /// What makes the planner fail would do so on every other controller too. Were they to stop,
+    /// all running jobs would end with their leases, and nobody could cancel the job that does it.
+    private void wake(long now) {
+        try {
+            brain.step(now, new Input.Wake(), this::carryOut);
+        } catch (PlanningFailure bug) {
+            LOG.error(
+                    "planning failed, so no job starts for {} s; running jobs go on. Please report it, and hold the newest jobs or undo the newest change of policy",
+                    PLANNING_PAUSE_MILLIS / 1_000,
+                    bug);
+            brain = new Brain(config.brain(), StateRestorer.restore(brain.state().image()));
+            brain.step(now, new Input.PausePlanning(now + PLANNING_PAUSE_MILLIS), this::carryOut);
+            brain.step(time.now(), new Input.Lead(term, members().several()), this::carryOut);
+        }
     }
 
     private void take(List<Message> batch) throws InterruptedException {
@@ -365,9 +387,10 @@ public final class LiveShell implements Controller, AutoCloseable {
         Command command;
         try {
             command = m.commandAt().apply(now);
-        } catch (RuntimeException misuse) {
+            heap.require(now, command);
+        } catch (RuntimeException refused) {
             waiting.decrementAndGet();
-            m.answer().completeExceptionally(misuse);
+            m.answer().completeExceptionally(refused);
             return;
         }
         long id = nextRequestId++;
@@ -467,22 +490,22 @@ public final class LiveShell implements Controller, AutoCloseable {
         }
     }
 
-    /// {@return whether so many commands went to the journal; false when they are too long for one
-    /// entry. One that is too long alone fails, and nobody else with it}
+    /// {@return whether so many commands went to the journal; false when they make no entry, being
+    /// too long or unreadable. One that makes none alone fails, and nobody else with it}
     private boolean append(int count) {
         List<Command> entry = List.copyOf(proposals.subList(0, count));
         long[] ids = proposalIds.subList(0, count).stream().mapToLong(Long::longValue).toArray();
         CompletableFuture<?> appended;
         try {
             appended = journal.append(entry, ids);
-        } catch (IllegalArgumentException tooLong) {
+        } catch (IllegalArgumentException noEntry) {
             if (count > 1) {
                 return false;
             }
             if (ids[0] == 0) {
-                throw tooLong; // It is one of our own.
+                throw noEntry; // It is one of our own.
             }
-            appended = CompletableFuture.failedFuture(tooLong);
+            appended = CompletableFuture.failedFuture(noEntry);
         }
         proposals = new ArrayList<>(proposals.subList(count, proposals.size()));
         proposalIds = new ArrayList<>(proposalIds.subList(count, proposalIds.size()));
