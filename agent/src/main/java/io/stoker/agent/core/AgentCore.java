@@ -148,6 +148,9 @@ public final class AgentCore {
             case AgentInput.Disconnected disconnected -> disconnected(now, disconnected.reason());
             case AgentInput.HeartbeatSeen seen -> {
                 lease.answered(seen.sequence(), now);
+                // A late answer renews a lease that was over: workers start again, and it may end
+                // again.
+                leaseOver &= now >= lease.termAt();
                 if (!seen.controllers().isEmpty()) {
                     controllers.learn(seen.controllers());
                 }

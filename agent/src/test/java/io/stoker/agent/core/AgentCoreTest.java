@@ -236,6 +236,19 @@ class AgentCoreTest {
     }
 
     @Test
+    void aLeaseThatWasRenewedAfterItsEndEndsAgain() {
+        register();
+        run(WORKER);
+        at(5_000, new AgentInput.HeartbeatSeen(1));
+        assertThat(told(at(9_000, new AgentInput.Tick()))).containsExactly(Stage.TERM);
+        at(9_001, new AgentInput.HeartbeatSeen(3));
+        run(new WorkerKey(99, 99, 0));
+        at(16_999, new AgentInput.Tick());
+
+        assertThat(told(at(17_000, new AgentInput.Tick()))).containsExactly(Stage.TERM);
+    }
+
+    @Test
     void countsItsLeaseFromTheSendingOfTheLastSeenHeartbeat() {
         register();
         run(WORKER);
