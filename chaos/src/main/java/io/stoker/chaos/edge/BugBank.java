@@ -12,8 +12,9 @@ import java.util.function.BooleanSupplier;
 /// Plants one bug after the other, and counts the trials until one of them sees it.
 public final class BugBank {
 
-    /// Every planted bug is to be found within so many trials.
-    public static final int MOST_SEEDS = 100;
+    /// Every planted bug is to be found within so many trials. About one trial in a hundred shows
+    /// the rarest, and which one changes with the code.
+    public static final int MOST_SEEDS = 500;
 
     /// What came of one bug.
     ///
