@@ -254,11 +254,9 @@ class AgentCoreTest {
         run(WORKER);
         at(2_000, new AgentInput.Tick());
         at(2_900, new AgentInput.HeartbeatSeen(2));
-        List<AgentAction> early = at(9_999, new AgentInput.Tick());
-        List<AgentAction> late = at(10_000, new AgentInput.Tick());
 
-        assertThat(told(early)).isEmpty();
-        assertThat(told(late)).containsExactly(Stage.TERM);
+        assertThat(told(at(9_999, new AgentInput.Tick()))).isEmpty();
+        assertThat(told(at(10_000, new AgentInput.Tick()))).containsExactly(Stage.TERM);
     }
 
     @Test
