@@ -145,6 +145,10 @@ final class Offers {
     /// @return whether the best offers are known now; else [#gather] must look for them
     boolean takeOver(SpareOffers spare) {
         DomainOffers domain = domains[free.domains().cluster(rooms.realm())];
+        if (domain.wanted() <= 0) {
+            // There is room, so something else is in the way, such as a power budget.
+            return false;
+        }
         for (Offer offer : spare.bestFirst()) {
             if (spare.stands(offer, challenger)) {
                 domain.add(offer);
