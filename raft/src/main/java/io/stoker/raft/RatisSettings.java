@@ -98,9 +98,11 @@ final class RatisSettings {
                 properties, SizeInBytes.valueOf(entry.getSize() + (2 << 20)));
         RaftServerConfigKeys.Log.setSegmentSizeMax(
                 properties, SizeInBytes.valueOf(config.limits().segmentBytes()));
-        // The entry that makes the file grow waits for the zeros: 20 ms at 4 MiB, 6 ms at 1 MiB.
+        // Small entries gain by zeros ahead of them: their syncs need not write the file's size.
+        // Large ones would write each block twice, so they get none.
         RaftServerConfigKeys.Log.setPreallocatedSize(
-                properties, SizeInBytes.valueOf(Math.min(1 << 20, config.limits().segmentBytes())));
+                properties,
+                SizeInBytes.valueOf(Math.min(32 << 10, config.limits().segmentBytes())));
         RaftServerConfigKeys.Log.setSegmentCacheNumMax(properties, 2);
         RaftServerConfigKeys.Log.setSegmentCacheSizeMax(properties, SizeInBytes.valueOf(16 << 20));
         // A write is acknowledged after its own fdatasync, never before.
