@@ -5,9 +5,8 @@ import io.stoker.model.Event;
 import io.stoker.model.Order;
 import io.stoker.scheduler.CycleReport;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
+import java.util.Arrays;
 import java.util.List;
-import java.util.Map;
 import java.util.function.Consumer;
 
 /// One replica of the control plane as a step function: an input and its time in, effects out.
@@ -30,7 +29,9 @@ public final class Brain {
     private final List<Loop> loops;
 
     /// The same by kind of event, without those that it never concerns.
-    private final Map<Class<?>, List<Loop>> hearersOf = new LinkedHashMap<>();
+    private Hearers[] hearers = {};
+
+    private record Hearers(Class<?> kind, List<Loop> loops) {}
 
     private final Out out = new Out();
     private boolean leading;
@@ -159,16 +160,27 @@ public final class Brain {
     /// Tells the loops of an event. What happens to every job concerns few of them, so each kind of
     /// event has a list of its own, which those leave that say it is not for them.
     private void tell(long at, Event event) {
-        List<Loop> hearers = hearersOf.get(event.getClass());
-        if (hearers == null) {
-            hearers = new ArrayList<>(loops);
-            hearersOf.put(event.getClass(), hearers);
-        }
-        for (int i = 0; i < hearers.size(); i++) {
-            if (!hearers.get(i).observe(at, event, state(), out)) {
-                hearers.remove(i--);
+        List<Loop> concerned = hearersOf(event.getClass());
+        for (int i = 0; i < concerned.size(); i++) {
+            if (!concerned.get(i).observe(at, event, state(), out)) {
+                concerned.remove(i--);
             }
         }
+        scheduling.observe(at, event, state(), out);
+    }
+
+    /// Frequent kinds are met early, so a search from the front costs less than a hash.
+    private List<Loop> hearersOf(Class<?> kind) {
+        for (Hearers known : hearers) {
+            if (known.kind() == kind) {
+                return known.loops();
+            }
+        }
+        List<Loop> all = new ArrayList<>(loops);
+        all.remove(scheduling); // It hears everything, and last.
+        hearers = Arrays.copyOf(hearers, hearers.length + 1);
+        hearers[hearers.length - 1] = new Hearers(kind, all);
+        return all;
     }
 
     private static Outcome outcome(long index, Decision decision) {

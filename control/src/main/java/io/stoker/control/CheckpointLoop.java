@@ -165,7 +165,7 @@ final class CheckpointLoop implements Loop {
             return;
         }
         Set<Job> jobs = new LinkedHashSet<>();
-        for (Worker worker : node.holders) {
+        for (Worker worker : node.holders()) {
             boolean runs = worker.attempt.live() && worker.attempt.startedAt != 0;
             if (runs && CheckpointDecisions.maySave(worker.job)) {
                 jobs.add(worker.job);

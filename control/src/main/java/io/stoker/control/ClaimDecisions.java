@@ -196,7 +196,7 @@ final class ClaimDecisions {
         var sum = new NodeSum(node.spec);
         wanted.forEach(sum::add);
         state.scheduling.claims().on(nodeId, exceptJobId).forEach(sum::add);
-        for (Worker worker : node.holders) {
+        for (Worker worker : node.holders()) {
             if (worker.attempt.live() && !worker.left() && !leaving.contains(worker.attempt)) {
                 sum.add(worker.allocation);
             }

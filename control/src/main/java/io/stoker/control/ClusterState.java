@@ -18,6 +18,7 @@ import io.stoker.model.StateImage;
 import io.stoker.model.StateImage.KeyImage;
 import io.stoker.scheduler.Claims;
 import io.stoker.scheduler.EmptyCluster;
+import io.stoker.scheduler.Endings;
 import io.stoker.scheduler.FreeIndex;
 import io.stoker.scheduler.PendingQueue;
 import io.stoker.scheduler.Policies;
@@ -55,7 +56,10 @@ public final class ClusterState {
 
     final LinkedHashMap<String, KeyImage> keys = new LinkedHashMap<>();
     final LinkedHashMap<String, Long> externalIds = new LinkedHashMap<>();
-    final ArrayDeque<Long> finished = new ArrayDeque<>();
+    final ArrayDeque<Job> finished = new ArrayDeque<>();
+
+    private boolean looksAtConditions;
+
     final Waits waits = new Waits();
     final SharedParts parts = new SharedParts();
     PolicySpec policy = PolicySpec.DEFAULT;
@@ -170,15 +174,16 @@ public final class ClusterState {
 
     /// {@return whether a placement that is in use looks at what nodes measure}
     public boolean looksAtConditions() {
-        if (Policies.looksAtConditions(policy.place())) {
-            return true;
-        }
-        for (QueueSpec queue : queues.values()) {
-            if (Policies.looksAtConditions(queue.place())) {
-                return true;
-            }
-        }
-        return false;
+        return looksAtConditions;
+    }
+
+    /// The cluster or a queue may have another placement now.
+    void placementsChanged() {
+        looksAtConditions =
+                Policies.looksAtConditions(policy.place())
+                        || queues.values().stream()
+                                .map(QueueSpec::place)
+                                .anyMatch(Policies::looksAtConditions);
     }
 
     /// {@return all power budgets, by level and domain}
@@ -217,7 +222,7 @@ public final class ClusterState {
                 List.copyOf(queues.values()),
                 List.copyOf(faults.values()),
                 List.copyOf(keys.values()),
-                List.copyOf(finished),
+                finished.stream().map(job -> job.id).toList(),
                 policy,
                 generator,
                 List.copyOf(schedules.values()),
@@ -330,5 +335,10 @@ public final class ClusterState {
         return Policies.order(policy)
                 .orElseThrow(
                         () -> new IllegalStateException("no order is named " + policy.order()));
+    }
+
+    /// Reads what the end of these workers will, see [Endings].
+    public void prefetch(Endings soon) {
+        Prefetch.of(this, soon);
     }
 }

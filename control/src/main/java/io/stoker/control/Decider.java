@@ -147,12 +147,11 @@ final class Decider {
             return List.of();
         }
         var events = new ArrayList<Event>(surplus);
-        for (long id : state.finished) {
-            Job oldest = state.jobs.get(id);
-            if (events.size() == surplus || oldest == null || !oldest.over()) {
+        for (Job oldest : state.finished) {
+            if (events.size() == surplus || !oldest.over()) {
                 break;
             }
-            events.add(new Event.JobForgotten(id));
+            events.add(new Event.JobForgotten(oldest.id));
         }
         return events;
     }

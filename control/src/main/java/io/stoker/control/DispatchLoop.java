@@ -9,7 +9,6 @@ import io.stoker.model.Order;
 import io.stoker.model.RunningWorker;
 import io.stoker.model.WorkerState;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
@@ -223,7 +222,7 @@ final class DispatchLoop implements Loop {
 
     private void resend(long now, Node node, ClusterState state, Actions actions) {
         Musters musters = new Musters(state);
-        for (Worker worker : new ArrayList<>(node.holders)) {
+        for (Worker worker : node.holders()) {
             switch (worker.state) {
                 case ORDERED -> start(now, worker, musters.of(worker.attempt), actions);
                 case STOPPING -> stop(now, worker, actions);

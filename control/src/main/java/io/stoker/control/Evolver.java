@@ -154,7 +154,7 @@ final class Evolver {
                     state.tally.went(at, node.spec);
                 }
                 Invariant.require(
-                        node.holders.isEmpty(), "I1: node %d removed while held", node.id, 0);
+                        node.holders().isEmpty(), "I1: node %d removed while held", node.id, 0);
                 state.free.removeNode(node.id);
                 state.nodeSlots.set(node.id, null);
                 state.nodesByName.remove(node.spec.name());
@@ -185,14 +185,17 @@ final class Evolver {
             case Event.QueueChanged e -> {
                 state.queues.put(e.queue().name(), e.queue());
                 state.scheduling.define(e.queue());
+                state.placementsChanged();
             }
             case Event.QueueDeleted e -> {
                 state.queues.remove(e.name());
                 state.scheduling.forget(e.name());
+                state.placementsChanged();
             }
             case Event.PolicyChanged e -> {
                 state.policy = e.policy();
                 state.scheduling.setPolicy(e.policy());
+                state.placementsChanged();
             }
             case Event.ScheduleChanged e -> SchedulesEvolver.changed(state, e);
             case Event.PowerBudgetChanged e -> {
@@ -317,7 +320,7 @@ final class Evolver {
         job.exitCode = e.exitCode();
         job.message = e.message();
         ArrayEvolver.finished(state, job, at);
-        state.finished.addLast(job.id);
+        state.finished.addLast(job);
         unpromise(state, job);
         state.pending.remove(job.id);
         unclaim(state, job);
@@ -340,7 +343,7 @@ final class Evolver {
             job.spec.externalId().ifPresent(state.externalIds::remove);
         }
         Invariant.require(
-                state.finished.removeFirst() == job.id, "job %d forgotten out of order", job.id, 0);
+                state.finished.removeFirst() == job, "job %d forgotten out of order", job.id, 0);
     }
 
     private static void joined(ClusterState state, long at, Event.NodeJoined e) {
@@ -358,7 +361,8 @@ final class Evolver {
     private static void returned(ClusterState state, long at, Event.NodeReturned e) {
         Node node = node(state, e.nodeId());
         if (!node.spec.equals(e.spec())) {
-            Invariant.require(node.holders.isEmpty(), "I1: node %d changed while held", node.id, 0);
+            Invariant.require(
+                    node.holders().isEmpty(), "I1: node %d changed while held", node.id, 0);
             state.free.removeNode(node.id);
             state.free.addNode(node.id, e.spec());
             if (node.state != NodeState.LOST) {

@@ -84,7 +84,7 @@ public final class Invariants {
             long cpu = 0;
             long memory = 0;
             var extra = new HeldExtra(node.spec);
-            for (Worker worker : node.holders) {
+            for (Worker worker : node.holders()) {
                 require(
                         worker.holding,
                         "I1",
@@ -134,17 +134,17 @@ public final class Invariants {
                     node.id,
                     cpu);
             require(
-                    node.state != NodeState.LOST || node.holders.isEmpty(),
+                    node.state != NodeState.LOST || node.holders().isEmpty(),
                     "I5",
                     "lost node %d is held by %d workers",
                     node.id,
-                    node.holders.size());
+                    node.holders().size());
         }
     }
 
     private void gangs() {
         Map<Worker, Boolean> listed = new LinkedHashMap<>();
-        state.nodes().forEach(node -> node.holders.forEach(worker -> listed.put(worker, true)));
+        state.nodes().forEach(node -> node.holders().forEach(worker -> listed.put(worker, true)));
         int[] holders = {0};
         jobs.forEach(job -> {
             int live = 0;

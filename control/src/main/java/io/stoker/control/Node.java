@@ -2,7 +2,7 @@ package io.stoker.control;
 
 import io.stoker.model.NodeSpec;
 import io.stoker.model.NodeState;
-import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 
 /// One node of the state. Changed by [Evolver] alone.
@@ -18,8 +18,11 @@ final class Node {
     String incarnation;
     long faultyGpus;
 
-    /// Workers that hold something here, in no order that matters.
-    final List<Worker> holders = new ArrayList<>(0);
+    /// Workers that hold something here, in no order that matters. An array: a list's casts would
+    /// look at each of them, and their memory is far away.
+    private Worker[] holders = new Worker[8];
+
+    private int holderCount;
 
     Node(int id, NodeSpec spec, String incarnation, long at) {
         this.id = id;
@@ -32,18 +35,30 @@ final class Node {
         return state == NodeState.UP && !drained;
     }
 
-    void addHolder(Worker worker) {
-        holders.add(worker);
+    /// {@return a copy of the workers that hold something here}
+    List<Worker> holders() {
+        return Arrays.asList(Arrays.copyOf(holders, holderCount));
     }
 
+    /// {@return how many workers fit before the array grows; asking fetches it from memory}
+    int holderRoom() {
+        return holders.length;
+    }
+
+    void addHolder(Worker worker) {
+        if (holderCount == holders.length) {
+            holders = Arrays.copyOf(holders, 2 * holderCount);
+        }
+        holders[holderCount++] = worker;
+    }
+
+    @SuppressWarnings("NullAway") // Nobody reads beyond the count.
     void removeHolder(Worker worker) {
-        int place = holders.size() - 1;
-        Worker last = holders.get(place);
-        // Looks at no worker but this one: the others' memory is far away.
-        while (holders.get(place) != worker) {
+        int place = --holderCount;
+        while (holders[place] != worker) {
             place--;
         }
-        holders.set(place, last);
-        holders.removeLast();
+        holders[place] = holders[holderCount];
+        holders[holderCount] = null;
     }
 }

@@ -123,7 +123,7 @@ final class NodeDecisions {
             String message,
             List<Event> events) {
         List<Worker> victims =
-                node.holders.stream()
+                node.holders().stream()
                         .filter(gone)
                         .sorted(
                                 Comparator.comparingLong((Worker w) -> w.job.id)
@@ -203,11 +203,11 @@ final class NodeDecisions {
         if (node == null) {
             return Decider.refused(new Rejection.UnknownNode("number " + c.nodeId()));
         }
-        if (!node.holders.isEmpty()) {
+        if (!node.holders().isEmpty()) {
             return busy(
                     node,
                     "%d workers hold GPUs there; drain it and wait, or cancel them"
-                            .formatted(node.holders.size()));
+                            .formatted(node.holders().size()));
         }
         if (node.state != NodeState.LOST && !node.drained) {
             return busy(node, "only a drained or lost node can be removed; drain it first");
@@ -264,7 +264,7 @@ final class NodeDecisions {
             List<Event> events) {
         var seen = new LinkedHashSet<Long>();
         List<Worker> struck =
-                node.holders.stream()
+                node.holders().stream()
                         .filter(w ->
                                 (w.allocation.gpuMask() & gpuMask) != 0
                                         && w.attempt.live()

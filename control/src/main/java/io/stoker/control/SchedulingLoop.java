@@ -65,8 +65,8 @@ final class SchedulingLoop implements Loop {
     @Override
     public boolean observe(long at, Event event, ClusterState state, Actions actions) {
         if (!dirty
-                && (callsForACycle(event) || startsElastic(event, state))
-                && (waits(state) || leftWaiting || mayGrow(state))) {
+                && (waits(state) || leftWaiting || mayGrow(state))
+                && (callsForACycle(event) || startsElastic(event, state))) {
             markDirty(at, actions);
         }
         if (!stirred) {

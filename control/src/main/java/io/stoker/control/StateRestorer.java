@@ -78,13 +78,16 @@ public final class StateRestorer {
             state.reservations.put(reservation.spec().name(), reservation);
             state.scheduling.reserve(reservation);
         }
+        state.placementsChanged();
         image.nodes().forEach(node -> addNode(state, node));
         state.pending.learnFrom(ServiceHistory.of(image.jobs()));
         image.jobs().stream().filter(kept).forEach(job -> addJob(state, job));
         state.scheduling.restoreUsage(image.usage());
-        image.finished().stream()
-                .filter(id -> state.jobs.get(id) != null)
-                .forEach(state.finished::addLast);
+        for (long id : image.finished()) {
+            if (state.jobs.get(id) instanceof Job job) {
+                state.finished.addLast(job);
+            }
+        }
         state.jobs.forEach(job -> {
             if (!job.state.terminal()) {
                 state.waits.add(state, job);

@@ -148,16 +148,15 @@ public final class FreeIndex {
     ///
     /// @return what the worker holds now
     Allocation take(int rank, int node, long gpuMask, WorkerRequest request) {
-        int slices = nodes.specials.slicesFor(node, gpuMask, request.gpus());
-        Allocation taken = Allocation.of(rank, node, gpuMask, slices, request);
+        Allocation taken = asTaken(rank, node, gpuMask, request);
         change(taken, 1);
         return taken;
     }
 
     /// {@return what [#take] would allocate}
-    Allocation asTaken(int node, long gpuMask, WorkerRequest request) {
+    Allocation asTaken(int rank, int node, long gpuMask, WorkerRequest request) {
         int slices = nodes.specials.slicesFor(node, gpuMask, request.gpus());
-        return Allocation.of(0, node, gpuMask, slices, request);
+        return Allocation.of(rank, node, gpuMask, slices, request);
     }
 
     private void change(Allocation held, int sign) {
@@ -491,5 +490,10 @@ public final class FreeIndex {
         if (!holds) {
             throw new IllegalStateException(message + number);
         }
+    }
+
+    /// Reads what the end of these workers will, see [Endings].
+    public void prefetch(Endings soon) {
+        nodes.prefetch(soon);
     }
 }

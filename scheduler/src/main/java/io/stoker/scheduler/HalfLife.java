@@ -36,20 +36,15 @@ final class HalfLife {
         }
         long factor = 1L << DIGITS;
         long rest = passed % halfLife;
-        if (rest == 0) {
-            return factor >> whole;
-        }
-        // Doubled so often, it is still less than a half-life: these digits are 0.
-        int zeros =
-                Math.max(
-                        0,
-                        Long.numberOfLeadingZeros(rest) - Long.numberOfLeadingZeros(halfLife) - 1);
-        rest <<= Math.min(zeros, STEPS);
-        for (int i = zeros; i < STEPS && rest > 0; i++) {
-            rest <<= 1;
-            if (rest >= halfLife) {
-                rest -= halfLife;
-                factor = times(factor, ROOTS[i]);
+
+        // The binary digits of rest / halfLife, as many a division as fit into a long.
+        for (int done = 0; done < STEPS && rest > 0; ) {
+            int more = Math.min(STEPS - done, Long.numberOfLeadingZeros(rest) - 1);
+            long digits = (rest << more) / halfLife;
+            rest = (rest << more) - digits * halfLife;
+            done += more;
+            for (; digits != 0; digits -= Long.highestOneBit(digits)) {
+                factor = high(factor, ROOTS[done - Long.SIZE + Long.numberOfLeadingZeros(digits)]);
             }
         }
         return factor >> whole;

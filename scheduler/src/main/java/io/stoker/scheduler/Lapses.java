@@ -41,7 +41,10 @@ final class Lapses {
 
     /// Takes out the jobs whose time has come, earliest first.
     List<QueuedJob> due(long now) {
-        List<QueuedJob> due = new ArrayList<>(0);
+        if (next() > now) {
+            return List.of();
+        }
+        List<QueuedJob> due = new ArrayList<>();
         while (!byTime.isEmpty() && byTime.first().lapsesAt() <= now) {
             due.add(byTime.removeFirst());
         }

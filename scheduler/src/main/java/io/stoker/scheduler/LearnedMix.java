@@ -64,7 +64,7 @@ final class LearnedMix {
             if (found.distanceTo(given) >= MOVED) {
                 given = found;
             }
-        } else if (given.equals(WorkMix.NONE) && newSince > 0) {
+        } else if (given.kinds().isEmpty() && newSince > 0) {
             given = WorkMix.of(counts, MOST_KINDS);
         }
         return given;

@@ -1,5 +1,6 @@
 package io.stoker.scheduler;
 
+import io.stoker.model.Allocation;
 import io.stoker.model.GangPlacement;
 import io.stoker.model.JobSpec;
 import io.stoker.model.Plan;
@@ -32,23 +33,23 @@ final class LoneStart {
         }
         FreeIndex free = state.free();
         QueuedJob job = lone.get();
-        long sum = free.allocatedSum();
-        int mark = free.mark();
-        Placer.Outcome outcome =
+        List<Allocation> workers =
                 Placer.of(state, policy)
-                        .place(
+                        .look(
                                 job.job.jobId(),
                                 job.shape.key.at(job.job, now),
                                 job.shape.demand.target(free));
-        long placed = free.allocatedSum() - sum;
-        free.rollback(mark);
-        if (outcome.workers().isEmpty()) {
+        if (workers.isEmpty()) {
             return Optional.empty();
         }
-        state.pending().memory().end(true, sum + placed);
+        long sum = free.allocatedSum();
+        for (int rank = 0; rank < workers.size(); rank++) {
+            sum += Fingerprint.of(workers.get(rank));
+        }
+        state.pending().memory().end(true, sum);
         return Optional.of(
                 new CyclePlan(
-                        new Plan(List.of(new GangPlacement(job.job.jobId(), outcome.workers()))),
+                        new Plan(List.of(new GangPlacement(job.job.jobId(), workers))),
                         new CycleReport(
                                 now,
                                 1,

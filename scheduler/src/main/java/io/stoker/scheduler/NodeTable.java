@@ -312,4 +312,18 @@ final class NodeTable {
                 && specials.heldNetworkMbps(node) == 0
                 && specials.heldScratchMib(node) == 0;
     }
+
+    void prefetch(Endings soon) {
+        long sum = 0;
+        for (int i = 0; i < soon.count(); i++) {
+            int node = soon.nodeId(i);
+            if (knows(node)) {
+                sum += faulty[node] + freeMask[node] + sharedMask[node] + kinds[node];
+                sum += memoryMib[node] + freeMemoryMib[node] + cpuMilli[node] + freeCpuMilli[node];
+                sum += specials.milliwatts(node) + holders[node] + fences[node];
+                sum += gpuRoom[node] == 0 ? 0 : heldMilli(node, 0);
+            }
+        }
+        soon.keep(sum);
+    }
 }

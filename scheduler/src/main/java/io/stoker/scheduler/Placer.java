@@ -78,6 +78,28 @@ final class Placer {
                 : outcome;
     }
 
+    /// {@return where [#place] would put a gang, nowhere when it does not fit; takes nothing}
+    List<Allocation> look(long jobId, Shape.Key gang, Target target) {
+        // One worker that may stand anywhere is in nobody's way, so its place need not be tried
+        // out.
+        boolean plain =
+                gang.workers() == 1
+                        && !gang.together()
+                        && gang.avoidNodes().isEmpty()
+                        && !free.power().active()
+                        && target.tiers().size() == 1;
+        if (plain
+                && ofQueue.apply(gang.queue()).orElse(placement)
+                        instanceof IndexedPlacement indexed) {
+            Optional<Allocation> found = best(indexed, target.tiers().getFirst(), gang.worker(), 0);
+            return found.isPresent() ? List.of(found.get()) : List.of();
+        }
+        int mark = free.mark();
+        List<Allocation> workers = place(jobId, gang, target).workers();
+        free.rollback(mark);
+        return workers;
+    }
+
     private Outcome placeWithin(long jobId, Shape.Key gang, Target target) {
         scoredFill.begin(jobId);
         int wanted = gang.workers();
@@ -205,28 +227,38 @@ final class Placer {
             List<List<NodePool>> tiers,
             List<Allocation> workers) {
         WorkerRequest request = gang.worker();
-        GpuRequest gpus = request.gpus();
         for (List<NodePool> tier : tiers) {
             while (workers.size() < gang.workers()) {
-                long best = NodePool.NOTHING;
-                int bestPool = -1;
-                for (int i = 0; i < tier.size(); i++) {
-                    long found = tier.get(i).find(indexed, request);
-                    if (found < best) {
-                        best = found;
-                        bestPool = i;
-                    }
-                }
-                if (bestPool < 0) {
+                Optional<Allocation> found = best(indexed, tier, request, workers.size());
+                if (found.isEmpty()) {
                     break;
                 }
-                int node = (int) best;
-                long mask = gpus.count() == 0 ? 0 : tier.get(bestPool).gpusFor(indexed, gpus, node);
-                if (power.blocks(node, mask, request)) {
-                    continue;
+                Allocation place = found.get();
+                if (!power.blocks(place.nodeId(), place.gpuMask(), request)) {
+                    free.occupy(place);
+                    workers.add(place);
                 }
-                workers.add(free.take(workers.size(), node, mask, request));
             }
         }
+    }
+
+    private Optional<Allocation> best(
+            IndexedPlacement indexed, List<NodePool> tier, WorkerRequest request, int rank) {
+        long best = NodePool.NOTHING;
+        int bestPool = -1;
+        for (int i = 0; i < tier.size(); i++) {
+            long found = tier.get(i).find(indexed, request);
+            if (found < best) {
+                best = found;
+                bestPool = i;
+            }
+        }
+        if (bestPool < 0) {
+            return Optional.empty();
+        }
+        int node = (int) best;
+        GpuRequest gpus = request.gpus();
+        long mask = gpus.count() == 0 ? 0 : tier.get(bestPool).gpusFor(indexed, gpus, node);
+        return Optional.of(free.asTaken(rank, node, mask, request));
     }
 }

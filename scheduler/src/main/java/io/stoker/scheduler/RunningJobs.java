@@ -444,4 +444,18 @@ public final class RunningJobs {
         }
         return byEnd;
     }
+
+    /// Reads what the end of these workers will, see [Endings].
+    public void prefetch(Endings soon) {
+        long sum = 0;
+        for (int i = 0; i < soon.count(); i++) {
+            RunningGang gang = byEpoch.get(soon.epoch(i));
+            sum += gang == null ? 0 : gang.epoch + gang.entered + gang.nextRank;
+        }
+        for (int i = 0; i < soon.count(); i++) {
+            RunningGang gang = byEpoch.get(soon.epoch(i));
+            sum += gang == null ? 0 : gang.job.priority() + gang.held().size();
+        }
+        soon.keep(sum);
+    }
 }

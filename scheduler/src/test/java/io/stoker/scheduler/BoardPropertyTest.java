@@ -105,7 +105,7 @@ class BoardPropertyTest {
                 if (best != Board.NONE) {
                     found++;
                     long gpus = board.gpus(best, step);
-                    assertThat(free.fits(free.asTaken(best, gpus, request))).as(where).isTrue();
+                    assertThat(free.fits(free.asTaken(0, best, gpus, request))).as(where).isTrue();
                     assertThat(Long.bitCount(gpus)).isEqualTo(request.gpus().count());
                 }
             }

@@ -20,6 +20,11 @@ public final class EventQueue {
     private int size;
     private long nextSequence;
 
+    /// Whether the top of the heap was taken and nothing has its place yet; the last event then
+    /// lies just behind `size`. Many events add one that comes soon, as an arrival does the next:
+    /// put on top, it has a short way down, where the last one has the longest.
+    private boolean topless;
+
     /// Time of the event that was taken last.
     private long takenAt = Long.MIN_VALUE;
 
@@ -47,6 +52,12 @@ public final class EventQueue {
         if (lineSize == 0 ? at == takenAt : at == lineAt) {
             lineAt = at;
             joinLine(code);
+            return;
+        }
+        if (topless) {
+            topless = false;
+            size++;
+            sink(at, nextSequence++, code);
             return;
         }
         if (size == times.length) {
@@ -94,6 +105,7 @@ public final class EventQueue {
     /// {@return when the next event happens}
     public long nextAt() {
         requireSome();
+        fillTop();
         return lineIsNext() ? lineAt : times[0];
     }
 
@@ -106,6 +118,7 @@ public final class EventQueue {
     /// @return what happens
     public long take() {
         requireSome();
+        fillTop();
         if (lineIsNext()) {
             takenAt = lineAt;
             long next = line[lineFirst];
@@ -115,11 +128,15 @@ public final class EventQueue {
         }
         takenAt = times[0];
         long code = codes[0];
-        int last = --size;
-        if (last > 0) {
-            sink(times[last], sequences[last], codes[last]);
-        }
+        topless = --size > 0;
         return code;
+    }
+
+    private void fillTop() {
+        if (topless) {
+            topless = false;
+            sink(times[size], sequences[size], codes[size]);
+        }
     }
 
     private void sink(long at, long sequence, long code) {
@@ -164,5 +181,30 @@ public final class EventQueue {
         if (isEmpty()) {
             throw new IllegalStateException("the event queue is empty");
         }
+    }
+
+    /// Looks ahead, at a cost that grows with what is found and not with what waits.
+    ///
+    /// @param found gets the codes of events until then, in no order and as many as fit; those of
+    ///   the present time may be missing
+    /// @return how many
+    public int peek(long untilAt, long[] found) {
+        fillTop();
+        int count = 0;
+        if (size > 0 && times[0] <= untilAt) {
+            found[count++] = 0;
+        }
+        // Breadth first: `found` holds places in the heap until their children were looked at.
+        for (int i = 0; i < count; i++) {
+            int slot = (int) found[i];
+            found[i] = codes[slot];
+            int end = Math.min(slot * ARITY + 1 + ARITY, size);
+            for (int child = slot * ARITY + 1; child < end && count < found.length; child++) {
+                if (times[child] <= untilAt) {
+                    found[count++] = child;
+                }
+            }
+        }
+        return count;
     }
 }

@@ -222,4 +222,10 @@ final class GpuBank {
         bits = (bits ^ (bits >>> 30)) * 0xBF58476D1CE4E5B9L;
         return ((bits ^ (bits >>> 31)) >>> 11) * 0x1.0p-53;
     }
+
+    /// {@return a sum of what [#change] reads of the first of these GPUs, which means nothing}
+    long prefetch(long gpuMask) {
+        int place = Long.numberOfTrailingZeros(gpuMask);
+        return place < gpus.length ? gpus[place].since + gpus[place].heldMilli : 0;
+    }
 }

@@ -19,6 +19,7 @@ final class Pacing implements PacedWork.World {
     private final Images images;
     private final List<SimulatedNode> nodes;
     private final WorkerPool pool;
+    private final boolean active;
     private final boolean neighboursMatter;
 
     /// What all running gangs write to the common store, bytes a second.
@@ -28,7 +29,8 @@ final class Pacing implements PacedWork.World {
     /// @param nodes the same, which may still be joining the list
     Pacing(Physics physics, List<NodeSpec> specs, List<SimulatedNode> nodes, WorkerPool pool) {
         this.physics = physics;
-        this.sites = new Sites(physics.changesRunTimes() ? specs : List.of());
+        this.active = physics.changesRunTimes();
+        this.sites = new Sites(active ? specs : List.of());
         this.images = new Images(physics.startUp(), specs.size());
         this.nodes = nodes;
         this.pool = pool;
@@ -37,7 +39,7 @@ final class Pacing implements PacedWork.World {
 
     /// {@return whether run times depend on anything but the job}
     boolean active() {
-        return physics.changesRunTimes();
+        return active;
     }
 
     /// {@return what the gang of this worker has to do}

@@ -13,6 +13,7 @@ import io.stoker.model.Order;
 import io.stoker.model.RunningWorker;
 import io.stoker.model.StateImage;
 import io.stoker.model.WorkerExit;
+import io.stoker.scheduler.Endings;
 import io.stoker.simulator.failure.FailureSource;
 import io.stoker.simulator.physics.AttemptCost;
 import io.stoker.simulator.physics.Physics;
@@ -488,5 +489,15 @@ public final class SimulatedFleet implements Fleet {
             Arrays.fill(indexOfNode, before, indexOfNode.length, -1);
         }
         indexOfNode[nodeId] = index;
+    }
+
+    /// Finds the workers that these timers will end, and reads what that will, see [Endings].
+    ///
+    /// @param codes of timers, which it uses up; those that are not the fleet's are passed over
+    public void prefetch(long[] codes, int count, Endings soon) {
+        workers.prefetch(codes, count, soon);
+        for (int i = 0; i < soon.count(); i++) {
+            soon.keep(placeOf(soon.nodeId(i)));
+        }
     }
 }

@@ -10,6 +10,7 @@ import io.stoker.model.RunningWorker;
 import io.stoker.model.WorkerExit;
 import io.stoker.model.WorkerImage;
 import io.stoker.model.WorkerState;
+import io.stoker.scheduler.Endings;
 import io.stoker.simulator.physics.AttemptCost;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -421,5 +422,30 @@ final class Workforce {
             }
         }
         return -1;
+    }
+
+    /// See [SimulatedFleet#prefetch].
+    void prefetch(long[] codes, int count, Endings soon) {
+        int ending = 0;
+        long sum = 0;
+        for (int i = 0; i < count; i++) {
+            if (TimerCode.kind(codes[i]) == TimerCode.EXITED) {
+                codes[ending++] = codes[i];
+                SimulatedWorker worker = pool.at(TimerCode.owner(codes[i]));
+                sum += worker.jobId + worker.node + (worker.work.isEmpty() ? 0 : 1);
+            }
+        }
+        for (int i = 0; i < ending; i++) {
+            SimulatedWorker worker = pool.at(TimerCode.owner(codes[i]));
+            SimulatedNode node = nodes.get(worker.node);
+            soon.add(worker.jobId, worker.epoch, node.nodeId);
+            sum += node.slowGpus + node.gpus.count();
+        }
+        for (int i = 0; i < ending; i++) {
+            SimulatedWorker worker = pool.at(TimerCode.owner(codes[i]));
+            SimulatedNode node = nodes.get(worker.node);
+            sum += node.workerEpoch(0) + node.workerSlot(0) + node.gpus.prefetch(worker.gpuMask);
+        }
+        soon.keep(sum);
     }
 }

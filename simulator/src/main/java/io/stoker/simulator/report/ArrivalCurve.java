@@ -22,7 +22,7 @@ final class ArrivalCurve {
 
     /// A job came; those before it have been decided unless they came at the same time.
     void submitted(long at, long gpuMilli, long capacityMilli, DoubleSupplier fragmentedGpus) {
-        if (at > lastAt && capacityMilli > 0) {
+        if (at > lastAt && seenMilli < capacityMilli * (MOST_PERCENT / 100 + 1)) {
             int percent = percent(seenMilli, capacityMilli);
             if (percent <= MOST_PERCENT && !fragmented.containsKey(percent)) {
                 fragmented.put(percent, fragmentedGpus.getAsDouble() * 1_000 / capacityMilli);

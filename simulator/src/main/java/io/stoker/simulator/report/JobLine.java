@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /// What a run remembers of one job. Times are epoch milliseconds, -1 for never.
 final class JobLine {
@@ -79,17 +80,14 @@ final class JobLine {
     }
 
     void holds(HeldGang gang) {
-        if (held.isEmpty()) {
-            held = new ArrayList<>(1);
-        }
-        held.add(gang);
+        held =
+                held.isEmpty()
+                        ? List.of(gang)
+                        : Stream.concat(held.stream(), Stream.of(gang)).toList();
     }
 
     void holdsNoMore(HeldGang gang) {
-        held.remove(gang);
-        if (held.isEmpty()) {
-            held = List.of();
-        }
+        held = held.size() == 1 ? List.of() : held.stream().filter(other -> other != gang).toList();
     }
 
     /// {@return whether it has completed by its deadline}

@@ -8,13 +8,13 @@ import io.stoker.model.JobSpec;
 import io.stoker.model.JobState;
 import io.stoker.model.NodeSpec;
 import io.stoker.scheduler.CycleReport;
+import io.stoker.scheduler.Endings;
 import io.stoker.scheduler.WorkMix;
 import io.stoker.simulator.fleet.FleetUse;
 import io.stoker.simulator.physics.AttemptCost;
 import io.stoker.simulator.physics.Tariff;
 import io.stoker.simulator.shell.Observer;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -32,12 +32,10 @@ public final class RunTally extends Totals implements Observer {
     private final FragmentMeter fragments = new FragmentMeter();
     private final List<NodeMirror> nodes = new ArrayList<>();
 
-    /// The same by the node's number.
-    private NodeMirror[] byNumber = new NodeMirror[64];
-
+    private final RunIndex byNumber = new RunIndex();
     private final ArrivalCurve arrivals = new ArrivalCurve();
     private final List<String> violations = new ArrayList<>();
-    private JobLine[] jobs = new JobLine[1_024];
+
     private final Map<Long, Integer> arrays = new LinkedHashMap<>();
     private final List<JobLine> inOrder = new ArrayList<>();
     private long violationCount;
@@ -105,6 +103,11 @@ public final class RunTally extends Totals implements Observer {
     @Override
     public void advance(long at) {
         timeline.advance(at, this::look);
+    }
+
+    @Override
+    public void prefetch(Endings soon) {
+        byNumber.prefetch(soon);
     }
 
     @Override
@@ -182,11 +185,7 @@ public final class RunTally extends Totals implements Observer {
             return;
         }
         JobLine line = new JobLine(jobId, spec, at);
-        int slot = Math.toIntExact(jobId);
-        if (slot >= jobs.length) {
-            jobs = Arrays.copyOf(jobs, Math.max(slot + 1, jobs.length * 2));
-        }
-        jobs[slot] = line;
+        byNumber.add(line);
         arrivals.submitted(at, line.gpuMilli, capacityMilli, this::fragmentedGpus);
         inOrder.add(line);
         fragments.saw(spec);
@@ -219,7 +218,7 @@ public final class RunTally extends Totals implements Observer {
 
     /// One more worker holds its place; areas must be settled.
     void hold(JobLine line, Allocation allocation) {
-        NodeMirror node = node(allocation.nodeId());
+        NodeMirror node = byNumber.node(allocation.nodeId());
         require(change(node, allocation, 1), "I1: job %d: node %d", line.id, allocation.nodeId());
         heldMilli += allocation.gpuMilli();
         heldCost.change(node.type, allocation.gpuMilli());
@@ -334,7 +333,7 @@ public final class RunTally extends Totals implements Observer {
                         line.id,
                         e.rank());
                 Allocation allocation = gang.workers.get(e.rank());
-                NodeMirror node = node(allocation.nodeId());
+                NodeMirror node = byNumber.node(allocation.nodeId());
                 require(
                         change(node, allocation, -1),
                         "I1: job %d: node %d",
@@ -361,7 +360,7 @@ public final class RunTally extends Totals implements Observer {
     }
 
     private void finished(long at, Event.JobFinished e) {
-        Integer tasks = arrays.remove(e.jobId());
+        Integer tasks = arrays.isEmpty() ? null : arrays.remove(e.jobId());
         if (tasks == null) {
             finished(at, job(e.jobId()), e);
             return;
@@ -393,17 +392,14 @@ public final class RunTally extends Totals implements Observer {
         settle(at);
         NodeMirror node = new NodeMirror(spec);
         nodes.add(node);
-        if (nodeId >= byNumber.length) {
-            byNumber = Arrays.copyOf(byNumber, Math.max(nodeId + 1, 2 * byNumber.length));
-        }
-        byNumber[nodeId] = node;
+        byNumber.add(nodeId, node);
         spread.joined(node);
         nodeTime.joined();
         capacityMilli += 1_000L * spec.gpus().size();
     }
 
     private void up(long at, int nodeId, boolean up) {
-        NodeMirror node = node(nodeId);
+        NodeMirror node = byNumber.node(nodeId);
         if (node.up != up) {
             settle(at);
             node.up = up;
@@ -442,17 +438,8 @@ public final class RunTally extends Totals implements Observer {
         }
     }
 
-    private NodeMirror node(int id) {
-        NodeMirror node = id < byNumber.length ? byNumber[id] : null;
-        if (node == null) {
-            throw new IllegalStateException(
-                    "an event names node %d, which never joined".formatted(id));
-        }
-        return node;
-    }
-
     private JobLine job(long id) {
-        return jobs[Math.toIntExact(id)];
+        return byNumber.job(id);
     }
 
     /// The same without a list and boxes of details, which nearly nobody reads.

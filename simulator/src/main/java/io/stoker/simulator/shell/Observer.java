@@ -2,6 +2,7 @@ package io.stoker.simulator.shell;
 
 import io.stoker.model.Event;
 import io.stoker.scheduler.CycleReport;
+import io.stoker.scheduler.Endings;
 
 /// Learns of a simulated run as it happens. Called on the run's one thread.
 public interface Observer {
@@ -14,6 +15,9 @@ public interface Observer {
 
     /// A scheduling cycle ended.
     void explained(CycleReport report);
+
+    /// May read what it will at the end of these workers, see [Endings].
+    default void prefetch(Endings soon) {}
 
     /// {@return an observer that tells two others, one after the other}
     static Observer both(Observer first, Observer second) {
@@ -34,6 +38,12 @@ public interface Observer {
             public void explained(CycleReport report) {
                 first.explained(report);
                 second.explained(report);
+            }
+
+            @Override
+            public void prefetch(Endings soon) {
+                first.prefetch(soon);
+                second.prefetch(soon);
             }
         };
     }

@@ -83,6 +83,7 @@ public final class SimulatedCluster {
     private boolean horizonReached;
     private long observeNextAt;
     private final Wakes wakes = new Wakes();
+    private final LookAhead ahead = new LookAhead();
 
     /// Makes a cluster whose nodes are powered on and whose policies are set, before the first job.
     public SimulatedCluster(Scenario scenario, Observer observer) {
@@ -207,6 +208,9 @@ public final class SimulatedCluster {
         if (at > now) {
             observer.advance(at);
             now = at;
+            if (ahead.due(now, queue)) {
+                ahead.look(now, queue, fleet, state(), observer);
+            }
         }
         long code = queue.take();
         long owner = code & OWNER_MASK;

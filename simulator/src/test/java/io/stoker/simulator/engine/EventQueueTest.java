@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.stoker.model.Draws;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -64,5 +65,20 @@ class EventQueueTest {
         assertThatThrownBy(() -> new EventQueue(1).take())
                 .isInstanceOf(IllegalStateException.class)
                 .hasMessageContaining("empty");
+    }
+
+    @Test
+    void showsWhatComesSoonAndKeepsIt() {
+        EventQueue queue = new EventQueue(4);
+        for (int at = 100; at > 0; at--) {
+            queue.add(at, at);
+        }
+        queue.take();
+        long[] found = new long[8];
+
+        assertThat(Arrays.copyOf(found, queue.peek(6, found)))
+                .containsExactlyInAnyOrder(2, 3, 4, 5, 6);
+        assertThat(queue.peek(100, found)).isEqualTo(8);
+        assertThat(queue.take()).isEqualTo(2);
     }
 }

@@ -147,7 +147,9 @@ public final class Simulation {
                 interrupted = listener.endsNow();
                 keeper.ifPresent(each -> each.look(running, System.nanoTime() - startedNanos));
             }
-            recorder.ifPresent(each -> each.look(cluster));
+            if (recorder.isPresent()) {
+                recorder.get().look(cluster);
+            }
         }
         double wallSeconds = (System.nanoTime() - startedNanos) / NANOS;
         sampleHeap();
