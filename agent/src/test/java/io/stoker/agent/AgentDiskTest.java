@@ -58,6 +58,14 @@ class AgentDiskTest {
     }
 
     @Test
+    void tellsTheEndOfAWorkerThatSpoiltItsFiles() {
+        start(AgentConfig.of("node-1", directory));
+        controller.start(1, 1, 0, AgentProcessTest.script("printf 'a\\0b' > ../promised"));
+
+        assertThat(controller.awaitExited(1, 1, 0).getMessage()).contains("could not be read");
+    }
+
+    @Test
     void endsWhoFilledTheDiskAndNobodyElse() throws Exception {
         assumeTrue(run("mount", "-t", "tmpfs", "-o", "size=48m", "tmpfs", directory), "no mounts");
         try {

@@ -5,9 +5,12 @@ import io.stoker.model.Cause;
 import io.stoker.model.WorkerExit;
 import java.nio.file.Files;
 import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// Tells from an exit code, and from what the kernel counted, why a worker ended.
 final class Ends {
+    private static final Logger LOG = LoggerFactory.getLogger(Ends.class);
     private static final int LAST_SIGNAL = 64;
 
     private Ends() {}
@@ -16,6 +19,23 @@ final class Ends {
     ///
     /// @param status what the operating system said of its shim, where this agent started it
     static WorkerExit of(
+            WorkerDirectory directory,
+            WorkerDirectory.Spec spec,
+            Cell cell,
+            Optional<Integer> status) {
+        try {
+            return read(directory, spec, cell, status);
+        } catch (RuntimeException spoilt) {
+            // Not the node's fault: a job that spoils its files would be tried without end.
+            LOG.warn("{}: its end could not be read", directory.path().getFileName(), spoilt);
+            return new WorkerExit(
+                    1,
+                    Cause.USER_ERROR,
+                    "how it ended could not be read from its files; its agent's log says why");
+        }
+    }
+
+    private static WorkerExit read(
             WorkerDirectory directory,
             WorkerDirectory.Spec spec,
             Cell cell,

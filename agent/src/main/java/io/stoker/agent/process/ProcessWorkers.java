@@ -290,14 +290,23 @@ public final class ProcessWorkers implements AutoCloseable {
     private void finish(WorkerKey key, LiveWorker worker) {
         Optional<Integer> status = worker.child().map(child -> child.code().join());
         WorkerExit exit = Ends.of(worker.directory(), worker.spec(), worker.cell(), status);
-        leftovers.sweep(worker);
+        attempt(key, () -> leftovers.sweep(worker));
         live.remove(key);
-        use.ended(key, worker.directory());
-        DiskWatch.clear(worker.directory());
+        attempt(key, () -> use.ended(key, worker.directory()));
+        attempt(key, () -> DiskWatch.clear(worker.directory()));
         asking.remove(key);
         gangs.forget(key);
-        listener.down(key, exit);
-        leftovers.remove(worker.cell());
+        attempt(key, () -> listener.down(key, exit));
+        attempt(key, () -> leftovers.remove(worker.cell()));
+    }
+
+    /// Whatever fails at a worker's end, the rest is done: it would hold its GPUs for ever else.
+    private static void attempt(WorkerKey key, Runnable part) {
+        try {
+            part.run();
+        } catch (RuntimeException unexpected) {
+            LOG.warn("{}: a part of its end failed", key, unexpected);
+        }
     }
 
     /// Stops watching. The workers go on.
