@@ -104,10 +104,7 @@ public final class CheckpointKeeper implements AutoCloseable {
         this.store =
                 CheckpointStore.open(
                         settings.data().resolve("checkpoint-store"),
-                        StoreSettings.DEFAULT
-                                .withLanes(lanes)
-                                .withRetention(retention(settings))
-                                .withOthersSaving(settings.othersSave()),
+                        StoreSettings.DEFAULT.withLanes(lanes).withRetention(retention(settings)),
                         Thread.ofPlatform().daemon().name("stoker-chunks-", 0).factory(),
                         InstantSource.system());
         this.queue = new SavedQueue(settings.data().resolve("checkpoint-queue"));
@@ -248,7 +245,7 @@ public final class CheckpointKeeper implements AutoCloseable {
         while (next.isPresent()) {
             SavedQueue.Saved saved = next.get();
             try {
-                Taken taken = store.take(saved.origin(), place(saved), name(saved));
+                Taken taken = read(saved);
                 LOG.debug(
                         "job {}: the checkpoint of step {} is kept: {} MiB, {} MiB new",
                         saved.origin().jobId(),
@@ -269,6 +266,15 @@ public final class CheckpointKeeper implements AutoCloseable {
             tell();
             tidy();
         }
+    }
+
+    private Taken read(SavedQueue.Saved saved) throws IOException {
+        if (!settings.othersSave()) {
+            return store.take(saved.origin(), place(saved), name(saved));
+        }
+        // The job's directory was given to its user, who cannot replace it.
+        int user = (int) Files.getAttribute(directory(saved.origin().jobId()), "unix:uid");
+        return store.takeOwned(saved.origin(), place(saved), name(saved), user);
     }
 
     /// {@return where it is now, without links: since it was told, its job may have put one in its

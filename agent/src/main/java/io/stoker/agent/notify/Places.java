@@ -1,10 +1,9 @@
 package io.stoker.agent.notify;
 
-import java.io.IOException;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
-import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /// Where one worker speaks, and where it may save.
 ///
@@ -12,7 +11,7 @@ import java.util.function.Consumer;
 /// @param progress the file that `$STOKER_PROGRESS_FILE` names
 /// @param workingDirectory where its paths start when they are relative
 /// @param checkpoints the directory that `$STOKER_CHECKPOINT_DIR` names
-/// @param writable everything it may save in, `checkpoints` among them
+/// @param writable whether it may save at a path without links
 /// @param startedAt when the worker was started
 /// @param log takes lines that explain to the job's owner what was wrong
 /// @param printed what it prints
@@ -22,28 +21,16 @@ public record Places(
         Path progress,
         Path workingDirectory,
         Path checkpoints,
-        List<Path> writable,
+        Predicate<Path> writable,
         FileTime startedAt,
         Consumer<String> log,
         Path printed,
         String progressPattern) {
-    public Places {
-        writable = List.copyOf(writable);
-    }
 
     /// {@return whether the worker may save here}
     ///
     /// @param real a path without links, so that none leads out
     public boolean hold(Path real) {
-        for (Path root : writable) {
-            try {
-                if (real.startsWith(root.toRealPath())) {
-                    return true;
-                }
-            } catch (IOException notThere) {
-                continue;
-            }
-        }
-        return false;
+        return writable.test(real);
     }
 }

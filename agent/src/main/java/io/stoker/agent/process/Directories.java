@@ -5,9 +5,8 @@ import io.stoker.agent.notify.Places;
 import io.stoker.model.JobSpec;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Optional;
 
 /// Where the files of a node's workers are.
@@ -61,29 +60,40 @@ public record Directories(Path workers, Path checkpoints, Path outputs, Path too
     private Places places(WorkerKey key, WorkerDirectory directory, WorkerDirectory.Spec spec) {
         Path start = directory.work().resolve(spec.workingDirectory());
         Path saves = checkpoints(key.jobId(), spec.checkpoints());
-        List<Path> writable = new ArrayList<>(List.of(saves, directory.path()));
-        if (mayWrite(directory, start)) {
-            writable.add(start);
-        }
         return new Places(
                 directory.notifications(),
                 directory.progress(),
                 start,
                 saves,
-                writable,
+                real ->
+                        holds(saves, real)
+                                || holds(directory.path(), real)
+                                || mayWrite(directory, start, real),
                 directory.startedAt(),
                 directory::explain,
                 directory.log(),
                 spec.progressPattern());
     }
 
-    /// A job names any folder to start in. One that runs as another user than this agent may write
-    /// to that user's alone.
-    private static boolean mayWrite(WorkerDirectory directory, Path start) {
+    private static boolean holds(Path folder, Path real) {
         try {
+            return real.startsWith(folder.toRealPath());
+        } catch (IOException notThere) {
+            return false;
+        }
+    }
+
+    /// A job names any folder to start in. One that runs as another user than this agent may write
+    /// to that user's alone. Links are followed once: the job may turn them between two looks.
+    private static boolean mayWrite(WorkerDirectory directory, Path start, Path real) {
+        try {
+            Path folder = start.toRealPath();
             Object user = Files.getAttribute(directory.work(), "unix:uid");
-            return user.equals(Files.getAttribute(directory.path(), "unix:uid"))
-                    || user.equals(Files.getAttribute(start, "unix:uid"));
+            return real.startsWith(folder)
+                    && (user.equals(Files.getAttribute(directory.path(), "unix:uid"))
+                            || user.equals(
+                                    Files.getAttribute(
+                                            folder, "unix:uid", LinkOption.NOFOLLOW_LINKS)));
         } catch (IOException gone) {
             return false;
         }

@@ -89,19 +89,31 @@ public final class CheckpointStore {
 
     /// Takes a checkpoint in. When this returns, it outlasts a loss of power.
     ///
-    /// @param source the file or directory; an absolute path without links where jobs run as
-    ///   another user
+    /// @param source the file or directory
     /// @param name where it lies below the job's checkpoint directory; empty for all of that
     /// @throws ChangedMeanwhileException when somebody wrote to it
     /// @throws StoreFullException when there is no room, even without what can be done without
     public Taken take(Origin origin, Path source, String name) throws IOException {
+        return take(origin, source, name, new Opening.ByPath());
+    }
+
+    /// The same for a job that runs as another user, who may read less than the store can.
+    ///
+    /// @param source an absolute path without links
+    /// @param uid that user, who must own all of it
+    public Taken takeOwned(Origin origin, Path source, String name, int uid) throws IOException {
+        return take(origin, source, name, new OwnedFiles(uid));
+    }
+
+    private Taken take(Origin origin, Path source, String name, Opening opening)
+            throws IOException {
         if (!name.isEmpty()) {
             Manifest.requireInside(name);
         }
         return wholeOrNothing(
                 origin.jobId(),
                 () -> Survey.of(source).bytes(),
-                () -> takeOnce(origin, source, name));
+                () -> takeOnce(origin, source, name, opening));
     }
 
     private interface Work<T> {
@@ -133,18 +145,28 @@ public final class CheckpointStore {
         }
     }
 
+    private void requireBearable(long bytes) throws IOException {
+        if (bytes > settings.mostCheckpointBytes()) {
+            throw new IOException(
+                    "expected a checkpoint of at most %d MiB, found %d MiB with the holes in its files; save less, or to a checkpoint.path"
+                            .formatted(settings.mostCheckpointBytes() >> 20, bytes >> 20));
+        }
+    }
+
     private Room room() {
         return new Room(settings.retention().mostBytes(), shelves.usedBytes());
     }
 
-    private Taken takeOnce(Origin origin, Path source, String name) throws IOException {
+    private Taken takeOnce(Origin origin, Path source, String name, Opening opening)
+            throws IOException {
         try (Shelves.Shelf shelf = shelves.use(origin.jobId());
                 JobChunks chunks = shelf.chunks()) {
-            Survey survey = settled(source);
+            Survey survey = settled(source, opening);
+            requireBearable(survey.bytes());
             Room room = room();
             Optional<Manifest> last = shelf.newest(origin.series());
             ChunkSizes sizes = sizes(survey.bytes(), last);
-            Intake intake = new Intake(chunks, settings, sizes, lanes, room);
+            Intake intake = new Intake(chunks, settings, sizes, lanes, room, opening);
             List<CheckpointEntry> entries = intake.read(source, survey, unchanged(last, chunks));
             if (!Survey.of(source).equals(survey)) {
                 throw new ChangedMeanwhileException(source);
@@ -173,9 +195,9 @@ public final class CheckpointStore {
     /// {@return what lies there, once everything in it is old enough that any later change shows}
     ///
     /// @throws ChangedMeanwhileException when that does not come to pass
-    private Survey settled(Path source) throws IOException {
+    private Survey settled(Path source, Opening opening) throws IOException {
         for (int look = 0; look < MOST_LOOKS; look++) {
-            Survey survey = Survey.of(source);
+            Survey survey = Survey.of(source, opening);
             long age = clock.millis() * 1_000_000 - survey.youngestNanos();
             if (age > TICK_NANOS || age < -TICK_NANOS) {
                 return survey;
@@ -191,10 +213,11 @@ public final class CheckpointStore {
     }
 
     /// Longer or shorter chunks than last time would all be new, so they change only with a
-    /// checkpoint that is quite another.
+    /// checkpoint that is quite another, or has grown to that little by little.
     private ChunkSizes sizes(long bytes, Optional<Manifest> last) {
         return last.filter(one -> bytes / 2 <= one.size() && one.size() / 2 <= bytes)
                 .map(one -> settings.chunks().grownTo(one.content().getUsualChunkBytes()))
+                .map(kept -> kept.forCheckpoint(bytes / 2))
                 .orElseGet(() -> settings.chunks().forCheckpoint(bytes));
     }
 
@@ -284,6 +307,7 @@ public final class CheckpointStore {
     /// @throws IOException also when the other node says something that is not so
     public Kept fetch(ContentId id, CheckpointSource from) throws IOException {
         Manifest manifest = Manifest.parse(id, from.manifest(id));
+        requireBearable(manifest.size());
         long jobId = manifest.content().getJobId();
         return wholeOrNothing(jobId, manifest::size, () -> fetchOnce(manifest, from));
     }

@@ -30,11 +30,19 @@ final class Intake {
     private final ChunkSizes sizes;
     private final Lanes lanes;
     private final Room room;
+    private final Opening opening;
     private final LongAdder readBytes = new LongAdder();
     private final LongAdder newBytes = new LongAdder();
 
     /// @param sizes how long chunks shall be
-    Intake(JobChunks chunks, StoreSettings settings, ChunkSizes sizes, Lanes lanes, Room room) {
+    Intake(
+            JobChunks chunks,
+            StoreSettings settings,
+            ChunkSizes sizes,
+            Lanes lanes,
+            Room room,
+            Opening opening) {
+        this.opening = opening;
         this.chunks = chunks;
         this.settings = settings;
         this.sizes = sizes;
@@ -125,7 +133,7 @@ final class Intake {
         @Override
         public void take(int task) throws IOException {
             Stretch stretch = stretches.get(task);
-            try (FileChannel file = settings.opening().open(stretch.file())) {
+            try (FileChannel file = opening.open(stretch.file())) {
                 pieces[task] = cut(file, stretch.from(), stretch.length());
             }
             readBytes.add(stretch.length());

@@ -63,13 +63,28 @@ record Manifest(ContentId id, CheckpointManifest content, byte[] bytes) {
             requireInside(content.getName());
         }
         Set<String> paths = new HashSet<>();
+        Set<String> folders = new HashSet<>();
         for (CheckpointEntry entry : content.getEntriesList()) {
             check(entry);
+            requireInFolder(entry.getPath(), folders);
+            if (entry.hasDirectory()) {
+                folders.add(entry.getPath());
+            }
             if (!paths.add(entry.getPath())) {
                 throw new IOException("checkpoint " + id + " has two of " + entry.getPath());
             }
         }
         return new Manifest(id, content, bytes);
+    }
+
+    /// Links that each seem to stay inside can lead out together, so nothing lies below one.
+    private static void requireInFolder(String path, Set<String> folders) throws IOException {
+        String parent = path.substring(0, Math.max(0, path.lastIndexOf('/')));
+        if (!path.isEmpty() && !folders.contains(parent)) {
+            throw new IOException(
+                    "expected each entry of a checkpoint after its directory, found '%s' in no directory"
+                            .formatted(path));
+        }
     }
 
     private static void check(CheckpointEntry entry) throws IOException {

@@ -7,23 +7,15 @@ package io.stoker.agent.store;
 /// @param lanes threads that read, or restore, one checkpoint
 /// @param pieceBytes length of the stretches of a file that are read by one thread
 /// @param retention what is kept, and for how long
-/// @param othersSave whether jobs run as another user, who may read less than the store can
 public record StoreSettings(
-        ChunkSizes chunks,
-        int level,
-        int lanes,
-        long pieceBytes,
-        Retention retention,
-        boolean othersSave) {
+        ChunkSizes chunks, int level, int lanes, long pieceBytes, Retention retention) {
+
+    /// About a million of the longest chunks, whose ids must fit into memory.
+    private static final long MOST_CHECKPOINT_BYTES = 4L << 40;
 
     /// One thread, the usual chunks, and [Retention#DEFAULT].
     public static final StoreSettings DEFAULT =
             new StoreSettings(ChunkSizes.DEFAULT, 1, 1, Intake.PIECE_BYTES, Retention.DEFAULT);
-
-    /// Settings of a store for jobs that run as its own user.
-    StoreSettings(ChunkSizes chunks, int level, int lanes, long pieceBytes, Retention retention) {
-        this(chunks, level, lanes, pieceBytes, retention, false);
-    }
 
     public StoreSettings {
         if (level < 1 || level > 19 || lanes < 1 || pieceBytes < chunks.most()) {
@@ -34,18 +26,18 @@ public record StoreSettings(
     }
 
     public StoreSettings withLanes(int value) {
-        return new StoreSettings(chunks, level, value, pieceBytes, retention, othersSave);
+        return new StoreSettings(chunks, level, value, pieceBytes, retention);
     }
 
     public StoreSettings withRetention(Retention value) {
-        return new StoreSettings(chunks, level, lanes, pieceBytes, value, othersSave);
+        return new StoreSettings(chunks, level, lanes, pieceBytes, value);
     }
 
-    public StoreSettings withOthersSaving(boolean value) {
-        return new StoreSettings(chunks, level, lanes, pieceBytes, retention, value);
-    }
-
-    Opening opening() {
-        return othersSave ? Opening.PAST_NO_LINK : Opening.BY_PATH;
+    /// {@return how long the files of one checkpoint may be together}
+    ///
+    /// Holes in files cost their job nothing and the store no room, but time and memory. Twice the
+    /// store leaves room for what gets shorter in it.
+    long mostCheckpointBytes() {
+        return 2 * Math.min(retention.mostBytes(), MOST_CHECKPOINT_BYTES / 2);
     }
 }

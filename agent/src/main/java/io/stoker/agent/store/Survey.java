@@ -46,7 +46,7 @@ record Survey(List<Found> found) {
     /// What the store itself puts beside checkpoints begins so.
     static final String OWN_PREFIX = ".stoker-";
 
-    private static final String ATTRIBUTES = "unix:mode,ino,size,lastModifiedTime,ctime";
+    private static final String ATTRIBUTES = "unix:uid,mode,ino,size,lastModifiedTime,ctime";
     private static final int FORMAT_BITS = 0xf000;
     private static final int DIRECTORY = 0x4000;
     private static final int REGULAR = 0x8000;
@@ -57,8 +57,13 @@ record Survey(List<Found> found) {
     ///
     /// @throws IOException also when there is something that no checkpoint can hold
     static Survey of(Path root) throws IOException {
+        return of(root, new Opening.ByPath());
+    }
+
+    /// The same, where only some users' files may be read.
+    static Survey of(Path root, Opening opening) throws IOException {
         List<Found> found = new ArrayList<>();
-        add(root, "", found);
+        add(root, "", found, opening);
         return new Survey(found);
     }
 
@@ -82,11 +87,13 @@ record Survey(List<Found> found) {
                 .toList();
     }
 
-    /// {@return the sizes of the files}
+    /// {@return the sizes of the files, or the largest number when they are more}
     long bytes() {
         long bytes = 0;
         for (Found one : found) {
-            bytes += one.kind() instanceof Kind.Plain(long size, FileStamp _) ? size : 0;
+            if (one.kind() instanceof Kind.Plain(long size, FileStamp _)) {
+                bytes += Math.min(size, Long.MAX_VALUE - bytes);
+            }
         }
         return bytes;
     }
@@ -102,9 +109,11 @@ record Survey(List<Found> found) {
         return youngest;
     }
 
-    private static void add(Path at, String path, List<Found> found) throws IOException {
+    private static void add(Path at, String path, List<Found> found, Opening opening)
+            throws IOException {
         Map<String, Object> attributes =
                 Files.readAttributes(at, ATTRIBUTES, LinkOption.NOFOLLOW_LINKS);
+        opening.requireOwner(at, (int) get(attributes, "uid"));
         int bits = (int) get(attributes, "mode");
         int mode = bits & PERMISSION_BITS;
         if (found.size() == MOST_FOUND) {
@@ -119,7 +128,7 @@ record Survey(List<Found> found) {
                 found.add(new Found(path, mode, new Kind.Folder()));
                 for (Path inside : sorted(at)) {
                     String name = String.valueOf(inside.getFileName());
-                    add(inside, path.isEmpty() ? name : path + "/" + name, found);
+                    add(inside, path.isEmpty() ? name : path + "/" + name, found, opening);
                 }
             }
             default ->
@@ -162,10 +171,11 @@ record Survey(List<Found> found) {
 
     private static List<Path> sorted(Path directory) throws IOException {
         List<Path> names = new ArrayList<>();
-        try (DirectoryStream<Path> all = Files.newDirectoryStream(directory)) {
+        // With the dot, a named pipe that has taken its place is an error, and not waited for.
+        try (DirectoryStream<Path> all = Files.newDirectoryStream(directory.resolve("."))) {
             for (Path each : all) {
                 if (!String.valueOf(each.getFileName()).startsWith(OWN_PREFIX)) {
-                    names.add(each);
+                    names.add(directory.resolve(each.getFileName()));
                 }
             }
         }

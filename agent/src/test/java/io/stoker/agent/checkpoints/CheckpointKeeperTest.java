@@ -1,7 +1,9 @@
 package io.stoker.agent.checkpoints;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.stoker.agent.container.Engine;
 import io.stoker.agent.core.WorkerKey;
 import io.stoker.agent.process.Directories;
 import io.stoker.agent.process.Trees;
@@ -83,6 +85,18 @@ class CheckpointKeeperTest {
         save(5, Files.createSymbolicLink(own.resolve("swapped"), secret));
         // Of the same series, so it is looked at after the other.
         save(6, Files.writeString(own.resolve("honest"), "weights"));
+
+        assertThat(firstKept().getStep()).isEqualTo(6);
+    }
+
+    @Test
+    void keepsNoFileOfAnotherUserThatLiesInAPlaceOfTheJobs() throws Exception {
+        assumeTrue(Engine.root(), "only root gives files away");
+        Files.setAttribute(own, "unix:uid", 65_534);
+        Path honest = Files.writeString(own.resolve("honest"), "weights");
+
+        save(5, Files.writeString(own.resolve("roots"), "secrets"));
+        save(6, Files.setAttribute(honest, "unix:uid", 65_534));
 
         assertThat(firstKept().getStep()).isEqualTo(6);
     }

@@ -40,7 +40,7 @@ class VoiceTest {
                         directory.resolve("progress"),
                         work,
                         checkpoints,
-                        List.of(checkpoints, work),
+                        real -> real.startsWith(checkpoints) || real.startsWith(work),
                         FileTime.fromMillis(NOW - 60_000),
                         log::add,
                         directory.resolve("stdout.log"),

@@ -8,7 +8,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
-import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -31,7 +30,7 @@ class VoicesTest {
                 own.resolve("progress"),
                 own,
                 own,
-                List.of(own),
+                real -> real.startsWith(own),
                 FileTime.fromMillis(0),
                 log,
                 own.resolve("stdout.log"),

@@ -3,7 +3,10 @@ package io.stoker.agent.store;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.stoker.protocol.proto.CheckpointManifest;
+import io.stoker.protocol.proto.FileStamp;
 import java.io.IOException;
+import java.io.RandomAccessFile;
 import java.io.UncheckedIOException;
 import java.net.StandardProtocolFamily;
 import java.net.UnixDomainSocketAddress;
@@ -15,6 +18,7 @@ import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -44,6 +48,11 @@ class CheckpointStoreTest {
 
     private CheckpointStore store() throws IOException {
         return store(StoreSettings.DEFAULT);
+    }
+
+    /// @param offset 0 for the files of who runs this test
+    private Opening owned(int offset) throws IOException {
+        return new OwnedFiles((int) Files.getAttribute(directory, "unix:uid") + offset);
     }
 
     private static Origin step(long step) {
@@ -102,10 +111,7 @@ class CheckpointStoreTest {
                                 ? new Survey.Found(
                                         one.path(),
                                         one.mode(),
-                                        new Survey.Kind.Plain(
-                                                size,
-                                                io.stoker.protocol.proto.FileStamp
-                                                        .getDefaultInstance()))
+                                        new Survey.Kind.Plain(size, FileStamp.getDefaultInstance()))
                                 : one)
                 .toList();
     }
@@ -327,6 +333,52 @@ class CheckpointStoreTest {
     }
 
     @Test
+    void refusesAManifestWithAnEntryBelowALink() {
+        CheckpointManifest.Builder content = CheckpointManifest.newBuilder();
+        Stream.of("", "d", "d/e")
+                .forEach(path -> content.addEntriesBuilder().setPath(path).setDirectory(true));
+        content.addEntriesBuilder().setPath("d/e/l").setLink("../../d");
+        content.addEntriesBuilder().setPath("m").setLink("d/e/l/../../y");
+        content.addEntriesBuilder().setPath("m/f").setDirectory(true);
+        Manifest hostile = Manifest.of(content.build());
+
+        assertThatThrownBy(() -> Manifest.parse(hostile.id(), hostile.bytes()))
+                .hasMessageContaining("'m/f' in no directory");
+    }
+
+    @Test
+    void refusesHolesThatAreFarLargerThanTheStore() throws IOException {
+        CheckpointStore store =
+                store(StoreSettings.DEFAULT.withRetention(new Retention(9, 0, MIB)));
+        Path holes = checkpoints.resolve("holes");
+        try (RandomAccessFile file = new RandomAccessFile(holes.toFile(), "rw")) {
+            file.setLength(64L * MIB);
+        }
+
+        assertThatThrownBy(() -> store.take(step(1), holes, "holes"))
+                .hasMessageContaining("at most 2 MiB, found 64 MiB");
+    }
+
+    @Test
+    void sizesOfHugeFilesDoNotAddUpToLittle() {
+        Survey.Kind huge = new Survey.Kind.Plain(1L << 62, FileStamp.getDefaultInstance());
+
+        assertThat(new Survey(Collections.nCopies(4, new Survey.Found("", 0, huge))).bytes())
+                .isEqualTo(Long.MAX_VALUE);
+    }
+
+    @Test
+    void doesNotWaitForAFileThatBecameAPipe() throws Exception {
+        Path pipe = checkpoints.resolve("pipe");
+        new ProcessBuilder("mkfifo", pipe.toString()).start().waitFor();
+
+        // With somebody at the other end, a mistake shows as an open file, and hangs no test.
+        try (var _ = new RandomAccessFile(pipe.toFile(), "rw")) {
+            assertThatThrownBy(() -> owned(0).open(pipe)).isInstanceOf(IOException.class);
+        }
+    }
+
+    @Test
     void refusesWhatIsNoFile() throws IOException {
         Path saved = Files.createDirectory(checkpoints.resolve("all"));
         try (ServerSocketChannel socket = ServerSocketChannel.open(StandardProtocolFamily.UNIX)) {
@@ -382,15 +434,16 @@ class CheckpointStoreTest {
         Path elsewhere = Files.createDirectories(directory.resolve("elsewhere/step-1"));
         Files.writeString(elsewhere.resolve("model"), "secrets");
 
-        try (FileChannel whole = Opening.PAST_NO_LINK.open(file.toRealPath())) {
+        try (FileChannel whole = owned(0).open(file.toRealPath())) {
             assertThat(whole.size()).isEqualTo(7);
         }
+        assertThatThrownBy(() -> owned(1).open(file.toRealPath()))
+                .hasMessageContaining("expected files of the job's user");
         Path swapped = file.toRealPath();
         Files.move(checkpoints.resolve("run"), directory.resolve("away"));
         Files.createSymbolicLink(checkpoints.resolve("run"), elsewhere.getParent());
 
-        assertThatThrownBy(() -> Opening.PAST_NO_LINK.open(swapped))
-                .isInstanceOf(IOException.class);
+        assertThatThrownBy(() -> owned(0).open(swapped)).isInstanceOf(IOException.class);
     }
 
     /// The controller says so every second until the job's checkpoints are not offered any more.

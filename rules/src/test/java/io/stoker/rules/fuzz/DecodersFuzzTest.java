@@ -428,6 +428,8 @@ class DecodersFuzzTest {
         var manifest =
                 CheckpointManifest.newBuilder()
                         .setName("step-1")
+                        .addEntries(CheckpointEntry.newBuilder().setDirectory(true))
+                        .addEntries(CheckpointEntry.newBuilder().setPath("a").setDirectory(true))
                         .addEntries(
                                 CheckpointEntry.newBuilder()
                                         .setPath("a/newest")
