@@ -3,6 +3,7 @@ package io.stoker.agent.container;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
@@ -87,7 +88,10 @@ public record Container(Path folder, String name) {
                     "image: expected a path without comma, colon and backslash, found '%s'"
                             .formatted(image.root()));
         }
-        Files.createDirectories(folder);
+        // The description holds the job's secrets.
+        Files.createDirectories(
+                folder,
+                PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
         Files.write(folder.resolve("config.json"), Description.json(inside, folder));
         List<String> command =
                 new ArrayList<>(

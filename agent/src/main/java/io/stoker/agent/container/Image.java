@@ -32,8 +32,15 @@ public record Image(Path root, SortedMap<String, String> environment) {
     ///
     /// @param name the path of a root file system; else the name of one in `images`, or of an image
     ///   that podman has
-    public static Image find(String name, Path images, String searchPath)
+    /// @param offeredOnly whether jobs may do less than this agent. Then no folder of their choice
+    ///   is an image, not even one inside an image: root would mount it, and follow its links
+    public static Image find(String name, Path images, String searchPath, boolean offeredOnly)
             throws Missing, IOException {
+        if (offeredOnly && name.startsWith("/")) {
+            throw new Missing(
+                    "image: expected a name on a node with jobUser, found the path '%s'; an administrator links it into %s"
+                            .formatted(name, images));
+        }
         if (name.startsWith("/")) {
             Path root = Path.of(name).normalize();
             if (!Files.isDirectory(root) || root.getNameCount() == 0) {
@@ -44,7 +51,8 @@ public record Image(Path root, SortedMap<String, String> environment) {
             return plain(root);
         }
         Path kept = images.resolve(name).normalize();
-        if (kept.startsWith(images) && !kept.equals(images) && Files.isDirectory(kept)) {
+        boolean allowed = offeredOnly ? images.equals(kept.getParent()) : kept.startsWith(images);
+        if (allowed && !kept.equals(images) && Files.isDirectory(kept)) {
             return plain(kept);
         }
         Optional<Path> podman = Engine.program("podman", searchPath);
@@ -72,6 +80,11 @@ public record Image(Path root, SortedMap<String, String> environment) {
                                 line.substring(0, line.indexOf('=')),
                                 line.substring(line.indexOf('=') + 1)));
         return new Image(root, environment);
+    }
+
+    /// {@return whether it has a folder of this absolute name}
+    public boolean hasFolder(Path path) {
+        return Files.isDirectory(root.resolve(Path.of("/").relativize(path)));
     }
 
     private static Image plain(Path root) {

@@ -35,12 +35,13 @@ record ContainerLaunch(Engine engine, Path images, String searchPath) {
             List.of(Path.of("/etc/hosts"), Path.of("/etc/resolv.conf"), Path.of("/etc/hostname"));
 
     /// {@return the image that a job asks for}
-    Image image(Order.StartWorker order) throws IOException, Program.NotRunnable {
+    Image image(Order.StartWorker order, boolean asAnotherUser)
+            throws IOException, Program.NotRunnable {
         if (!engine.works()) {
             throw new Program.NotRunnable(126, "image: " + engine.missing());
         }
         try {
-            return Image.find(order.spec().launch().image(), images, searchPath);
+            return Image.find(order.spec().launch().image(), images, searchPath, asAnotherUser);
         } catch (Image.Missing missing) {
             throw new Program.NotRunnable(126, String.valueOf(missing.getMessage()));
         }
@@ -58,8 +59,7 @@ record ContainerLaunch(Engine engine, Path images, String searchPath) {
     ///
     /// @param variables the worker's; those that name places of the node are replaced
     /// @param work where it starts
-    /// @param shared folders that it may write to, beside its own
-    /// @param shown folders that it may read
+    /// @param folders what it finds beside its own
     List<String> command(
             Order.StartWorker order,
             WorkerDirectory directory,
@@ -67,26 +67,18 @@ record ContainerLaunch(Engine engine, Path images, String searchPath) {
             List<String> argv,
             SortedMap<String, String> variables,
             Path work,
-            List<Path> shared,
-            List<Path> shown,
+            ContainerFolders folders,
             Cell cell,
             List<Path> devices,
             Optional<JobUser> user)
             throws IOException {
-        List<Mount> mounts = new ArrayList<>();
-        mounts.add(new Mount(Path.of("/dev/shm"), Path.of("/dev/shm"), true));
-        mounts.add(new Mount(directory.temporary(), Path.of("/tmp"), true));
-        NAMES_OF_HOSTS.stream().filter(Files::exists).map(Mount::shown).forEach(mounts::add);
-        mounts.add(Mount.shown(directory.path()));
-        for (Path own : directory.openToWorker()) {
-            mounts.add(Mount.shared(own));
-        }
-        boolean ofTheNode = !Files.isDirectory(inside(image, work));
-        if (ofTheNode && !work.startsWith(directory.path())) {
-            mounts.add(Mount.shared(work));
-        }
-        shared.stream().map(Mount::shared).forEach(mounts::add);
-        shown.stream().filter(Files::exists).map(Mount::shown).forEach(mounts::add);
+        List<Mount> own = new ArrayList<>();
+        own.add(new Mount(Path.of("/dev/shm"), Path.of("/dev/shm"), true));
+        own.add(new Mount(directory.temporary(), Path.of("/tmp"), true));
+        NAMES_OF_HOSTS.stream().filter(Files::exists).map(Mount::shown).forEach(own::add);
+        own.add(Mount.shown(directory.path()));
+        directory.openToWorker().stream().map(Mount::shared).forEach(own::add);
+        List<Mount> mounts = folders.around(own);
         List<Path> usable = new ArrayList<>(devices);
         if (!devices.isEmpty()) {
             DriverFiles driver = DriverFiles.find();
@@ -95,14 +87,16 @@ record ContainerLaunch(Engine engine, Path images, String searchPath) {
                     .forEach((target, source) -> mounts.add(new Mount(source, target, false)));
         }
         adapt(order, image, variables, directory, devices.size());
+        // The engine would make and enter it as root.
+        boolean entersItself = user.isPresent() && !work.equals(directory.work());
         return of(directory)
                 .prepare(
                         engine,
                         image,
                         new Container.Inside(
-                                argv,
+                                entersItself ? Handover.command(work, argv) : argv,
                                 variables,
-                                work,
+                                entersItself ? directory.work() : work,
                                 mounts,
                                 usable,
                                 cell.containerGroup(),
@@ -127,7 +121,7 @@ record ContainerLaunch(Engine engine, Path images, String searchPath) {
         variables.put("PATH", tools + ":" + path);
         if (!asked.containsKey("HOME")) {
             Path home = Path.of(variables.getOrDefault("HOME", "/root"));
-            if (!Files.isDirectory(inside(image, home))) {
+            if (!image.hasFolder(home)) {
                 variables.put("HOME", directory.work().toString());
             }
         }
@@ -142,9 +136,5 @@ record ContainerLaunch(Engine engine, Path images, String searchPath) {
                     DriverFiles.INSIDE.toString(),
                     (before, driver) -> before + ":" + driver);
         }
-    }
-
-    private static Path inside(Image image, Path path) {
-        return image.root().resolve(Path.of("/").relativize(path));
     }
 }

@@ -72,6 +72,11 @@ final class Enclosure {
         return user;
     }
 
+    /// {@return who sees to folders that jobs name, where they run as another user}
+    Optional<ChosenFolders> chosenFolders() throws IOException {
+        return user().map(one -> new ChosenFolders(one, this));
+    }
+
     /// {@return the command that runs `argv` as the user that workers run as, with a `/tmp` of its
     /// own where they have one}
     List<String> confine(WorkerDirectory directory, List<String> argv) throws IOException {

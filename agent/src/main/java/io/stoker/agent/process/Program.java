@@ -40,12 +40,20 @@ final class Program {
     /// @param searchPath the worker's own `PATH`
     static List<String> resolve(List<String> argv, Path workingDirectory, String searchPath)
             throws NotRunnable {
+        List<String> found = find(argv, workingDirectory, searchPath);
+        requireInterpreter(argv.getFirst(), Path.of(found.getFirst()));
+        return found;
+    }
+
+    /// {@return the same without a look into the file} Another user's job may not be allowed to
+    /// read it, or put a named pipe in its place.
+    static List<String> find(List<String> argv, Path workingDirectory, String searchPath)
+            throws NotRunnable {
         String name = argv.getFirst();
         Path found =
                 name.indexOf('/') >= 0
                         ? at(name, workingDirectory.resolve(name))
                         : onPath(name, workingDirectory, searchPath);
-        requireInterpreter(name, found);
         List<String> resolved = new ArrayList<>(argv);
         resolved.set(0, found.toString());
         return resolved;
@@ -57,7 +65,7 @@ final class Program {
                     127,
                     "run: there is no file '%s' on this node (looked at %s)".formatted(name, file));
         }
-        if (Files.isDirectory(file) || !Files.isExecutable(file)) {
+        if (!Files.isRegularFile(file) || !Files.isExecutable(file)) {
             throw new NotRunnable(
                     126,
                     "run: '%s' is not an executable file; chmod +x it or name its interpreter first"

@@ -126,6 +126,10 @@ public final class StepProcesses {
         if (worker == null || Files.exists(worker.directory().step(step).path())) {
             return;
         }
+        if (enclosure.user().isPresent()) {
+            // Its shim would run as root, with the step's variables and in its folder.
+            throw new NotStarted(126, "jobUser: this node runs no steps; use another launcher");
+        }
         WorkerDirectory directory = worker.directory().step(step);
         List<String> argv = new ArrayList<>(part.before());
         try {

@@ -77,10 +77,15 @@ record WorkerLaunch(
         NoticeFile.advise(directory, intervalMillis);
         gangs.know(key, order.gang());
         gangs.write(key);
-        Path checkpoints = checkpointFolder(order.jobId(), spec.checkpoints());
+        Optional<JobUser> user = enclosure.user();
+        Optional<ChosenFolders> chosen = enclosure.chosenFolders();
+        Path checkpoints = checkpointFolder(order.jobId(), spec.checkpoints(), chosen);
         boolean contained = !order.spec().launch().image().isEmpty();
-        Optional<Image> image = contained ? Optional.of(containers.image(order)) : Optional.empty();
-        Path work = workingDirectory(order, directory, image);
+        Optional<Image> image =
+                contained
+                        ? Optional.of(containers.image(order, user.isPresent()))
+                        : Optional.empty();
+        Path work = workingDirectory(order, directory, image, chosen);
         SortedMap<String, String> variables =
                 environment.of(
                         order,
@@ -99,7 +104,6 @@ record WorkerLaunch(
                 MapProgram.withListIn(
                         directory.temporary().resolve("map-inputs"),
                         WorkerEnvironment.argv(order.spec().workload()));
-        Optional<JobUser> user = enclosure.user();
         if (user.isPresent()) {
             hand(user.get(), order, directory, checkpoints);
             user.get().name(variables, order.spec().environment(), directory.work());
@@ -110,23 +114,37 @@ record WorkerLaunch(
             program =
                     BatchScript.command(place, order.spec().workload(), program, directory.path());
         }
-        List<String> argv =
-                contained
-                        ? program
-                        : Program.resolve(program, work, variables.getOrDefault("PATH", ""));
+        List<String> argv = program;
+        if (!contained) {
+            String searchPath = variables.getOrDefault("PATH", "");
+            argv =
+                    user.isPresent()
+                            ? Program.find(program, work, searchPath)
+                            : Program.resolve(program, work, searchPath);
+        }
         SortedMap<Integer, SortedMap<String, String>> ranks = environment.ranks(order);
         if (!ranks.isEmpty()) {
             argv = RankStarter.command(manner(order.spec(), directory), ranks, argv);
         }
         argv = OutputFile.command(order, environment.nodeName(), directory.log(), argv);
+        ContainerFolders folders = new ContainerFolders(chosen);
+        if (image.isPresent()) {
+            work =
+                    folders.add(
+                            order,
+                            directories,
+                            directory,
+                            image.get(),
+                            work,
+                            checkpoints,
+                            variables);
+        }
         Cell cell = cgroups.create(key.directoryName(), enclosure.limits(holds));
         SortedMap<String, String> outside = variables;
         if (image.isPresent()) {
             outside =
                     new TreeMap<>(
                             Map.of("PATH", containers.searchPath(), WorkerProcesses.ENGINE, "1"));
-            // By this the guard of the lease knows them.
-            outside.put("STOKER_NOTIFY", directory.notifications().toString());
             argv =
                     containers.command(
                             order,
@@ -135,21 +153,25 @@ record WorkerLaunch(
                             argv,
                             variables,
                             work,
-                            List.of(checkpoints, directories.outputs(order.jobId(), order.spec())),
-                            shown(order, variables),
+                            folders,
                             cell,
                             enclosure.devices(holds),
                             user);
+        } else if (user.isPresent()) {
+            outside = Handover.carrying(variables);
+            argv = enclosure.confine(directory, Handover.command(work, argv));
         } else {
             argv = enclosure.confine(directory, argv);
         }
+        // By this the guard of the lease knows them.
+        outside.put("STOKER_NOTIFY", directory.notifications().toString());
         Spawn.Child child;
         try {
             child =
                     enclosure.start(
                             enclosure.command(directory.path(), cell.joins(), argv),
                             outside,
-                            work,
+                            contained || user.isPresent() ? Path.of("/") : work,
                             directory.log());
         } catch (IOException failed) {
             leftovers.remove(cell);
@@ -162,8 +184,11 @@ record WorkerLaunch(
 
     /// A path of the job's own that cannot be made is its fault: it would be tried without end
     /// else.
-    private Path checkpointFolder(long jobId, String shared)
+    private Path checkpointFolder(long jobId, String shared, Optional<ChosenFolders> chosen)
             throws IOException, Program.NotRunnable {
+        if (chosen.isPresent() && !shared.isEmpty()) {
+            return chosen.get().make(Path.of(shared));
+        }
         try {
             return Files.createDirectories(directories.checkpoints(jobId, shared));
         } catch (IOException impossible) {
@@ -245,28 +270,22 @@ record WorkerLaunch(
                 RankStarter.Lines.DIRECT);
     }
 
-    /// {@return what a container may read of the node}
-    private List<Path> shown(Order.StartWorker order, SortedMap<String, String> variables) {
-        List<Path> shown = new ArrayList<>(List.of(directories.tools()));
-        order.spec().inputs().stream().map(directories::outputs).forEach(shown::add);
-        Path from = Path.of(variables.getOrDefault("STOKER_RESUME_FROM", ""));
-        Path checkpoints = Path.of(variables.getOrDefault("STOKER_CHECKPOINT_DIR", ""));
-        if (from.isAbsolute() && !from.startsWith(checkpoints)) {
-            shown.add(from);
-        }
-        return shown;
-    }
-
     private static Path workingDirectory(
-            Order.StartWorker order, WorkerDirectory directory, Optional<Image> image)
-            throws Program.NotRunnable {
+            Order.StartWorker order,
+            WorkerDirectory directory,
+            Optional<Image> image,
+            Optional<ChosenFolders> chosen)
+            throws IOException, Program.NotRunnable {
         Optional<String> asked = order.spec().workingDirectory();
         if (asked.isEmpty()) {
             return directory.work();
         }
         Path path = directory.work().resolve(asked.get());
-        if (image.isPresent()
-                && Files.isDirectory(image.get().root().resolve(Path.of("/").relativize(path)))) {
+        if (image.isPresent() && image.get().hasFolder(path)) {
+            return path;
+        }
+        if (chosen.isPresent()) {
+            chosen.get().requireOpen(path);
             return path;
         }
         if (!Files.isDirectory(path)) {

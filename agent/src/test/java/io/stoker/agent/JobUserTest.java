@@ -1,0 +1,207 @@
+package io.stoker.agent;
+
+import static io.stoker.agent.AgentProcessTest.script;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import io.grpc.ManagedChannel;
+import io.stoker.agent.container.Engine;
+import io.stoker.agent.core.WorkerKey;
+import io.stoker.agent.notify.Places;
+import io.stoker.agent.process.Confinement;
+import io.stoker.agent.process.Directories;
+import io.stoker.agent.process.Trees;
+import io.stoker.model.JobSpec;
+import io.stoker.model.Workload;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+
+/// Jobs that run as another user, and try to borrow the rights of their agent.
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class JobUserTest {
+    private final FakeController controller = new FakeController(60_000, 100);
+    private final ManagedChannel channel = controller.channel();
+    private Path top;
+    private Agent agent;
+    private long job;
+
+    @BeforeAll
+    void startAgent() throws Exception {
+        assumeTrue(Engine.root(), "only root runs as others");
+        top = Files.createTempDirectory(Path.of("/var/tmp"), "stoker-user");
+        asRoot(
+                """
+                chmod 755 .; mkdir -m 700 closed; mkdir -m 777 closed/open
+                echo hidden > closed/open/file; mkdir -p own/inner; chown -R nobody own
+                """);
+        AgentConfig config = AgentConfig.of("node-1", top.resolve("agent"));
+        agent = Agent.start(config.withConfinement(Confinement.asUser("nobody")), channel);
+        controller.awaitRegistration(1);
+    }
+
+    @AfterAll
+    void stopAgent() throws IOException {
+        if (agent != null) {
+            agent.closeAndStopWorkers(100);
+            Trees.delete(top);
+        }
+        controller.close();
+        channel.shutdownNow();
+    }
+
+    private void asRoot(String text) throws Exception {
+        Process shell = new ProcessBuilder("sh", "-ec", text).directory(top.toFile()).start();
+        assertThat(shell.waitFor()).isZero();
+    }
+
+    private String run(JobSpec spec) {
+        controller.start(++job, 1, 0, spec);
+        controller.awaitExited(job, 1, 0);
+        return controller.log(job, 1, 0);
+    }
+
+    private JobSpec in(String folder, JobSpec spec) {
+        return spec.toBuilder().workingDirectory(Optional.of(top + "/" + folder)).build();
+    }
+
+    private JobSpec savingIn(String folder, JobSpec spec) {
+        return spec.withCheckpoint(spec.checkpoint().withPath(top + "/" + folder));
+    }
+
+    private JobSpec inside(String image, String text) throws Exception {
+        assumeTrue(Engine.find("").works(), "no containers here");
+        assumeTrue(Files.exists(Path.of("/usr/bin/busybox")), "there is no busybox");
+        asRoot(
+                """
+                for image in agent/images/small closed/open; do
+                  mkdir -p $image/bin; cp /usr/bin/busybox $image/bin/sh; ln -sf sh $image/bin/cat
+                done
+                ln -sfn "$PWD/closed" agent/images/small/out
+                """);
+        JobSpec spec = script(text);
+        return spec.withLaunch(spec.launch().withImage(image));
+    }
+
+    @Test
+    void variablesReachTheJobAndNothingThatRunsAsRoot() throws Exception {
+        asRoot("printf '#!/bin/sh\\necho ran as $(id -un)\\n' > own/mount; chmod +x own/mount");
+        String odd = " it's \"$(id)\" * \\\n=\n";
+        Map<String, String> variables =
+                Map.of(
+                        "PATH",
+                        top + "/own:/usr/bin:/bin",
+                        "LD_DEBUG",
+                        "files",
+                        "LD_DEBUG_OUTPUT",
+                        top + "/loaded",
+                        "ODD",
+                        odd,
+                        "no name",
+                        "dropped");
+        JobSpec spec = script("printf '<%s>' \"$ODD\"; env; cat /proc/$PPID/cmdline");
+
+        String log = run(spec.withEnvironment(new TreeMap<>(variables)));
+
+        assertThat(top).isDirectoryNotContaining("glob:**/loaded*");
+        assertThat(log).contains("<" + odd + ">").doesNotContain("ran as");
+        assertThat(log).containsOnlyOnce("ODD=");
+    }
+
+    @Test
+    void startsOnlyWhereItsUserMayGo() {
+        assertThat(run(in("closed/open", script("cat file"))))
+                .contains("'nobody' may enter")
+                .doesNotContain("hidden");
+        assertThat(run(in("own", script("pwd")))).isEqualTo(top + "/own\n");
+    }
+
+    @Test
+    void checkpointPathIsMadeByItsUser() {
+        JobSpec saves = script("echo saved > $STOKER_CHECKPOINT_DIR/step");
+
+        assertThat(run(savingIn("made", saves))).contains("checkpoint.path");
+        run(savingIn("own/a/b", saves));
+
+        assertThat(top.resolve("made")).doesNotExist();
+        assertThat(top.resolve("own/a/b/step")).hasContent("saved");
+    }
+
+    @Test
+    void containerGetsNoFolderThatItsUserCannotReach() throws Exception {
+        JobSpec reads = inside("small", "cat file $STOKER_CHECKPOINT_DIR/file");
+
+        assertThat(run(savingIn("closed/open", reads))).doesNotContain("hidden");
+        assertThat(run(in("closed/open", reads))).doesNotContain("hidden");
+    }
+
+    @Test
+    void imageIsNoFolderOfTheJobsChoice() throws Exception {
+        assertThat(run(inside(top + "/closed/open", "cat /file"))).contains("image: ");
+        assertThat(run(inside("small/out/open", "cat /file"))).contains("image: ");
+    }
+
+    @Test
+    void containerGetsItsFoldersThroughOneThatNoJobCanReplace() throws Exception {
+        String text = "pwd; echo saved > $STOKER_CHECKPOINT_DIR/step; cat /proc/self/mounts";
+
+        String log = run(savingIn("own/saves", in("own/inner", inside("small", text))));
+
+        assertThat(log).startsWith(top + "/own/inner\n").doesNotContain(" " + top + "/own/");
+        assertThat(top.resolve("own/saves/step")).hasContent("saved");
+    }
+
+    @Test
+    void variablesOfAContainerAreNotLeftForOthersToRead() throws Exception {
+        run(inside("small", "true"));
+
+        assertThat(run(script("cat ../../%d.1.0/container/config.json".formatted(job))))
+                .doesNotContain("STOKER_JOB_ID");
+    }
+
+    @Test
+    void workdirThatLeadsElsewhereByNowIsNoPlaceToSave() throws Exception {
+        asRoot("ln -s inner own/link");
+        run(in("own/link", script("true")));
+        Places places =
+                Directories.below(top.resolve("agent"), "")
+                        .places(new WorkerKey(job, 1, 0))
+                        .orElseThrow();
+        assertThat(places.hold(top.resolve("own/inner/file"))).isTrue();
+
+        asRoot("ln -sfn ../closed own/link");
+
+        assertThat(places.hold(top.resolve("closed/open/file"))).isFalse();
+    }
+
+    @Test
+    void canPutNoPipeWhereItsAgentOpensFiles() {
+        String text =
+                """
+                cd ..; exec 2>/dev/null
+                for name in notice.next gang.next disk promised stdout.log notify progress exit; do
+                  rm -f $name; mkfifo $name && echo $name
+                done
+                mv "$PWD" "$PWD.away" || echo none
+                """;
+
+        assertThat(run(script(text))).isEqualTo("none\n");
+    }
+
+    @Test
+    void programThatIsAPipeIsRefused() throws Exception {
+        asRoot("mkfifo -m 755 own/pipe");
+        Workload pipe = new Workload.Exec(List.of(top + "/own/pipe"));
+
+        assertThat(run(script("true").toBuilder().workload(pipe).build()))
+                .contains("not an executable file");
+    }
+}
