@@ -100,7 +100,6 @@
       <dependency><groupId>io.prometheus</groupId><artifactId>prometheus-metrics-exposition-formats</artifactId><version>${prometheus.version}</version></dependency>
       <dependency><groupId>io.prometheus</groupId><artifactId>prometheus-metrics-instrumentation-jvm</artifactId><version>${prometheus.version}</version></dependency>
       <dependency><groupId>io.helidon.webserver</groupId><artifactId>helidon-webserver</artifactId><version>${helidon.version}</version></dependency>
-      <dependency><groupId>io.helidon.webserver</groupId><artifactId>helidon-webserver-http2</artifactId><version>${helidon.version}</version></dependency>
       <dependency><groupId>io.helidon.webserver</groupId><artifactId>helidon-webserver-sse</artifactId><version>${helidon.version}</version></dependency>
       <dependency><groupId>org.webjars.npm</groupId><artifactId>lit</artifactId><version>3.3.2</version></dependency>
       <!-- The dashboard's import map names these versions. -->

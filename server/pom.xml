@@ -8,7 +8,6 @@
     <dependency><groupId>io.stoker</groupId><artifactId>stoker-protocol</artifactId></dependency>
     <dependency><groupId>io.stoker</groupId><artifactId>stoker-raft</artifactId></dependency>
     <dependency><groupId>io.helidon.webserver</groupId><artifactId>helidon-webserver</artifactId></dependency>
-    <dependency><groupId>io.helidon.webserver</groupId><artifactId>helidon-webserver-http2</artifactId></dependency>
     <dependency><groupId>io.helidon.webserver</groupId><artifactId>helidon-webserver-sse</artifactId></dependency>
     <dependency><groupId>io.grpc</groupId><artifactId>grpc-netty-shaded</artifactId></dependency>
     <dependency><groupId>io.grpc</groupId><artifactId>grpc-inprocess</artifactId></dependency>

@@ -14,6 +14,9 @@ final class Front {
     /// Largest body that is read: 1 MiB, far above any job file.
     static final int MAX_BODY_BYTES = 1 << 20;
 
+    /// Largest body of who shows no token: enough to sign in.
+    static final int MAX_STRANGER_BYTES = 32 << 10;
+
     private static final Logger LOG = LoggerFactory.getLogger(Front.class);
 
     private final RouteTable routes;
@@ -34,6 +37,16 @@ final class Front {
 
     RouteTable routes() {
         return routes;
+    }
+
+    /// {@return whether a request shows a token that counts}
+    boolean knows(Request request) {
+        try {
+            gate.identify(request, false);
+            return true;
+        } catch (ProblemException stranger) {
+            return false;
+        }
     }
 
     /// {@return the answer to a request, whatever it is}
@@ -112,10 +125,11 @@ final class Front {
                 route,
                 known -> {
                     if (tooLarge) {
+                        int most = knows(request) ? MAX_BODY_BYTES : MAX_STRANGER_BYTES;
                         throw new ProblemException(
                                 Problem.of(
                                         ProblemCode.BODY_TOO_LARGE,
-                                        "the body is over %d bytes".formatted(MAX_BODY_BYTES)));
+                                        "the body is over %d bytes".formatted(most)));
                     }
                     // The leader looks at the token again: nothing that is passed on says who was
                     // let in here.

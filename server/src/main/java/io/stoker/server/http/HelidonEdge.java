@@ -12,8 +12,8 @@ import io.helidon.webserver.WebServer;
 import io.helidon.webserver.http.HttpRouting;
 import io.helidon.webserver.http.ServerRequest;
 import io.helidon.webserver.http.ServerResponse;
+import io.helidon.webserver.http1.Http1Config;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -21,7 +21,6 @@ import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.UnknownHostException;
 import java.time.Duration;
-import java.util.Arrays;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
@@ -32,15 +31,6 @@ import org.jspecify.annotations.Nullable;
 /// Helidon.
 final class HelidonEdge implements AutoCloseable {
 
-    /// Most bytes of a refused body that are read and thrown away, so that the caller, who is still
-    /// sending, gets to read the refusal.
-    private static final int MAX_SWALLOWED_BYTES = 64 << 20;
-
-    /// How long a body may take, from its first byte to its last.
-    private static final long MAX_BODY_NANOS = 60_000_000_000L;
-
-    private static final int FIRST_BODY_BYTES = 2 << 10;
-
     /// Open connections at once; each costs some 20 KiB.
     private static final int MAX_CONNECTIONS = 20_000;
 
@@ -48,6 +38,7 @@ final class HelidonEdge implements AutoCloseable {
 
     private final WebServer server;
     private final Front front;
+    private final BodyReader bodies = new BodyReader();
     private final String boot =
             Integer.toHexString(ThreadLocalRandom.current().nextInt() & 0xFFFFFF);
     private final AtomicLong requests = new AtomicLong();
@@ -61,6 +52,10 @@ final class HelidonEdge implements AutoCloseable {
                         .port(config.port())
                         .shutdownHook(false)
                         .featuresDiscoverServices(false)
+                        // No HTTP/2: Helidon 4.5.0 keeps thousands of stalled streams of one
+                        // connection in memory, even after it was closed.
+                        .protocolsDiscoverServices(false)
+                        .addProtocol(Http1Config.create())
                         .shutdownGracePeriod(Duration.ofMillis(500))
                         .maxTcpConnections(MAX_CONNECTIONS)
                         .connectionOptions(options -> options.tcpNoDelay(true))
@@ -134,7 +129,7 @@ final class HelidonEdge implements AutoCloseable {
         boolean tooLarge = false;
         byte[] body = NONE;
         if (in.content().hasEntity()) {
-            Optional<byte[]> read = read(in);
+            Optional<byte[]> read = read(in, id);
             tooLarge = read.isEmpty();
             body = read.orElse(NONE);
         }
@@ -142,9 +137,7 @@ final class HelidonEdge implements AutoCloseable {
         Reply reply;
         try {
             Request.Query query = Request.Query.parse(in.prologue().query().rawValue());
-            Request request =
-                    new Request(method, path, query, name -> header(in, name), body, id, Map.of());
-            reply = front.answer(request, tooLarge);
+            reply = front.answer(request(in, query, body, id), tooLarge);
         } catch (ProblemException broken) {
             reply = Reply.problem(broken.problem(), path, id);
         }
@@ -169,45 +162,26 @@ final class HelidonEdge implements AutoCloseable {
         return in.headers().first(HeaderNames.create(name));
     }
 
-    /// {@return the body, empty when it is too large}
-    private static Optional<byte[]> read(ServerRequest in) throws IOException {
-        try (InputStream stream = in.content().inputStream()) {
-            long until = System.nanoTime() + MAX_BODY_NANOS;
-            byte[] body = new byte[FIRST_BODY_BYTES];
-            int size = 0;
-            for (int n = stream.read(body);
-                    n >= 0;
-                    n = stream.read(body, size, body.length - size)) {
-                requireInTime(until);
-                size += n;
-                if (size > Front.MAX_BODY_BYTES) {
-                    swallow(stream, size, until);
-                    return Optional.empty();
-                }
-                if (size == body.length) {
-                    body = Arrays.copyOf(body, Math.min(size * 4, Front.MAX_BODY_BYTES + 1));
-                }
-            }
-            return Optional.of(Arrays.copyOf(body, size));
+    /// {@return the body, empty when it is too large for who sends it}
+    private Optional<byte[]> read(ServerRequest in, String id) {
+        try {
+            return bodies.read(
+                    in.content().inputStream(),
+                    () -> front.knows(request(in, Request.Query.EMPTY, NONE, id)));
+        } catch (IOException unfinished) {
+            throw new CloseConnectionException("the body did not come", unfinished);
         }
     }
 
-    private static void swallow(InputStream stream, long swallowed, long until) throws IOException {
-        byte[] waste = new byte[64 << 10];
-        long size = swallowed;
-        for (int n = stream.read(waste);
-                n >= 0 && size < MAX_SWALLOWED_BYTES;
-                n = stream.read(waste)) {
-            requireInTime(until);
-            size += n;
-        }
-    }
-
-    /// Who sends a byte now and then would keep a connection and its memory for ever.
-    private static void requireInTime(long until) {
-        if (System.nanoTime() > until) {
-            throw new CloseConnectionException("the body did not come in time");
-        }
+    private static Request request(ServerRequest in, Request.Query query, byte[] body, String id) {
+        return new Request(
+                in.prologue().method().text(),
+                in.prologue().uriPath().rawPath(),
+                query,
+                name -> header(in, name),
+                body,
+                id,
+                Map.of());
     }
 
     private static void send(String method, Reply reply, ServerResponse out) throws IOException {
