@@ -173,8 +173,25 @@ public final class Authority {
     /// @param hosts names and addresses at which browsers and other tools reach it
     public X509Certificate issue(Holder holder, PublicKey member, List<String> hosts)
             throws IOException {
+        return issue(holder, member, hosts, trust().revocations().through(holder) + 1);
+    }
+
+    /// {@return a new certificate for who has one that counts}
+    ///
+    /// Unlike [#issue] it never steps over a revocation: one that comes meanwhile takes back both.
+    ///
+    /// @throws UntrustedException when the old one does not count now
+    public X509Certificate renew(X509Certificate old, PublicKey member, List<String> hosts)
+            throws IOException, UntrustedException {
+        return issue(
+                trust().check(old, clock.instant()), member, hosts, Revocations.generation(old));
+    }
+
+    private X509Certificate issue(
+            Holder holder, PublicKey member, List<String> hosts, long leastGeneration)
+            throws IOException {
         Instant now = clock.instant();
-        long generation = Math.max(now.toEpochMilli(), trust().revocations().through(holder) + 1);
+        long generation = Math.max(now.toEpochMilli(), leastGeneration);
         BigInteger serial =
                 BigInteger.valueOf(generation)
                         .shiftLeft(Revocations.DRAWN_BITS)

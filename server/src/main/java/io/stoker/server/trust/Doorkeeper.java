@@ -1,5 +1,7 @@
 package io.stoker.server.trust;
 
+import io.grpc.Codec;
+import io.grpc.DecompressorRegistry;
 import io.grpc.ServerCredentials;
 import io.grpc.netty.shaded.io.grpc.netty.GrpcSslContexts;
 import io.grpc.netty.shaded.io.grpc.netty.InternalNettyServerCredentials;
@@ -25,6 +27,7 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -38,9 +41,18 @@ public final class Doorkeeper implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(Doorkeeper.class);
     private static final long HANDSHAKE_SECONDS = 10;
-    private static final long SHARE_SECONDS = 5;
+
+    /// How long things take.
+    ///
+    /// @param shareMillis between two exchanges of revocations
+    /// @param renewalMillis between two looks whether a new certificate is due
+    /// @param strangerMillis until a connection without a certificate is closed
+    record Pace(long shareMillis, long renewalMillis, long strangerMillis) {
+        static final Pace USUAL = new Pace(5_000, 3_600_000, 30_000);
+    }
 
     private final Authority authority;
+    private final Pace pace;
     private final Holder self;
     private final List<String> hosts;
     private final Path keys;
@@ -53,7 +65,8 @@ public final class Doorkeeper implements AutoCloseable {
             Executors.newSingleThreadScheduledExecutor(
                     Thread.ofPlatform().daemon().name("certificate-renewal").factory());
 
-    private Doorkeeper(Path data, String name, List<String> hosts) throws IOException {
+    Doorkeeper(Path data, String name, List<String> hosts, Pace pace) throws IOException {
+        this.pace = pace;
         InstantSource clock = InstantSource.system();
         this.authority = Authority.open(authorityIn(data), clock);
         this.self = Holder.controller(name);
@@ -63,7 +76,11 @@ public final class Doorkeeper implements AutoCloseable {
         this.credentials = Credentials.open(keys, authorityIn(data), clock, refusals);
         this.invitations = invitationsIn(data);
         this.adminToken = data.resolve("token");
-        timer.scheduleWithFixedDelay(this::renewWhenDue, 1, 60, TimeUnit.MINUTES);
+        timer.scheduleWithFixedDelay(
+                this::renewWhenDue,
+                pace.renewalMillis(),
+                pace.renewalMillis(),
+                TimeUnit.MILLISECONDS);
     }
 
     /// Opens the authority in a controller's data directory, made when there is none, and gives
@@ -72,7 +89,7 @@ public final class Doorkeeper implements AutoCloseable {
     /// @param name of this controller
     /// @param hosts names and addresses at which browsers and other tools reach it
     public static Doorkeeper open(Path data, String name, List<String> hosts) throws IOException {
-        return new Doorkeeper(data, name, hosts);
+        return new Doorkeeper(data, name, hosts, Pace.USUAL);
     }
 
     /// {@return where a controller keeps its authority}
@@ -100,13 +117,18 @@ public final class Doorkeeper implements AutoCloseable {
     /// @param nodeThere whether there is a node of this name now
     public NettyServerBuilder open(InetSocketAddress address, Predicate<String> nodeThere)
             throws IOException {
+        Semaphore strangers = new Semaphore(StrangerLimits.MOST_STRANGERS);
         ServerCredentials tls =
                 InternalNettyServerCredentials.create(
                         new PlainTextWatch(
                                 InternalProtocolNegotiators.serverTls(context()),
-                                this::spokePlainly));
+                                this::spokePlainly,
+                                () -> new StrangerLimits(strangers, pace.strangerMillis())));
         return NettyServerBuilder.forAddress(address, tls)
                 .handshakeTimeout(HANDSHAKE_SECONDS, TimeUnit.SECONDS)
+                // No member packs what it says, and a stranger's few bytes would unpack to many.
+                .decompressorRegistry(
+                        DecompressorRegistry.emptyInstance().with(Codec.Identity.NONE, false))
                 .intercept(new PeerGuard(credentials, refusals))
                 .addService(
                         new MembersEndpoint(
@@ -126,9 +148,9 @@ public final class Doorkeeper implements AutoCloseable {
                         LOG.warn("revocations were not shared: {}", odd.toString());
                     }
                 },
-                SHARE_SECONDS,
-                SHARE_SECONDS,
-                TimeUnit.SECONDS);
+                pace.shareMillis(),
+                pace.shareMillis(),
+                TimeUnit.MILLISECONDS);
         whenClosed = shared::close;
     }
 
@@ -199,6 +221,12 @@ public final class Doorkeeper implements AutoCloseable {
     @Override
     public void close() {
         timer.shutdownNow();
+        try {
+            // It may be writing into the data directory.
+            timer.awaitTermination(2, TimeUnit.SECONDS);
+        } catch (InterruptedException hurried) {
+            Thread.currentThread().interrupt();
+        }
         whenClosed.run();
     }
 }

@@ -68,11 +68,13 @@ final class MembersEndpoint extends MembersGrpc.MembersImplBase {
         answer(
                 answer,
                 () -> {
+                    X509Certificate renewed =
+                            authority.renew(
+                                    peer.certificate(),
+                                    key(request.getKey(), peer.holder().name()),
+                                    hosts(peer.holder(), request.getHostsList()));
                     LOG.info("{} gets a new certificate", peer.holder());
-                    return membership(
-                            peer.holder(),
-                            key(request.getKey(), peer.holder().name()),
-                            hosts(peer.holder(), request.getHostsList()));
+                    return membership(peer.holder(), renewed);
                 });
     }
 
@@ -131,7 +133,7 @@ final class MembersEndpoint extends MembersGrpc.MembersImplBase {
             authority.revoke(holder);
         }
         LOG.info("{} joined with a token", holder);
-        return membership(holder, key, hosts);
+        return membership(holder, authority.issue(holder, key, hosts));
     }
 
     private static void requireName(String invited, Holder holder) throws UntrustedException {
@@ -171,14 +173,11 @@ final class MembersEndpoint extends MembersGrpc.MembersImplBase {
         return asked;
     }
 
-    private Membership membership(Holder holder, PublicKey key, List<String> hosts)
-            throws IOException {
+    private Membership membership(Holder holder, X509Certificate certificate) throws IOException {
         try {
             Membership.Builder out =
                     Membership.newBuilder()
-                            .setCertificate(
-                                    ByteString.copyFrom(
-                                            authority.issue(holder, key, hosts).getEncoded()))
+                            .setCertificate(ByteString.copyFrom(certificate.getEncoded()))
                             .setRevocations(authority.revocations());
             for (X509Certificate one : authority.trust().authorities()) {
                 out.addAuthorities(ByteString.copyFrom(one.getEncoded()));

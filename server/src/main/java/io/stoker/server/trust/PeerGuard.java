@@ -14,6 +14,9 @@ import io.stoker.protocol.trust.Refusal;
 import io.stoker.protocol.trust.UntrustedException;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
 
@@ -23,6 +26,7 @@ final class PeerGuard implements ServerInterceptor {
 
     private final Credentials credentials;
     private final Refusals refusals;
+    private final Set<String> joining = ConcurrentHashMap.newKeySet();
 
     PeerGuard(Credentials credentials, Refusals refusals) {
         this.credentials = credentials;
@@ -34,7 +38,7 @@ final class PeerGuard implements ServerInterceptor {
             ServerCall<A, B> call, Metadata headers, ServerCallHandler<A, B> next) {
         String method = call.getMethodDescriptor().getFullMethodName();
         if (method.equals(MembersGrpc.getJoinMethod().getFullMethodName())) {
-            return next.startCall(call, headers);
+            return join(call, headers, next);
         }
         try {
             Context context = Context.current().withValue(Peer.KEY, peer(call));
@@ -47,20 +51,43 @@ final class PeerGuard implements ServerInterceptor {
         }
     }
 
-    private Peer peer(ServerCall<?, ?> call) throws UntrustedException {
+    /// Bytes, time and number of joins are bounded by [StrangerLimits], which knows connections
+    /// alone, and only those without a certificate.
+    private <A, B> ServerCall.Listener<A> join(
+            ServerCall<A, B> call, Metadata headers, ServerCallHandler<A, B> next) {
+        String from = String.valueOf(call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR));
+        if (shown(call).isPresent() || !joining.add(from)) {
+            call.close(
+                    Status.PERMISSION_DENIED.withDescription(
+                            "join: expected one at a time, on a connection without a certificate; open another one"),
+                    new Metadata());
+            return new ServerCall.Listener<>() {};
+        }
+        // A call's context is cancelled however the call ends.
+        Context.current().addListener(_ -> joining.remove(from), Runnable::run);
+        return next.startCall(call, headers);
+    }
+
+    private static Optional<X509Certificate> shown(ServerCall<?, ?> call) {
         SSLSession session = call.getAttributes().get(Grpc.TRANSPORT_ATTR_SSL_SESSION);
-        if (session != null) {
-            try {
-                if (session.getPeerCertificates()[0] instanceof X509Certificate shown) {
-                    return new Peer(
-                            credentials.trust().check(shown, Instant.now()),
-                            shown,
-                            credentials,
-                            refusals);
-                }
-            } catch (SSLPeerUnverifiedException noneShown) {
-                // told below
-            }
+        try {
+            return session != null
+                            && session.getPeerCertificates()[0] instanceof X509Certificate shown
+                    ? Optional.of(shown)
+                    : Optional.empty();
+        } catch (SSLPeerUnverifiedException noneShown) {
+            return Optional.empty();
+        }
+    }
+
+    private Peer peer(ServerCall<?, ?> call) throws UntrustedException {
+        Optional<X509Certificate> shown = shown(call);
+        if (shown.isPresent()) {
+            return new Peer(
+                    credentials.trust().check(shown.get(), Instant.now()),
+                    shown.get(),
+                    credentials,
+                    refusals);
         }
         throw new UntrustedException(
                 Refusal.NO_CERTIFICATE,

@@ -7,6 +7,7 @@ import io.grpc.netty.shaded.io.netty.channel.ChannelHandler;
 import io.grpc.netty.shaded.io.netty.channel.ChannelHandlerContext;
 import io.grpc.netty.shaded.io.netty.channel.ChannelInboundHandlerAdapter;
 import io.grpc.netty.shaded.io.netty.util.AsciiString;
+import java.util.function.Supplier;
 
 /// Notices connections to a TLS port that begin with something else. gRPC closes them without a
 /// word to anybody, so an agent that speaks plainly would look like one that is not there.
@@ -17,10 +18,16 @@ final class PlainTextWatch implements InternalProtocolNegotiator.ProtocolNegotia
 
     private final InternalProtocolNegotiator.ProtocolNegotiator tls;
     private final Runnable plain;
+    private final Supplier<ChannelHandler> limits;
 
     /// @param tls does the handshake
     /// @param plain is called for each connection that does not begin one
-    PlainTextWatch(InternalProtocolNegotiator.ProtocolNegotiator tls, Runnable plain) {
+    /// @param limits makes who sees the bytes of a connection before TLS does
+    PlainTextWatch(
+            InternalProtocolNegotiator.ProtocolNegotiator tls,
+            Runnable plain,
+            Supplier<ChannelHandler> limits) {
+        this.limits = limits;
         this.tls = tls;
         this.plain = plain;
     }
@@ -37,6 +44,7 @@ final class PlainTextWatch implements InternalProtocolNegotiator.ProtocolNegotia
             @Override
             public void handlerAdded(ChannelHandlerContext context) {
                 context.pipeline().addAfter(context.name(), null, next);
+                context.pipeline().addAfter(context.name(), null, limits.get());
             }
 
             @Override
