@@ -2,11 +2,13 @@ package io.stoker.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.protobuf.ByteString;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.StreamObserver;
 import io.stoker.control.Outcome;
 import io.stoker.model.ArrayRules;
+import io.stoker.model.CheckpointReport;
 import io.stoker.model.Command;
 import io.stoker.model.JobSpec;
 import io.stoker.model.NodeSpec;
@@ -15,9 +17,11 @@ import io.stoker.model.Realm;
 import io.stoker.protocol.WordsCodec;
 import io.stoker.protocol.proto.AgentsGrpc;
 import io.stoker.protocol.proto.Bundle;
+import io.stoker.protocol.proto.CheckpointsKept;
 import io.stoker.protocol.proto.FromAgent;
 import io.stoker.protocol.proto.Heartbeat;
 import io.stoker.protocol.proto.HeartbeatSeen;
+import io.stoker.protocol.proto.KeptCheckpoint;
 import io.stoker.protocol.proto.Register;
 import io.stoker.protocol.proto.RunningWorker;
 import io.stoker.protocol.proto.Sealed;
@@ -36,6 +40,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.function.LongFunction;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -51,13 +56,17 @@ class AgentsPortIT {
     private final Refusals refusals = new Refusals();
     private ControllerProcess controller;
     private ManagedChannel channel;
+    private int raft;
 
     @BeforeEach
     void start() throws Exception {
-        int raft;
         try (var free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             raft = free.getLocalPort();
         }
+        open();
+    }
+
+    private void open() throws Exception {
         controller =
                 ControllerProcess.start(
                         new ControllerProcess.Config(
@@ -107,6 +116,10 @@ class AgentsPortIT {
         ToAgent ask(FromAgent.Builder message, Predicate<ToAgent> answers)
                 throws InterruptedException {
             out.onNext(message.build());
+            return await(answers);
+        }
+
+        ToAgent await(Predicate<ToAgent> answers) throws InterruptedException {
             ToAgent next = heard.take();
             while (!answers.test(next)) {
                 next = heard.take();
@@ -126,6 +139,24 @@ class AgentsPortIT {
                             ToAgent::hasHeartbeatsSeen)
                     .getHeartbeatsSeen()
                     .getItems(0);
+        }
+
+        /// Says what it keeps, and waits until that was heard.
+        Line keeping(KeptCheckpoint... all) throws InterruptedException {
+            var kept =
+                    CheckpointsKept.newBuilder()
+                            .setEndpoint("127.0.0.1:1")
+                            .addAllKept(List.of(all));
+            out.onNext(FromAgent.newBuilder().setCheckpointsKept(kept).build());
+
+            beat(Heartbeat.newBuilder());
+            return this;
+        }
+
+        List<KeptCheckpoint> resumesFrom() throws InterruptedException {
+            return await(ToAgent::hasStart).getStart().getResumeList().stream()
+                    .map(part -> part.getCheckpoint())
+                    .toList();
         }
 
         Seal seal() {
@@ -285,5 +316,68 @@ class AgentsPortIT {
                 .isInstanceOf(Outcome.Done.class);
         assertThat(shell.image().get().jobs()).as("no task was placed").hasSize(1);
         assertThat(shell.checkInvariants().get()).isEmpty();
+    }
+
+    private static KeptCheckpoint kept(String id, long epoch, long step, long savedAt) {
+        return KeptCheckpoint.newBuilder()
+                .setId(ByteString.copyFromUtf8(id))
+                .setJobId(1)
+                .setEpoch(epoch)
+                .setStep(step)
+                .setParts(1)
+                .setSavedAtMillis(savedAt)
+                .build();
+    }
+
+    private void carryOut(LongFunction<Command> command) throws Exception {
+        assertThat(controller.shell().propose(command).get()).isInstanceOf(Outcome.Done.class);
+    }
+
+    /// {@return what job 1 has saved on node 0}
+    private KeptCheckpoint savedAtHome() throws Exception {
+        Line home = new Line(node("n1"));
+        carryOut(at -> new Command.SubmitJob(at, JobSpec.named("a"), Optional.empty()));
+        long epoch = home.await(ToAgent::hasStart).getStart().getEpoch();
+        carryOut(at -> new Command.ReportWorkerStarted(at, 1, epoch, 0));
+        carryOut(at ->
+                new Command.ReportCheckpoint(
+                        at, 1, epoch, 0, 1, CheckpointReport.saved(5, "/a", 1, 1)));
+        KeptCheckpoint saved = kept("true", epoch, 5, 1);
+        home.keeping(saved);
+        return saved;
+    }
+
+    @Test
+    void aFirstAttemptGoesOnFromNothingWhateverNodesSay() throws Exception {
+        Line line = new Line(node("n1")).keeping(kept("forged", 0, 5, 1));
+
+        carryOut(at -> new Command.SubmitJob(at, JobSpec.named("a"), Optional.empty()));
+
+        assertThat(line.resumesFrom()).isEmpty();
+    }
+
+    @Test
+    void aCopyCountsOnlyAsTheJobsOwnNodeToldOfIt() throws Exception {
+        KeptCheckpoint saved = savedAtHome();
+        long epoch = saved.getEpoch();
+        Line peer =
+                new Line(node("n2"))
+                        .keeping(saved, kept("forged", epoch, 5, 2), kept("", epoch, 6, 0));
+
+        carryOut(at -> new Command.LoseNode(at, 0, "test"));
+
+        assertThat(peer.resumesFrom()).containsExactly(saved);
+    }
+
+    @Test
+    void aNewLeaderBelievesACopyAsFarAsTheJournalKnowsOfIt() throws Exception {
+        KeptCheckpoint saved = savedAtHome();
+        stop();
+        open();
+        Line peer = new Line(node("n2")).keeping(saved, kept("forged", saved.getEpoch(), 6, 2));
+
+        carryOut(at -> new Command.LoseNode(at, 0, "test"));
+
+        assertThat(peer.resumesFrom()).containsExactly(saved);
     }
 }

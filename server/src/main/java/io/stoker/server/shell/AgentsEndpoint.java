@@ -90,7 +90,9 @@ public final class AgentsEndpoint extends AgentsGrpc.AgentsImplBase implements F
     /// Agents of a controller that does not lead any more are told where to go.
     @Override
     public void leads(boolean leads) {
-        if (!leads) {
+        if (leads) {
+            checkpoints.leadBegins();
+        } else {
             String leader =
                     lookout.now() instanceof LeaderLookout.There(var other) ? other.agents() : "";
             sessions.values().forEach(session -> session.notLeader(leader));

@@ -45,6 +45,7 @@ final class CheckpointDispatch implements AutoCloseable {
 
     private final LiveShell shell;
     private final CheckpointCopies copies;
+    private final CheckpointOrigins origins;
     private final Map<Integer, AgentSession> sessions;
     private final Map<Worker, Held> held = new ConcurrentHashMap<>();
     private final ScheduledExecutorService timer =
@@ -66,6 +67,7 @@ final class CheckpointDispatch implements AutoCloseable {
     CheckpointDispatch(LiveShell shell, Map<Integer, AgentSession> sessions) {
         this.shell = shell;
         this.copies = shell.viewStore().copies();
+        this.origins = new CheckpointOrigins(shell.views());
         this.sessions = sessions;
         byte[] random = new byte[SECRET_BYTES];
         new SecureRandom().nextBytes(random);
@@ -79,8 +81,12 @@ final class CheckpointDispatch implements AutoCloseable {
         return secret;
     }
 
+    void leadBegins() {
+        origins.leadBegins(shell.now());
+    }
+
     void kept(CheckpointCopies.Shelf shelf, List<KeptCheckpoint> kept) {
-        copies.set(shelf, kept);
+        copies.set(shelf, kept, one -> origins.hear(shelf.nodeId(), one));
         startHeld();
         askForCopies();
     }
@@ -165,6 +171,7 @@ final class CheckpointDispatch implements AutoCloseable {
             if (shell.views().ready()) {
                 askForCopies();
                 tellOfEnds();
+                origins.tidy();
                 someUnheard = shell.views().nodes().stream().anyMatch(this::unheard);
                 startHeld();
             }

@@ -9,6 +9,7 @@ import io.stoker.protocol.proto.StoreTraffic;
 import io.stoker.server.shell.CheckpointCopies.Resume;
 import io.stoker.server.shell.CheckpointCopies.Shelf;
 import io.stoker.server.shell.CheckpointCopies.Wanted;
+import io.stoker.server.shell.CheckpointOrigins.Credit;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -46,6 +47,10 @@ class CheckpointCopiesTest {
                 .build();
     }
 
+    private void keeps(Shelf shelf, List<KeptCheckpoint> kept) {
+        copies.set(shelf, kept, _ -> Credit.VOUCHED);
+    }
+
     private List<String> resume(long epoch) {
         return resume(epoch, 2, true);
     }
@@ -64,7 +69,7 @@ class CheckpointCopiesTest {
 
     @Test
     void anAttemptGoesOnFromTheNewestCheckpointOfThoseBeforeIt() {
-        copies.set(N1, List.of(saved(1, 100), saved(1, 200), saved(3, 50)));
+        keeps(N1, List.of(saved(1, 100), saved(1, 200), saved(3, 50)));
 
         assertThat(resume(2)).containsExactly("1/200/0 at [n1:1]");
         assertThat(resume(4)).containsExactly("3/50/0 at [n1:1]");
@@ -73,20 +78,20 @@ class CheckpointCopiesTest {
 
     @Test
     void aCheckpointIsKnownOnceAllItsPartsWereNamed() {
-        copies.set(N1, List.of(part(1, 100, 0, 2)));
+        keeps(N1, List.of(part(1, 100, 0, 2)));
         assertThat(copies.heard(1)).isTrue();
         assertThat(copies.heard(2)).isFalse();
         assertThat(copies.knows(7, 100)).isFalse();
 
-        copies.set(N2, List.of(part(1, 100, 1, 2)));
+        keeps(N2, List.of(part(1, 100, 1, 2)));
         assertThat(copies.knows(7, 100)).isTrue();
         assertThat(copies.knows(7, 200)).isFalse();
     }
 
     @Test
     void whatIsLostWithItsNodeIsReplacedByAnOlderCopy() {
-        copies.set(N1, List.of(saved(1, 100), saved(1, 200)));
-        copies.set(N3, List.of(saved(1, 100)));
+        keeps(N1, List.of(saved(1, 100), saved(1, 200)));
+        keeps(N3, List.of(saved(1, 100)));
         copies.remove(1);
 
         assertThat(resume(2)).containsExactly("1/100/0 at [n3:1]");
@@ -94,7 +99,7 @@ class CheckpointCopiesTest {
 
     @Test
     void aStartWaitsForTheNewestCheckpointToBeRead() {
-        copies.set(N1, List.of(saved(1, 100), beingRead(1, 200, 0, 1)));
+        keeps(N1, List.of(saved(1, 100), beingRead(1, 200, 0, 1)));
         assertThat(resume(2)).containsExactly("wait");
 
         assertThat(resume(2, 1, true)).as("where it lies anyway").isEmpty();
@@ -102,25 +107,25 @@ class CheckpointCopiesTest {
                 .as("after too long a wait")
                 .containsExactly("1/100/0 at [n1:1]");
 
-        copies.set(N1, List.of(saved(1, 100), saved(1, 200)));
+        keeps(N1, List.of(saved(1, 100), saved(1, 200)));
         assertThat(resume(2)).containsExactly("1/200/0 at [n1:1]");
     }
 
     @Test
     void partsCountWhenAllAreThere() {
-        copies.set(N1, List.of(part(1, 100, 0, 2), part(1, 200, 0, 2)));
-        copies.set(N3, List.of(part(1, 100, 1, 2)));
+        keeps(N1, List.of(part(1, 100, 0, 2), part(1, 200, 0, 2)));
+        keeps(N3, List.of(part(1, 100, 1, 2)));
 
         assertThat(resume(2)).containsExactly("1/100/0 at [n1:1]", "1/100/1 at [n3:1]");
     }
 
     @Test
     void allWorkersOfAnAttemptGoOnFromTheSame() {
-        copies.set(N2, List.of());
-        copies.set(N3, List.of(saved(1, 100)));
+        keeps(N2, List.of());
+        keeps(N3, List.of(saved(1, 100)));
         assertThat(resume(2)).containsExactly("1/100/0 at [n3:1]");
 
-        copies.set(N1, List.of(saved(1, 100), saved(1, 200)));
+        keeps(N1, List.of(saved(1, 100), saved(1, 200)));
 
         assertThat(resume(2)).containsExactly("1/100/0 at [n1:1, n3:1]");
         assertThat(resume(3)).containsExactly("1/200/0 at [n1:1]");
@@ -128,7 +133,7 @@ class CheckpointCopiesTest {
 
     private void wrote(int nodeId, long bytes) {
         StoreTraffic traffic = StoreTraffic.newBuilder().setWritten(bytes).setUsed(bytes).build();
-        copies.set(new Shelf(nodeId, "n", "", "n:1", traffic), List.of());
+        keeps(new Shelf(nodeId, "n", "", "n:1", traffic), List.of());
     }
 
     @Test
@@ -148,7 +153,7 @@ class CheckpointCopiesTest {
     void noSumFallsWhenAnAgentThatOnlySentStartsAgain() {
         for (long sent : new long[] {9, 2}) {
             StoreTraffic traffic = StoreTraffic.newBuilder().setSent(sent).build();
-            copies.set(new Shelf(1, "n", "", "n:1", traffic), List.of());
+            keeps(new Shelf(1, "n", "", "n:1", traffic), List.of());
         }
 
         assertThat(copies.traffic().getSent()).isEqualTo(9 + 2);
@@ -156,18 +161,28 @@ class CheckpointCopiesTest {
 
     @Test
     void theCopyGoesToAnotherRackOrElseToAnotherNode() {
-        copies.set(N1, List.of(saved(1, 100), saved(1, 200)));
+        keeps(N1, List.of(saved(1, 100), saved(1, 200)));
         assertThat(copies.wanted(0)).isEmpty();
 
-        copies.set(N2, List.of());
+        keeps(N2, List.of());
         assertThat(copies.wanted(0)).extracting(Wanted::nodeId).containsExactly(2);
 
-        copies.set(N3, List.of());
+        keeps(N3, List.of());
         assertThat(copies.wanted(1_000)).as("asked for a moment ago").isEmpty();
         assertThat(copies.wanted(31_000)).extracting(Wanted::nodeId).containsExactly(3);
 
-        copies.set(N3, List.of(saved(1, 200)));
+        keeps(N3, List.of(saved(1, 200)));
         assertThat(copies.wanted(99_000)).isEmpty();
         assertThat(copies.nodes(7, 1, 200)).containsExactly("n1", "n3");
+    }
+
+    @Test
+    void hearsayGivesWayToWhatTheJobsOwnNodeSaidEvenWhenThatIsGone() {
+        KeptCheckpoint forged = saved(1, 999).toBuilder().setStep(100).build();
+        copies.set(N3, List.of(saved(1, 100), forged), _ -> Credit.HEARSAY);
+        keeps(N1, List.of(saved(1, 100)));
+        copies.remove(N1.nodeId());
+
+        assertThat(resume(2)).containsExactly("1/100/0 at [n3:1]");
     }
 }
