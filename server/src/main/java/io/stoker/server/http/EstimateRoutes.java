@@ -23,8 +23,10 @@ final class EstimateRoutes {
     private static final String TAG = "Estimates";
 
     private final Controller controller;
+    private final ForkTurns turns;
 
-    EstimateRoutes(Asking asking) {
+    EstimateRoutes(Asking asking, ForkTurns turns) {
+        this.turns = turns;
         this.controller = asking.controller();
     }
 
@@ -34,7 +36,7 @@ final class EstimateRoutes {
                                 "/api/v1/estimates",
                                 TAG,
                                 "What would happen to a job file, without submitting it",
-                                this::estimate)
+                                request -> turns.take(request, () -> estimate(request)))
                         .query("user", "string", "who would submit, when the file names nobody")
                         .takes("JobFile")
                         .replies("Estimate"),

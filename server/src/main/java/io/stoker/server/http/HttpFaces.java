@@ -68,11 +68,12 @@ public final class HttpFaces implements AutoCloseable {
                         metrics.http(),
                         caller,
                         tokens::stillLetsIn);
-        JobRoutes jobs = new JobRoutes(asking);
+        ForkTurns turns = new ForkTurns();
+        JobRoutes jobs = new JobRoutes(asking, turns);
         StaticFiles files = new StaticFiles();
         DocsRoutes docs = new DocsRoutes(config.version(), files);
         List<Route> routes = new ArrayList<>(jobs.routes());
-        routes.addAll(new EstimateRoutes(asking).routes());
+        routes.addAll(new EstimateRoutes(asking, turns).routes());
         routes.addAll(new DecisionRoutes(asking).routes());
         routes.addAll(new StateRoutes(asking).routes());
         routes.addAll(new QueueRoutes(asking).routes());

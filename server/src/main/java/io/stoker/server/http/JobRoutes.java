@@ -27,12 +27,14 @@ final class JobRoutes {
     private final Controller controller;
     private final Views views;
     private final EstimateRoutes estimates;
+    private final ForkTurns turns;
 
-    JobRoutes(Asking asking) {
+    JobRoutes(Asking asking, ForkTurns turns) {
+        this.turns = turns;
         this.asking = asking;
         this.controller = asking.controller();
         this.views = controller.views();
-        this.estimates = new EstimateRoutes(asking);
+        this.estimates = new EstimateRoutes(asking, turns);
     }
 
     List<Route> routes() {
@@ -230,7 +232,13 @@ final class JobRoutes {
 
     private Reply why(Request request) {
         JobImage job = job(request);
-        boolean waits = JobShape.waits(job) && !request.query().flag("quick");
+        return JobShape.waits(job) && !request.query().flag("quick")
+                ? turns.take(request, () -> why(job(request), true))
+                : why(job, false);
+    }
+
+    private Reply why(JobImage job, boolean mayFork) {
+        boolean waits = mayFork && JobShape.waits(job);
         EstimateRoutes.Found found =
                 waits ? estimates.look(job.id()) : EstimateRoutes.Found.NOTHING;
         ObjectNode why = new WhyShape(controller).why(job, found.advice());

@@ -8,9 +8,15 @@ import io.stoker.server.http.TestServer.Got;
 import io.stoker.server.shell.StartForecasts;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorCompletionService;
+import java.util.concurrent.Executors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 /// When a waiting job starts, as `why`, the job itself and `/api/v1/estimates` tell it.
 class EstimatesTest {
@@ -74,5 +80,47 @@ class EstimatesTest {
             assertThat(server.get("/metrics").body())
                     .contains("stoker_job_start_estimate_covered_total{covered=\"false\"");
         }
+    }
+
+    @Test
+    @Timeout(60)
+    void aBurstWaitsInLineAndWhatIsTooMuchIsToldToComeAgain() throws Exception {
+        server.untilState(server.submit(LONG), "RUNNING");
+        String why = "/api/v1/jobs/" + server.submit(LONG) + "/why";
+        var busy = new CompletableFuture<Boolean>();
+        var free = new CompletableFuture<Boolean>();
+        try (var callers = Executors.newVirtualThreadPerTaskExecutor();
+                var _ =
+                        server.cluster
+                                .controller()
+                                .views()
+                                .subscribe(_ -> {
+                                    busy.complete(true);
+                                    free.join();
+                                })) {
+            var answers = new ExecutorCompletionService<Got>(callers);
+            try {
+                callers.execute(() -> server.submit(LONG));
+                busy.get();
+                for (int i = 0; i < 20; i++) {
+                    answers.submit(() -> server.get(why));
+                    answers.submit(() -> server.post("/api/v1/estimates", LONG));
+                }
+                Got first = answers.take().get();
+                assertThat(first.status()).isEqualTo(429);
+                assertThat(first.header("retry-after")).isEqualTo("1");
+            } finally {
+                free.complete(true);
+            }
+            List<Integer> others = new ArrayList<>();
+            for (int i = 1; i < 40; i++) {
+                others.add(answers.take().get().status());
+            }
+            assertThat(others)
+                    .isSubsetOf(200, 429)
+                    .filteredOn(status -> status == 200)
+                    .hasSizeGreaterThan(1);
+        }
+        assertThat(server.get(why).status()).isEqualTo(200);
     }
 }
