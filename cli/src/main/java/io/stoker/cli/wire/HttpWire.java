@@ -61,7 +61,7 @@ final class HttpWire {
             socket.setSoTimeout(request.readMillis());
             socket.getOutputStream().write(bytes(server, request));
             socket.getOutputStream().flush();
-            return answer(socket);
+            return answer(new BufferedInputStream(socket.getInputStream(), 64 * 1024), socket);
         } catch (IOException | RuntimeException broken) {
             socket.close();
             throw broken;
@@ -115,8 +115,8 @@ final class HttpWire {
         return all.toByteArray();
     }
 
-    private static Answer answer(Socket socket) throws IOException {
-        InputStream in = new BufferedInputStream(socket.getInputStream(), 64 * 1024);
+    /// {@return the answer that comes in, read up to its body}
+    static Answer answer(InputStream in, Socket socket) throws IOException {
         while (true) {
             String[] status = line(in).split(" ", 3);
             if (status.length < 2 || !status[0].startsWith("HTTP/")) {
@@ -154,7 +154,11 @@ final class HttpWire {
 
     private static int number(String text, int radix) throws IOException {
         try {
-            return Integer.parseInt(text.strip(), radix);
+            int number = Integer.parseInt(text.strip(), radix);
+            if (number < 0) {
+                throw new IOException("the answer is not HTTP: expected 0 or more, found " + text);
+            }
+            return number;
         } catch (NumberFormatException notANumber) {
             throw new IOException("the answer is not HTTP: expected a number, found " + text);
         }

@@ -86,7 +86,7 @@ final class Pem {
         String end = "-----END " + label + "-----";
         List<byte[]> found = new ArrayList<>();
         for (int at = text.indexOf(begin); at >= 0; at = text.indexOf(begin, at)) {
-            int stop = text.indexOf(end, at);
+            int stop = text.indexOf(end, at + begin.length());
             if (stop < 0) {
                 throw new IOException("%s: cut off before '%s'".formatted(name, end));
             }

@@ -3,6 +3,7 @@ package io.stoker.protocol.trust;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -154,5 +155,37 @@ class AuthorityTest {
                 .isInstanceOf(UntrustedException.class);
         assertThatThrownBy(() -> authority.learn(changed)).isInstanceOf(UntrustedException.class);
         assertThatThrownBy(() -> authority.learn("")).isInstanceOf(UntrustedException.class);
+    }
+
+    @Test
+    void refusesACertificateThatIsCutOffAnywhere() throws Exception {
+        String whole = Authority.pem(authority().certificate()).strip();
+        String end = "-----END CERTIFICATE-----";
+        for (int length = 0; length < whole.length(); length++) {
+            String cut = whole.substring(0, length);
+            // Base64 does without its last signs of padding.
+            boolean lacksBytes = length < whole.indexOf(end) - 3;
+            for (String text : lacksBytes ? List.of(cut, cut + end) : List.of(cut)) {
+                assertThatThrownBy(() -> Pem.certificates("ca.pem", text))
+                        .as(text)
+                        .isInstanceOf(IOException.class)
+                        .hasMessageStartingWith("ca.pem: ");
+            }
+        }
+    }
+
+    @Test
+    void whoJoinedAgainCanRenewUntilItIsRevokedAgain() throws Exception {
+        Authority authority = authority();
+        Holder node = Holder.node("n1");
+        authority.revoke(node);
+        X509Certificate joined = issue(authority, node);
+
+        X509Certificate renewed = authority.renew(joined, joined.getPublicKey(), List.of());
+
+        assertThat(authority.trust().check(renewed, now)).isEqualTo(node);
+        authority.revoke(node);
+        assertThatThrownBy(() -> authority.renew(renewed, joined.getPublicKey(), List.of()))
+                .hasMessageContaining("was revoked");
     }
 }

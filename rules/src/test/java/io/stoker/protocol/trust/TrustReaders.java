@@ -1,5 +1,6 @@
 package io.stoker.protocol.trust;
 
+import java.io.IOException;
 import java.util.List;
 
 /// Lets the fuzz test reach readers that are not public.
@@ -9,5 +10,13 @@ public final class TrustReaders {
 
     public static Object revocations(String text, Authority authority) throws UntrustedException {
         return Revocations.read(text, List.of(authority.certificate()));
+    }
+
+    public static Object certificates(String text) throws IOException {
+        return Pem.certificates("file", text);
+    }
+
+    public static Object key(String text) throws IOException {
+        return Pem.key("file", text);
     }
 }

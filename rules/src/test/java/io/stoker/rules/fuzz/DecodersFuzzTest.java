@@ -12,8 +12,10 @@ import io.stoker.agent.slurm.CommandLine;
 import io.stoker.agent.slurm.SlurmOptions;
 import io.stoker.agent.store.StoreReaders;
 import io.stoker.cli.CliFailure;
+import io.stoker.cli.config.ConfigReaders;
 import io.stoker.cli.foreign.ForeignSystem;
 import io.stoker.cli.wire.JsonReader;
+import io.stoker.cli.wire.WireReaders;
 import io.stoker.cli.wire.YamlReader;
 import io.stoker.control.ClusterState;
 import io.stoker.control.StateMachine;
@@ -28,7 +30,9 @@ import io.stoker.protocol.proto.CheckpointFile;
 import io.stoker.protocol.proto.CheckpointManifest;
 import io.stoker.protocol.proto.CheckpointPiece;
 import io.stoker.protocol.proto.FromAgent;
+import io.stoker.protocol.proto.Heartbeat;
 import io.stoker.protocol.proto.Node;
+import io.stoker.protocol.proto.Sealed;
 import io.stoker.protocol.proto.StartWorker;
 import io.stoker.protocol.proto.StopWorker;
 import io.stoker.protocol.proto.ToAgent;
@@ -36,11 +40,14 @@ import io.stoker.protocol.trust.Authority;
 import io.stoker.protocol.trust.Holder;
 import io.stoker.protocol.trust.JoinToken;
 import io.stoker.protocol.trust.KeyRequest;
+import io.stoker.protocol.trust.Seal;
 import io.stoker.protocol.trust.TrustReaders;
 import io.stoker.protocol.trust.UntrustedException;
 import io.stoker.raft.Backup;
 import io.stoker.raft.JournalException;
+import io.stoker.server.access.AuditReaders;
 import io.stoker.server.access.TokenText;
+import io.stoker.server.http.QueryReaders;
 import io.stoker.server.jobfile.Format;
 import io.stoker.server.jobfile.JobFile;
 import io.stoker.server.jobfile.Quantities;
@@ -472,5 +479,69 @@ class DecodersFuzzTest {
                         "revocations",
                         text -> TrustReaders.revocations(text, authority),
                         UntrustedException.class));
+    }
+
+    private static List<byte[]> texts(String... honest) {
+        return Stream.of(honest).map(text -> text.getBytes(UTF_8)).toList();
+    }
+
+    @Test
+    void keysCertificatesAndSeals() throws IOException {
+        Authority authority = Authority.open(directory.resolve("ca"), InstantSource.system());
+        holds(
+                texts(authority.keyText(), Authority.pem(authority.certificate())),
+                INPUTS,
+                Trial.text("certificates", TrustReaders::certificates, IOException.class),
+                Trial.text("private key", TrustReaders::key, IOException.class));
+        Seal seal = new Seal(1, ByteString.copyFrom(new byte[32]));
+        Heartbeat said = Heartbeat.newBuilder().setSequence(7).build();
+        holds(
+                List.of(seal.close(Seal.From.NODE, said).toByteArray()),
+                INPUTS,
+                Trial.bytes(
+                        "seal",
+                        bytes -> {
+                            var opened =
+                                    seal.open(
+                                            Seal.From.NODE,
+                                            Sealed.parseFrom(bytes),
+                                            Heartbeat.parser());
+                            return assertThat(opened.orElse(said)).isEqualTo(said);
+                        },
+                        InvalidProtocolBufferException.class));
+    }
+
+    @Test
+    void queriesAndAnswers() {
+        holds(
+                texts("fields=kind,status.attempts.epoch&limit=10&quick&name=a+%C3%A4", "0-7,12"),
+                INPUTS,
+                Trial.text("query", QueryReaders::query),
+                Trial.text("ranks", QueryReaders::ranks));
+        holds(
+                texts(
+                        "HTTP/1.1 100 Continue\r\n\r\nHTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\n{}",
+                        "HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n2;a\r\n{}\r\n0\r\n\r\n"),
+                INPUTS * 5,
+                Trial.text(
+                        "answer",
+                        text -> WireReaders.answer(text.getBytes(UTF_8)),
+                        IOException.class));
+    }
+
+    @Test
+    void settingsAndAuditLogs() {
+        holds(
+                texts(
+                        "http: 127.0.0.1:8000\nlog: {level: debug}\ngpus: 8\nheartbeat: 2s\ntls: on\n"),
+                INPUTS,
+                Trial.text(
+                        "settings",
+                        text -> ConfigReaders.settings(inFile(text.getBytes(UTF_8))),
+                        CliFailure.class));
+        holds(
+                texts(AuditReaders.honest()),
+                INPUTS,
+                Trial.bytes("audit log", bytes -> AuditReaders.log(directory, bytes)));
     }
 }

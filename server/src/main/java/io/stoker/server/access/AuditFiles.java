@@ -2,6 +2,7 @@ package io.stoker.server.access;
 
 import java.io.BufferedReader;
 import java.io.IOException;
+import java.io.InputStreamReader;
 import java.io.RandomAccessFile;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -125,7 +126,11 @@ public record AuditFiles(Path directory) {
         // Where files were let go, the first line is taken at its word.
         boolean cut = files.size() > MOST_FILES;
         for (Path file : files) {
-            try (BufferedReader reader = Files.newBufferedReader(file)) {
+            // This reader replaces bytes that are no UTF-8, so their line is named as damaged.
+            try (BufferedReader reader =
+                    new BufferedReader(
+                            new InputStreamReader(
+                                    Files.newInputStream(file), StandardCharsets.UTF_8))) {
                 int inFile = 0;
                 for (String line = reader.readLine(); line != null; line = reader.readLine()) {
                     inFile++;
