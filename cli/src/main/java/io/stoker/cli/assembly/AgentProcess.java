@@ -41,7 +41,7 @@ public final class AgentProcess implements AutoCloseable {
                     keys.filter(own -> own.guards(settings)).map(NodeKeys::credentials);
             controllers.forEach(one -> requireJoined(settings, one, credentials));
             ControllerChannels channels = ControllerChannels.to(controllers, credentials);
-            keys.ifPresent(own -> own.renewOver(channels::newest));
+            keys.ifPresent(own -> own.renewOver(channels::newest, 1));
             LocalNode node =
                     LocalNode.start(
                             settings,

@@ -131,7 +131,8 @@ final class NodeKeys implements AutoCloseable {
     /// Looks every hour whether a new certificate is due.
     ///
     /// @param controller a channel to one that answers
-    void renewOver(Supplier<Channel> controller) {
+    /// @param firstMinutes until the first look
+    void renewOver(Supplier<Channel> controller, long firstMinutes) {
         timer.scheduleWithFixedDelay(
                 () -> {
                     try {
@@ -149,7 +150,7 @@ final class NodeKeys implements AutoCloseable {
                                 later.getMessage());
                     }
                 },
-                1,
+                firstMinutes,
                 60,
                 TimeUnit.MINUTES);
     }

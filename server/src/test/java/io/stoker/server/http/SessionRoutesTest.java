@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.stoker.server.access.Caller;
 import io.stoker.server.access.SignInCodes;
 import io.stoker.server.access.Tokens;
+import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
@@ -21,6 +22,21 @@ class SessionRoutesTest {
                             .routes();
 
             assertThat(routes).isNotEmpty().allMatch(one -> one.source() == Route.Source.LEADER);
+        }
+    }
+
+    @Test
+    void pagesOfTheDashboardRunOnlyTheirOwnScriptsAndStandInNoFrame() {
+        try (Door door = new Door()) {
+            for (String page : List.of("/ui", "/ui/", "/ui/index.html", "/ui/jobs/1")) {
+                assertThat(door.server.get(page).header("content-security-policy"))
+                        .as(page)
+                        .contains(
+                                "default-src 'self';",
+                                "object-src 'none';",
+                                "frame-ancestors 'none'")
+                        .containsPattern("script-src 'self'( 'sha256-[^']+')*;");
+            }
         }
     }
 }
