@@ -27,6 +27,8 @@ let source;
 let wanted = 'cluster';
 let retry;
 let wholeNodes = false;
+let resting = false;
+let giveTurnBack;
 const late = new Set();
 
 // Asks for other topics; the stream is opened again only when they differ.
@@ -35,16 +37,32 @@ export function subscribe(topics) {
   if (text === wanted && source) return;
   wanted = text;
   open();
+  restUnlessAlone();
+}
+
+// A browser makes six connections to a server, and each stream holds one: the seventh tab would never load.
+// So one hidden tab goes on listening, and the others rest until they are shown.
+function restUnlessAlone() {
+  if (!document.hidden || giveTurnBack) return;
+  navigator.locks?.request('stoker-hidden-stream', { ifAvailable: true }, (turn) => {
+    if (!document.hidden || !source || giveTurnBack) return undefined;
+    if (turn) return new Promise((resolve) => { giveTurnBack = resolve; });
+    leave();
+    resting = true;
+    return undefined;
+  });
 }
 
 // Nobody is signed in any more: the stream stays closed until somebody subscribes again.
 export function leave() {
   source?.close();
   source = undefined;
+  resting = false;
   clearTimeout(retry);
 }
 
 function open() {
+  resting = false;
   source?.close();
   clearTimeout(retry);
   source = new EventSource(`/api/v1/stream?topics=${encodeURIComponent(wanted)}`);
@@ -134,7 +152,11 @@ function announce(topic) {
   else live.dispatchEvent(new Event(topic));
 }
 document.addEventListener('visibilitychange', () => {
+  restUnlessAlone();
   if (document.hidden) return;
+  giveTurnBack?.();
+  giveTurnBack = undefined;
+  if (resting) open();
   for (const topic of late) live.dispatchEvent(new Event(topic));
   late.clear();
 });

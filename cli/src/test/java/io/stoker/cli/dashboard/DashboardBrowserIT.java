@@ -370,6 +370,24 @@ class DashboardBrowserIT {
     }
 
     @Test
+    @Order(13)
+    void hiddenTabsLeaveConnectionsToTheOneThatIsShown() {
+        String hide =
+                "hidden => { Object.defineProperty(document, 'hidden', {value: hidden, configurable: true}); document.dispatchEvent(new Event('visibilitychange')); }";
+        for (int tab = 1; tab <= 7; tab++) {
+            page = context.newPage();
+            show("queues");
+            page.waitForSelector(".live[data-state=live]");
+            page.evaluate(hide, true);
+        }
+        page.waitForSelector(".live[data-state=stale]");
+
+        page.evaluate(hide, false);
+
+        page.waitForSelector(".live[data-state=live]");
+    }
+
+    @Test
     @Order(20)
     void saysSoWhenNoNewsComeAndRecovers() throws Exception {
         show("overview");
