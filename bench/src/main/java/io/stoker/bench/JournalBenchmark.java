@@ -38,6 +38,7 @@ final class JournalBenchmark implements Benchmark {
 
     private static final int COMMAND_BYTES = 256;
     private static final long PLAIN_NANOS = 1_000_000_000L;
+    private static final int OVERWRITTEN_BYTES = 64 << 20;
 
     @Override
     public String name() {
@@ -101,7 +102,8 @@ final class JournalBenchmark implements Benchmark {
                 double used = LiveCluster.ownCpuSeconds() - cpuBefore;
                 long commands = (long) entries * batch;
                 rate = commands / used;
-                double plain = plain(folder, entry);
+                double plain = plain(folder, entry, 0);
+                double limit = plain(folder, entry, OVERWRITTEN_BYTES);
                 wall += seconds;
                 cpu += used;
                 rows.add(
@@ -112,6 +114,10 @@ final class JournalBenchmark implements Benchmark {
                                 commands,
                                 "commandsPerSecond",
                                 commands / seconds,
+                                "limitPerSecond",
+                                limit,
+                                "ofLimit",
+                                commands / seconds / limit,
                                 "plainPerSecond",
                                 plain,
                                 "ofPlain",
@@ -153,23 +159,30 @@ final class JournalBenchmark implements Benchmark {
         return millis;
     }
 
-    /// {@return commands a second when their bytes are appended to a file, with one sync a batch}
-    private static double plain(Path folder, List<Command> entry) throws IOException {
-        ByteBuffer bytes = ByteBuffer.wrap(CommandCodec.encode(entry));
+    /// {@return commands a second when their bytes are written to a file, with one sync a batch}
+    ///
+    /// @param writtenBefore size of a file that is overwritten round and round, which is the disk's
+    ///   limit; 0 to append, as Ratis does
+    private static double plain(Path folder, List<Command> entry, int writtenBefore)
+            throws IOException {
+        byte[] encoded = CommandCodec.encode(entry);
+        ByteBuffer bytes = ByteBuffer.allocateDirect(encoded.length).put(encoded);
         Path file = folder.resolve("plain");
-        int count = 0;
-        long start = System.nanoTime();
         try (FileChannel out =
                 FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
-            while (System.nanoTime() - start < PLAIN_NANOS) {
-                out.write(bytes.rewind());
+            out.write(ByteBuffer.allocate(writtenBefore), 0);
+            out.force(true);
+            long places = writtenBefore == 0 ? Long.MAX_VALUE : writtenBefore / encoded.length;
+            long count = 0;
+            long start = System.nanoTime();
+            for (; System.nanoTime() - start < PLAIN_NANOS; count++) {
+                out.write(bytes.rewind(), count % places * encoded.length);
                 out.force(false);
-                count++;
             }
+            return count * 1e9 * entry.size() / (System.nanoTime() - start);
+        } finally {
+            Files.deleteIfExists(file);
         }
-        double seconds = (System.nanoTime() - start) / 1e9;
-        Files.delete(file);
-        return count * (double) entry.size() / seconds;
     }
 
     /// Members of one journal, all in this process.
