@@ -231,8 +231,8 @@ final class Neighbours {
     /// {@return whether a gang with these rules may stand there, as far as others are concerned}
     boolean permits(TopologyRules rules, List<Allocation> workers) {
         long[] barred = barred(rules);
-        for (Allocation worker : workers) {
-            int node = worker.nodeId();
+        for (int rank = 0; rank < workers.size(); rank++) {
+            int node = workers.get(rank).nodeId();
             if (nodes.knows(node) && (nodes.fences[node] > 0 || isBarred(node, barred))) {
                 return false;
             }
