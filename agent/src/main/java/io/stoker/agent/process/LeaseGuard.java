@@ -19,8 +19,8 @@ import org.slf4j.LoggerFactory;
 /// elsewhere, and no job may run twice.
 ///
 /// The agent writes down again and again when its lease ends. A small shell program, which outlives
-/// it, reads that twice a second. While the agent runs it leaves everything to it; when the next
-/// agent has taken over it ends.
+/// it, reads that twice a second, and more often near that end. While the agent runs it leaves
+/// everything to it; when the next agent has taken over it ends.
 public final class LeaseGuard {
     private static final Logger LOG = LoggerFactory.getLogger(LeaseGuard.class);
     private static final long RENEW_MILLIS = 500;
@@ -33,18 +33,21 @@ public final class LeaseGuard {
 
     private static final String TEXT =
             """
-            data=$1; agent=$2; began=$3; mark="STOKER_NOTIFY=$data/workers/"
+            data=$1; agent=$2; began=$3; pause=0.5; mark="STOKER_NOTIFY=$data/workers/"
             runs() {
               read -r stat < "/proc/$agent/stat" || return 1
               set -- ${stat##*) }
               [ "${20}" = "$began" ] && [ "$1" != T ] && [ "$1" != t ] && [ "$1" != Z ]
             }
-            while [ -d "$data/workers" ] && [ -e "$data/lease" ] && sleep 0.5; do
+            while [ -d "$data/workers" ] && [ -e "$data/lease" ] && sleep "$pause"; do
               read -r owner end < "$data/lease" || continue
               [ "$owner" = "$agent.$began" ] || exit 0
-              runs && continue
               read -r up _ < /proc/uptime
-              [ "${up%.*}${up#*.}" -lt "$end" ] && continue
+              up=${up%.*}${up#*.}; pause=0.5
+              [ "$up" -lt "$end" ] && continue
+              # The agent is about to end them. Should it die first, half a second is too long.
+              [ "$up" -lt "$((end + 100))" ] && pause=0.05
+              runs && continue
               # First whole groups, shims included: none of them shall tell of an exit code.
               for pid in "$data"/workers/*/pid "$data"/workers/*/steps/*/pid; do
                 [ -e "${pid%pid}exit" ] && continue
