@@ -57,6 +57,12 @@ record Inheritance(
                 }
                 case ProcessWorkers.Found.Ended(WorkerExit exit) -> {
                     for (CheckpointReport last : lastWords(key)) {
+                        // As the core has it: what was saved after the lease does not count.
+                        if (leaseLeftMillis.isPresent()
+                                && last.agoMillis() <= -leaseLeftMillis.getAsLong()) {
+                            LOG.warn("ignored a checkpoint of {}: its lease was over", key);
+                            continue;
+                        }
                         journal.checkpoint(key, last, report++);
                         keep.accept(key, last);
                     }

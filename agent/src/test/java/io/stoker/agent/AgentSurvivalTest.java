@@ -125,9 +125,16 @@ class AgentSurvivalTest {
         Process first = agentProcess(controller.listenOnLoopback());
         controller.awaitRegistration(1);
         Path go = directory.resolve("go");
-        controller.start(1, 1, 0, script("while [ ! -e " + go + " ]; do sleep 0.02; done; exit 4"));
+        String saves =
+                "while [ ! -e "
+                        + go
+                        + " ]; do sleep 0.02; done; f=$STOKER_CHECKPOINT_DIR/c; echo 1 > $f;"
+                        + " echo checkpoint --path $f >> $STOKER_NOTIFY; ";
+        controller.start(1, 1, 0, script(saves + "touch -t 200001010000 $STOKER_NOTIFY; exit 4"));
+        controller.start(3, 1, 0, script(saves));
         controller.start(2, 1, 0, script("sleep 1000"));
         long ends = controller.awaitStarted(1, 1, 0).getPid();
+        long late = controller.awaitStarted(3, 1, 0).getPid();
         long killed = controller.awaitStarted(2, 1, 0).getPid();
 
         first.destroyForcibly().waitFor();
@@ -135,13 +142,21 @@ class AgentSurvivalTest {
         Processes.awaitGone(ends);
         new io.stoker.agent.process.TestSignals().killGroup(killed);
         Processes.awaitGone(killed);
+        Processes.awaitGone(late);
+        // A lease that ended when this machine started: after the first one saved, before the last.
+        Files.writeString(directory.resolve("lease"), "nobody 0\n");
         controller.forget();
         agent(controller);
 
         assertThat(controller.awaitRegistration(1).getRunningList())
                 .extracting(RunningWorker::getJobId)
-                .containsExactly(1L, 2L);
+                .containsExactly(1L, 2L, 3L);
         assertThat(controller.awaitExited(1, 1, 0).getCode()).isEqualTo(4);
+        controller.awaitExited(3, 1, 0);
+        assertThat(controller.said())
+                .filteredOn(said -> said.hasCheckpoint())
+                .extracting(said -> said.getCheckpoint().getJobId())
+                .containsOnly(1L);
         WorkerExited lost = controller.awaitExited(2, 1, 0);
         assertThat(lost.getCause()).isEqualTo("NODE");
         assertThat(lost.getMessage()).isEqualTo("killed with the agent or machine");

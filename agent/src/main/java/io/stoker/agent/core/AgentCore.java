@@ -189,6 +189,10 @@ public final class AgentCore {
         if (!fence.equals(before)) {
             actions.add(new AgentAction.RememberTerm(fence.cluster(), fence.term()));
         }
+        // An answer that waited during a pause must not hide that the lease ran out meanwhile.
+        if (now >= leaseEndsAt()) {
+            watchLease(now);
+        }
         take(now, heard.word());
     }
 
@@ -216,10 +220,7 @@ public final class AgentCore {
             at = Math.min(at, lease.termAt());
         }
         for (WorkerKey key : stopping) {
-            HeldWorker worker = worker(key);
-            if (worker.up && !worker.killed) {
-                at = Math.min(at, Math.min(worker.killAt, worker.termed ? at : worker.termAt));
-            }
+            at = Math.min(at, worker(key).nextStageAt());
         }
         return at;
     }
@@ -445,12 +446,7 @@ public final class AgentCore {
             return;
         }
         stopping.remove(key);
-        WorkerExit told =
-                worker.stopCause
-                        .filter(cause -> exit.cause() != Cause.OUT_OF_MEMORY)
-                        .map(cause -> new WorkerExit(exit.code(), cause, exit.message()))
-                        .orElse(exit);
-        reportEnd(now, key, told);
+        reportEnd(now, key, worker.ended(exit));
     }
 
     private void reportEnd(long now, WorkerKey key, WorkerExit exit) {
@@ -466,7 +462,14 @@ public final class AgentCore {
 
     private void said(long now, AgentInput.WorkerSaid said) {
         Optional<HeldWorker> worker = Optional.ofNullable(workers.get(said.key()));
+        long endsAt =
+                Math.min(leaseEndsAt(), worker.map(held -> held.lostAt).orElse(Long.MAX_VALUE));
         for (CheckpointReport heard : said.checkpoints()) {
+            // By then the job may have run elsewhere. What was only read late is still good.
+            if (now - heard.agoMillis() >= endsAt) {
+                note(Level.WARN, "ignored a checkpoint of " + said.key() + ": its lease was over");
+                continue;
+            }
             CheckpointReport one = worker.map(held -> held.heard(now, heard)).orElse(heard);
             remember(now, said.key(), one);
         }
@@ -536,6 +539,7 @@ public final class AgentCore {
                 "no controller for %d ms: stopping %d workers before the lease of %d ms is over"
                         .formatted(now - lease.renewedAt(), workers.size(), lease.millis()));
         for (WorkerKey key : running()) {
+            worker(key).lostAt = Math.min(worker(key).lostAt, lease.killAt());
             ask(now, key, Cause.NODE, Math.max(0, lease.killAt() - now));
         }
     }

@@ -3,6 +3,7 @@ package io.stoker.agent.core;
 import io.stoker.model.Cause;
 import io.stoker.model.CheckpointInterval;
 import io.stoker.model.CheckpointReport;
+import io.stoker.model.WorkerExit;
 import java.util.Optional;
 
 /// One worker as [AgentCore] holds it: how far its stop is, and how often it should save. One
@@ -28,6 +29,10 @@ final class HeldWorker {
     boolean killed;
     long termAt = Long.MAX_VALUE;
     long killAt = Long.MAX_VALUE;
+
+    /// End of the lease for which it is stopped; a later lease of its node does not cover it.
+    long lostAt = Long.MAX_VALUE;
+
     private long askedAt = -1;
     private long awaitedUntil;
     private long saveMillis;
@@ -78,6 +83,22 @@ final class HeldWorker {
         if (alone && stopCause.isPresent()) {
             termAt = Math.min(termAt, now);
         }
+    }
+
+    /// {@return when its stop is to be pressed on}
+    long nextStageAt() {
+        if (!up || killed) {
+            return Long.MAX_VALUE;
+        }
+        return termed ? killAt : Math.min(termAt, killAt);
+    }
+
+    /// {@return its end as the controller is told it: with the cause for which it was stopped}
+    WorkerExit ended(WorkerExit exit) {
+        return stopCause
+                .filter(cause -> exit.cause() != Cause.OUT_OF_MEMORY)
+                .map(cause -> new WorkerExit(exit.code(), cause, exit.message()))
+                .orElse(exit);
     }
 
     private static long lastCallMillis(long graceMillis) {

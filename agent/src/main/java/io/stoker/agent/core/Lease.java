@@ -13,7 +13,8 @@ final class Lease {
     /// Share of the lease after which workers get TERM, in percent.
     private static final int TERM_PERCENT = 80;
 
-    /// Share of the lease after which workers get KILL, in percent: the rest is time to die in.
+    /// Share of the lease after which workers get KILL, in percent. Of the rest, 2 are for a slow
+    /// clock here, 1 for a controller that follows a clock that was set, and 2 to die in.
     private static final int KILL_PERCENT = 95;
 
     private final LinkedHashMap<Long, Long> unanswered = new LinkedHashMap<>();

@@ -52,6 +52,11 @@ final class Marker {
         }
     }
 
+    /// {@return when the change that was seen last was made}
+    FileTime changedAt() {
+        return changed;
+    }
+
     private Optional<Said.Checkpoint> named(String name) {
         Matcher number = NUMBER.matcher(name);
         if (!number.matches()) {

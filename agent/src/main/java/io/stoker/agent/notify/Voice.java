@@ -93,7 +93,7 @@ final class Voice {
             readPrinted(now);
         }
         for (Marker marker : markers) {
-            marker.changed().ifPresent(saved -> take(saved, now, checkpoints));
+            marker.changed().ifPresent(saved -> take(saved, marker.changedAt(), now, checkpoints));
         }
         return new Turn(readTo, readTo != before, checkpoints, more);
     }
@@ -161,6 +161,13 @@ final class Voice {
         }
     }
 
+    private void take(Said said, FileTime toldAt, long now, List<CheckpointReport> checkpoints) {
+        List<CheckpointReport> told = new ArrayList<>();
+        take(said, now, told);
+        long ago = Math.max(0, now - toldAt.toMillis());
+        told.forEach(one -> checkpoints.add(one.withAgoMillis(ago)));
+    }
+
     private void take(Said said, long now, List<CheckpointReport> checkpoints) {
         switch (said) {
             case Said.Checkpoint saved -> {
@@ -225,7 +232,7 @@ final class Voice {
                 take(said, now, checkpoints);
             } else if (saved.step() != checkpointStep) {
                 checkpointStep = saved.step();
-                take(inDirectory(saved), now, checkpoints);
+                take(inDirectory(saved), changed, now, checkpoints);
             }
         }
     }

@@ -114,6 +114,17 @@ class VoiceTest {
     }
 
     @Test
+    void saysHowLongAgoAFrameworkNamedACheckpoint() throws IOException {
+        Files.writeString(checkpoints.resolve("global_step9"), "12345");
+        Path marker = Files.writeString(checkpoints.resolve("latest"), "global_step9");
+        Files.setLastModifiedTime(marker, FileTime.fromMillis(NOW - 150));
+
+        assertThat(voice.listen(NOW).checkpoints())
+                .extracting(CheckpointReport::agoMillis)
+                .containsExactly(150L);
+    }
+
+    @Test
     void readsEachLineOnceAndAHalfWrittenOneWhenItIsWhole() throws IOException {
         say("checkpoint refused --reason one\ncheckpoint refused --rea");
         Voice.Turn first = voice.listen(NOW);
