@@ -45,7 +45,11 @@ final class MadeRoom {
         showLater(head.job);
         List<Allocation> place = shrinks ? shrinksFor(head) : List.of();
         // Who gives workers in this cycle is not looked at as a victim in the same one.
-        if (place.isEmpty() && cycle.shrink.shrunk().isEmpty()) {
+        // Victims make room for all workers of an elastic gang, so its queue must allow all.
+        if (place.isEmpty()
+                && cycle.shrink.shrunk().isEmpty()
+                && (!head.job.spec().elastic().active()
+                        || cycle.gate.refuses(head.job).isEmpty())) {
             place = preemption.flatMap(by -> by.makeRoom(shape)).orElse(List.of());
         }
         cycle.view.clear();

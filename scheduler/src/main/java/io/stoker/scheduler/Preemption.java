@@ -106,7 +106,7 @@ final class Preemption {
     void placeDisplaced(QueueGate gate) {
         RunningGang gang = displaced.remove();
         PendingJob job = stopped(gang);
-        if (gate.refusesAgain(gang.job())) {
+        if (gate.refusesAgain(gang)) {
             return;
         }
         if (search(job, 0) instanceof EvictionSearch.Result.Found found) {

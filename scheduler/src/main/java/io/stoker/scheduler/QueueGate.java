@@ -259,18 +259,20 @@ final class QueueGate {
 
     /// {@return whether a running job could not start again elsewhere once it is stopped; what it
     /// holds counts until it is gone}
-    boolean refusesAgain(PendingJob running) {
-        take(running, -1);
-        boolean refuses = refuses(running).isPresent();
-        take(running, 1);
+    boolean refusesAgain(RunningGang gang) {
+        take(gang, -1);
+        boolean refuses = refuses(gang.job()).isPresent();
+        take(gang, 1);
         return refuses;
     }
 
-    private void take(PendingJob job, int sign) {
-        JobSpec spec = job.spec();
+    private void take(RunningGang gang, int sign) {
+        JobSpec spec = gang.job().spec();
+        // An elastic gang may hold less than it starts again with.
+        long held = gang.held().stream().mapToLong(Allocation::gpuMilli).sum();
         spec.task().ifPresent(task -> byArray.merge(task.arrayId(), sign, Integer::sum));
         // The quotas got it back when it was stopped, see [Rivalry#stopped].
-        countHeld(spec, sign, sign * spec.totalGpuMilli());
+        countHeld(spec, sign, sign * Math.min(held, spec.totalGpuMilli()));
     }
 
     /// The cycle gave the job a place.

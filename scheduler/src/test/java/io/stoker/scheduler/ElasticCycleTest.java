@@ -234,6 +234,29 @@ class ElasticCycleTest {
     }
 
     @Test
+    void nobodyIsStoppedForMoreThanItsQueueMayHold() {
+        nodes(1, 4);
+        state.define(new QueueSpec("small", false).withLimits(2_000, 0));
+        runs(11, Clusters.spec(4, 1).withPriority(100), 4, 0, 0);
+        waits(2, elastic(4, 1, 4, 1).withQueue("small").withPriority(900));
+
+        assertThat(plan(ELASTIC.withPreemption("priority"), 10).plan().claims()).isEmpty();
+    }
+
+    @Test
+    void aSmallGangThatIsStoppedDoesNotGoOnWithMoreThanItsQueueMayHold() {
+        nodes(2, 4);
+        free.allocate(Clusters.whole(1, 0, 1));
+        state.define(new QueueSpec("small", false).withLimits(2_000, 0));
+        runs(11, elastic(3, 2, 3, 1).withQueue("small").withPriority(100), 2, 0, 0);
+        waits(2, Clusters.spec(1, 4).withPriority(900));
+
+        CyclePlan cycle = plan(ELASTIC.withPreemption("priority"), 10);
+
+        assertThat(cycle.plan().claims()).extracting(GangPlacement::jobId).containsExactly(2L);
+    }
+
+    @Test
     void anElasticJobIsGivenRoomForItsLeast() {
         nodes(1, 4);
         runs(1, elastic(4, 2, 4, 1), 4, 0, 0);
