@@ -13,6 +13,7 @@ import io.stoker.model.NodeSpec;
 import io.stoker.model.NodeState;
 import io.stoker.model.Order;
 import io.stoker.model.RunningWorker;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -32,6 +33,7 @@ final class AgentSession {
     private final List<String> controllers;
     private final Network.Wire toAgent;
     private final Consumer<AgentInput> agent;
+    private final List<AgentInput.Heard> starts = new ArrayList<>();
     private int nodeId = NOT_REGISTERED;
     private boolean ended;
 
@@ -207,8 +209,16 @@ final class AgentSession {
     private void sendLoosely(AgentInput word) {
         if (!ended) {
             var heard = new AgentInput.Heard(replica.term(), word);
+            if (word instanceof AgentInput.StartOrdered) {
+                starts.add(heard);
+            }
             toAgent.sendLoosely(() -> agent.accept(heard));
         }
+    }
+
+    /// {@return the orders to start that were sent, whether or not they arrived}
+    List<AgentInput.Heard> starts() {
+        return starts;
     }
 
     void end(String code, String message) {

@@ -84,6 +84,11 @@ final class Connection {
         }
     }
 
+    /// {@return the orders to start that were sent on it}
+    List<AgentInput.Heard> starts() {
+        return session.starts();
+    }
+
     /// {@return the controller at its other end}
     Replica replica() {
         return replica;

@@ -93,6 +93,7 @@ final class Faults {
             }
             case AGENT_FROZEN ->
                     world.node(who).agent().ifPresent(one -> freeze(one.program, millis));
+            case NODE_PAUSED -> world.node(who).pause(millis);
             case POWER_CUT -> {
                 world.node(who).cutPower();
                 time.after(millis, () -> world.node(who).startAgent());
@@ -143,7 +144,9 @@ final class Faults {
     }
 
     private void gpuFault(int node, int gpu, long millis) {
-        var fault = new FaultReport(FaultKind.GPU_ERROR, gpu, true, "chaos");
+        // Only faults that nobody injected meet the limit on what automation may do.
+        boolean injected = millis % 4 == 0;
+        var fault = new FaultReport(FaultKind.GPU_ERROR, gpu, injected, "chaos");
         Consumer<Outcome> repaired =
                 outcome -> {
                     if (outcome instanceof Outcome.Done done) {

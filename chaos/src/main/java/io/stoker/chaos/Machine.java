@@ -2,11 +2,11 @@ package io.stoker.chaos;
 
 import io.stoker.agent.core.AgentAction.Stage;
 import io.stoker.agent.core.WorkerKey;
-import io.stoker.chaos.world.Timeline;
-import io.stoker.model.Allocation;
+import io.stoker.chaos.world.Program;
 import io.stoker.model.Cause;
 import io.stoker.model.CheckpointReport;
 import io.stoker.model.Draws;
+import io.stoker.model.JobSpec;
 import io.stoker.model.Order;
 import io.stoker.model.WorkerExit;
 import java.util.List;
@@ -23,6 +23,10 @@ final class Machine {
     /// Some run longer than any lease, or nobody would see what outlives one.
     private static final long MEAN_LONG_RUN_MILLIS = 25_000;
 
+    /// Longer than the guard of the lease needs to look.
+    private static final long WAKING_MILLIS = 600;
+
+    private static final long STEPS_AN_EPOCH = 1_000;
     private static final double LONG_RUNS = 0.08;
     private static final WorkerExit KILLED =
             new WorkerExit(137, Cause.NODE, "killed with the agent or machine");
@@ -36,7 +40,15 @@ final class Machine {
 
     /// Sees processes come and go, as no part of Stoker can.
     interface Watcher {
-        void began(int node, WorkerKey key, Allocation allocation);
+        void began(int node, WorkerKey key, Order.StartWorker order);
+
+        void saved(WorkerKey key, long step);
+
+        /// Its whole machine stands still.
+        void paused(WorkerKey key);
+
+        /// Its machine has run again for long enough to end it.
+        void awake(WorkerKey key);
 
         void ended(int node, WorkerKey key);
     }
@@ -45,18 +57,21 @@ final class Machine {
 
     private final int number;
     private final long seed;
-    private final Timeline time;
+    private final Program kernel;
     private final Watcher watcher;
     private final Map<WorkerKey, Work> live = new TreeMap<>();
     private final Map<WorkerKey, WorkerExit> exits = new TreeMap<>();
+    private final Map<WorkerKey, Integer> saves = new TreeMap<>();
+    private long pauses;
     private Optional<Ears> ears = Optional.empty();
     private long nextWork = 1;
 
     /// @param number of its node, as this world counts them
-    Machine(int number, long seed, Timeline time, Watcher watcher) {
+    /// @param kernel in which everything on it runs
+    Machine(int number, long seed, Program kernel, Watcher watcher) {
         this.number = number;
         this.seed = seed;
-        this.time = time;
+        this.kernel = kernel;
         this.watcher = watcher;
     }
 
@@ -89,7 +104,7 @@ final class Machine {
         var work = new Work(key, order, draws.happens(0.1), nextWork++);
         live.put(key, work);
         exits.remove(key);
-        watcher.began(number, key, order.allocation());
+        watcher.began(number, key, order);
         long mean = draws.happens(LONG_RUNS) ? MEAN_LONG_RUN_MILLIS : MEAN_RUN_MILLIS;
         long runMillis = 20 + (long) draws.exponential(mean);
         WorkerExit exit =
@@ -98,7 +113,7 @@ final class Machine {
                         : draws.happens(0.3)
                                 ? new WorkerExit(137, Cause.OUT_OF_MEMORY, "out of memory")
                                 : WorkerExit.ofCode(1 + draws.below(3));
-        time.after(runMillis, () -> end(work, exit));
+        kernel.after(runMillis, () -> end(work, exit));
     }
 
     /// Tells a worker a stage of its stop.
@@ -118,10 +133,11 @@ final class Machine {
             }
             case TERM -> {
                 if (!work.stubborn()) {
-                    time.after(5 + work.number() % 100, () -> end(work, WorkerExit.ofCode(143)));
+                    kernel.after(5 + work.number() % 100, () -> end(work, WorkerExit.ofCode(143)));
                 }
             }
-            case KILL -> time.after(1 + work.number() % 5, () -> end(work, WorkerExit.ofCode(137)));
+            case KILL ->
+                    kernel.after(1 + work.number() % 5, () -> end(work, WorkerExit.ofCode(137)));
         }
         return true;
     }
@@ -138,14 +154,53 @@ final class Machine {
     }
 
     private void save(Work work) {
-        time.after(
-                50 + work.number() % 400,
-                () -> {
-                    if (live.get(work.key()) == work) {
-                        var saved = CheckpointReport.saved(time.now(), "/checkpoint", 1_000, 50);
-                        ears.ifPresent(one -> one.said(work.key(), saved));
-                    }
-                });
+        kernel.after(50 + work.number() % 400, () -> saved(work));
+    }
+
+    /// Of every other job each worker saves a part.
+    private void saved(Work work) {
+        WorkerKey key = work.key();
+        if (live.get(key) != work) {
+            return;
+        }
+        long step = key.epoch() * STEPS_AN_EPOCH + saves.merge(key, 1, Integer::sum);
+        JobSpec spec = work.order().spec();
+        int parts = key.jobId() % 2 == 0 && !spec.elastic().active() ? spec.workers() : 1;
+        var saved =
+                new CheckpointReport(
+                        CheckpointReport.Outcome.SAVED,
+                        step,
+                        "/checkpoint",
+                        1_000,
+                        50,
+                        key.rank() % parts,
+                        parts,
+                        "");
+        watcher.saved(key, step);
+        ears.ifPresent(one -> one.said(key, saved));
+    }
+
+    /// Everything on it stands still until its kernel thaws. Then its workers save before anybody
+    /// can stop them.
+    void pause() {
+        long mine = ++pauses;
+        kernel.freeze();
+        live.keySet().forEach(watcher::paused);
+        kernel.run(() -> {
+            List.copyOf(live.values()).forEach(this::saved);
+            kernel.after(
+                    WAKING_MILLIS,
+                    () -> {
+                        if (pauses == mine) {
+                            live.keySet().forEach(watcher::awake);
+                        }
+                    });
+        });
+    }
+
+    /// {@return the time that its job gives a worker that runs to stop in}
+    long graceMillis(WorkerKey key) {
+        return Optional.ofNullable(live.get(key)).orElseThrow().order().spec().stop().graceMillis();
     }
 
     /// Kills everything at once, shims included: nobody tells of an exit code.

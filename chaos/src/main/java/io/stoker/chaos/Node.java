@@ -22,8 +22,14 @@ final class Node {
     private static final long LEASE_MILLIS = AgentCore.Settings.DEFAULT.leaseMillis();
     private static final long GUARD_MILLIS = 500;
 
+    /// How often the guard looks in the last second of a lease.
+    private static final long CLOSE_GUARD_MILLIS = 50;
+
     /// How much earlier than the agent the guard acts, as `LeaseGuard` does.
     private static final long EARLY_MILLIS = 700;
+
+    /// How much faster or slower than the controllers' a clock may go, in millionths.
+    private static final long MOST_DRIFT = 20_000;
 
     private final int number;
     private final Trial trial;
@@ -31,6 +37,7 @@ final class Node {
     private final Network network;
     private final IntFunction<Optional<Replica>> controllers;
     private final NodeSpec spec;
+    private final Program kernel;
     private final Machine machine;
     private final AgentMemory memory = new AgentMemory();
     private final Diary diary;
@@ -41,6 +48,8 @@ final class Node {
     private final long drift;
 
     private Optional<NodeAgent> agent = Optional.empty();
+    private Optional<Connection> stream = Optional.empty();
+    private Optional<AgentInput.Heard> stray = Optional.empty();
     private long guardedUntil = Long.MAX_VALUE;
     private final List<String> names;
 
@@ -60,15 +69,17 @@ final class Node {
         this.controllers = controllers;
         this.host = trial.controllers() + number;
         this.draws = Draws.stream(trial.seed(), "node/" + number);
-        this.drift = draws.below(2_001) - 1_000;
+        this.drift = (draws.below(3) - 1) * MOST_DRIFT;
         this.spec =
                 NodeSpec.simulated("n" + number, GPUS, "H100")
                         .withRealm(Realm.REAL)
                         .withLease(LEASE_MILLIS);
-        this.machine = new Machine(number, trial.seed(), time, watcher);
+        this.kernel = new Program(time);
+        this.machine = new Machine(number, trial.seed(), kernel, watcher);
         this.names = IntStream.range(0, trial.controllers()).mapToObj(NodeAgent::nameOf).toList();
         startAgent();
-        guard();
+        // Not in step with the leader's looks at leases.
+        kernel.after(number * GUARD_MILLIS / 5, this::guard);
     }
 
     private long clock() {
@@ -80,13 +91,25 @@ final class Node {
         return agent;
     }
 
+    /// The whole machine stands still, and its clock goes on.
+    void pause(long millis) {
+        if (kernel.running()) {
+            machine.pause();
+            time.after(millis, kernel::thaw);
+        }
+    }
+
     void startAgent() {
+        kernel.run(this::start);
+    }
+
+    private void start() {
         if (agent.isPresent()) {
             return;
         }
         var fresh =
                 new NodeAgent(
-                        new Program(time),
+                        new Program(kernel),
                         machine,
                         memory,
                         this::open,
@@ -127,11 +150,28 @@ final class Node {
 
     private Optional<Connection> open(String name, Program program, Consumer<AgentInput> hears) {
         int controller = names.indexOf(name);
-        return controllers
-                .apply(controller)
-                .map(replica ->
-                        new Connection(
-                                network, host, program, replica, spec, "disk", names, hears));
+        stream.map(Connection::starts)
+                .filter(sent -> !sent.isEmpty())
+                .ifPresent(sent -> stray = Optional.of(sent.getLast()));
+        Consumer<AgentInput> ears = hears.andThen(_ -> echo(program, hears));
+        stream =
+                controllers
+                        .apply(controller)
+                        .map(replica ->
+                                new Connection(
+                                        network, host, program, replica, spec, "disk", names,
+                                        ears));
+        return stream;
+    }
+
+    /// The last start that a leader ordered turns up once the agent knows a newer leader. No stream
+    /// does that; without it the term would have nothing to fence off.
+    private void echo(Program program, Consumer<AgentInput> hears) {
+        stray.filter(old -> old.term() < memory.newestTerm)
+                .ifPresent(old -> {
+                    stray = Optional.empty();
+                    program.after(0, () -> hears.accept(old));
+                });
     }
 
     /// What `LeaseGuard` does: while the agent runs it writes down when its lease ends; when it
@@ -143,6 +183,7 @@ final class Node {
         } else if (clock() >= guardedUntil) {
             machine.killAll();
         }
-        time.after(GUARD_MILLIS, this::guard);
+        boolean close = clock() >= guardedUntil && clock() - guardedUntil < 1_000;
+        kernel.after(close ? CLOSE_GUARD_MILLIS : GUARD_MILLIS, this::guard);
     }
 }

@@ -24,6 +24,9 @@ final class NodeAgent implements Machine.Ears {
 
     private static final long ANY_STREAM = 0;
 
+    /// More than a slow clock adds to a grace, and than a process needs to die.
+    private static final long SLACK_MILLIS = 100;
+
     /// How an agent reaches a controller.
     interface Dial {
         /// {@return a new stream, empty when nobody answers there}
@@ -145,6 +148,13 @@ final class NodeAgent implements Machine.Ears {
         if (from != ANY_STREAM && from != stream) {
             return;
         }
+        if (core.registered()
+                && input instanceof AgentInput.Heard heard
+                && heard.term() >= memory.newestTerm
+                && heard.word() instanceof AgentInput.StopOrdered stop
+                && machine.runs(stop.key())) {
+            expectEnd(stop.key());
+        }
         List<AgentAction> actions = core.step(clock.getAsLong(), input);
         for (AgentAction action : actions) {
             if (program.alive()) {
@@ -159,6 +169,19 @@ final class NodeAgent implements Machine.Ears {
         if (program.alive()) {
             poll();
         }
+    }
+
+    /// In two steps, so that an agent that was frozen at the deadline gets its turn first.
+    private void expectEnd(WorkerKey key) {
+        Runnable check =
+                () ->
+                        Violation.require(
+                                !machine.runs(key),
+                                "stops: rank %d of job %d outlives its grace",
+                                key.rank(),
+                                key.jobId());
+        program.after(
+                machine.graceMillis(key) + SLACK_MILLIS, () -> program.after(SLACK_MILLIS, check));
     }
 
     private void poll() {
@@ -295,6 +318,10 @@ final class NodeAgent implements Machine.Ears {
 
     @Override
     public void said(WorkerKey key, CheckpointReport saved) {
-        program.run(() -> step(ANY_STREAM, new AgentInput.WorkerSaid(key, 0, List.of(saved))));
+        long toldAt = clock.getAsLong();
+        program.run(() -> {
+            CheckpointReport read = saved.withAgoMillis(clock.getAsLong() - toldAt);
+            step(ANY_STREAM, new AgentInput.WorkerSaid(key, 0, List.of(read)));
+        });
     }
 }

@@ -10,6 +10,7 @@ import io.stoker.model.Draws;
 import io.stoker.model.JobImage;
 import io.stoker.model.JobSpec;
 import io.stoker.model.JobState;
+import io.stoker.model.QueueSpec;
 import io.stoker.model.Rejection;
 import java.util.ArrayList;
 import java.util.List;
@@ -39,6 +40,7 @@ final class People {
     /// What was asked about each job, by the order of submission.
     private final Map<Integer, List<Call<JobCall>>> history = new TreeMap<>();
 
+    private final List<String> queues = new ArrayList<>();
     private int submitted;
     private int waiting;
 
@@ -61,10 +63,17 @@ final class People {
         void saw(long askedAt, Optional<Outcome> outcome);
     }
 
+    /// Makes a queue. Jobs go there once it is known to have its limits.
+    void open(QueueSpec queue) {
+        ask(at -> new Command.PutQueue(at, queue, "chaos"), _ -> queues.add(queue.name()));
+    }
+
     /// Submits a job under a key of its own.
     void submit(long seed) {
         int number = submitted++;
-        JobSpec spec = Wishes.job(seed, number);
+        JobSpec wish = Wishes.job(seed, number);
+        int turn = number % (queues.size() + 1);
+        JobSpec spec = turn < queues.size() ? wish.withQueue(queues.get(turn)) : wish;
         var key = new Command.IdempotencyKey("key" + number, number);
         ask(
                 at -> new Command.SubmitJob(at, spec, Optional.of(key)),

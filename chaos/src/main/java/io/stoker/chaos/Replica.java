@@ -14,6 +14,7 @@ import io.stoker.control.StateRestorer;
 import io.stoker.control.SteadyClock;
 import io.stoker.model.Command;
 import io.stoker.model.Order;
+import io.stoker.model.Plan;
 import io.stoker.model.StateImage;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -38,7 +39,10 @@ final class Replica implements JournalOwner {
     /// What a controller tells of itself.
     interface Listener {
         /// A brain applied an entry.
-        void applied(Replica replica, long index, List<Effect.Publish> events);
+        void applied(Replica replica, Watched.Entry entry, List<Effect.Publish> events);
+
+        /// Its brain made a plan.
+        void planned(Replica replica, Plan plan);
 
         /// It leads from now on, or no longer.
         void leads(Replica replica, boolean leads, long term);
@@ -148,7 +152,7 @@ final class Replica implements JournalOwner {
                 if (newest.size() > ENTRIES_SHOWN) {
                     newest.removeFirst();
                 }
-                listener.applied(this, index, published);
+                listener.applied(this, newest.getLast(), published);
                 published.clear();
             }
         });
@@ -250,6 +254,9 @@ final class Replica implements JournalOwner {
     private void carryOut(Effect effect) {
         switch (effect) {
             case Effect.Propose e -> {
+                if (e.command() instanceof Command.CommitPlan commit) {
+                    listener.planned(this, commit.plan());
+                }
                 proposals.add(e.command());
                 proposalIds.add(e.requestId());
             }

@@ -44,7 +44,8 @@ public record Trial(long seed, int controllers, int nodes, List<Happening> happe
                     new Share(DISK_SLOW, 10),
                     new Share(DISK_FULL, 4),
                     new Share(AGENT_KILLED, 30),
-                    new Share(AGENT_FROZEN, 20),
+                    new Share(AGENT_FROZEN, 15),
+                    new Share(NODE_PAUSED, 8),
                     new Share(POWER_CUT, 8),
                     new Share(STREAM_BROKEN, 40),
                     new Share(CUT_OFF, 10),
@@ -98,7 +99,8 @@ public record Trial(long seed, int controllers, int nodes, List<Happening> happe
             case SCALE -> new Happening(at, kind, job, small, 0);
             case PRIORITY -> new Happening(at, kind, job, 125 * small, 0);
             case GPU_FAULT -> new Happening(at, kind, node, small % 4, millis);
-            case DRAIN, POWER_CUT, AGENT_FROZEN -> new Happening(at, kind, node, 0, millis);
+            case DRAIN, POWER_CUT, AGENT_FROZEN, NODE_PAUSED ->
+                    new Happening(at, kind, node, 0, millis);
             case AGENT_KILLED -> new Happening(at, kind, node, small, millis);
             case CONTROLLER_KILLED, CONTROLLER_FROZEN, DISK_FULL ->
                     new Happening(at, kind, controller, 0, millis);

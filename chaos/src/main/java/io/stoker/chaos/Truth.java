@@ -1,11 +1,16 @@
 package io.stoker.chaos;
 
+import static io.stoker.chaos.Violation.require;
+
 import io.stoker.agent.core.WorkerKey;
+import io.stoker.chaos.history.Watched;
 import io.stoker.control.ClusterState;
 import io.stoker.control.Effect;
 import io.stoker.control.Invariants;
 import io.stoker.model.Allocation;
 import io.stoker.model.Event;
+import io.stoker.model.Order;
+import io.stoker.model.Plan;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -37,6 +42,12 @@ final class Truth implements Machine.Watcher {
     private long newestEpoch;
     private final Map<WorkerKey, Held> held = new TreeMap<>();
     private long heldMilliMillis;
+    private final CheckpointTruth checkpoints = new CheckpointTruth();
+    private final PlacementTruth placements = new PlacementTruth();
+
+    /// Workers that nobody could have ended yet, for their whole machine stood still.
+    private final TreeSet<WorkerKey> excused = new TreeSet<>();
+
     private final Diary diary;
 
     Truth(Diary diary) {
@@ -54,8 +65,10 @@ final class Truth implements Machine.Watcher {
     }
 
     /// A replica applied an entry.
-    void applied(int replica, long index, List<Effect.Publish> events, ClusterState state) {
-        int outcome = events.hashCode();
+    void applied(
+            int replica, Watched.Entry entry, List<Effect.Publish> events, ClusterState state) {
+        long index = entry.index();
+        int outcome = entry.what();
         if (index <= outcomes.size()) {
             require(
                     outcomes.get((int) index - 1) == outcome,
@@ -74,6 +87,7 @@ final class Truth implements Machine.Watcher {
             Event event = published.event();
             diary.note(() -> index + " " + told(event));
             follow(published.at(), event);
+            placements.follow(event);
         }
         // What is over does not change: all of it is looked at now and then.
         List<String> broken =
@@ -81,6 +95,11 @@ final class Truth implements Machine.Watcher {
         if (!broken.isEmpty()) {
             throw new Violation(broken.getFirst());
         }
+    }
+
+    /// A leader made a plan from this state.
+    void planned(Plan plan, ClusterState state) {
+        placements.planned(plan, state);
     }
 
     /// Without the job files, which say the same again and again.
@@ -110,6 +129,7 @@ final class Truth implements Machine.Watcher {
                         placed.jobId(),
                         placed.epoch());
                 newestEpoch = placed.epoch();
+                checkpoints.placed(placed);
                 placed.workers().forEach(one -> hold(at, placed.jobId(), placed.epoch(), one));
                 placedBy.put(placed.epoch(), placed.jobId());
                 require(
@@ -121,17 +141,17 @@ final class Truth implements Machine.Watcher {
             case Event.GangGrown grown ->
                     grown.joining().forEach(one -> hold(at, grown.jobId(), grown.epoch(), one));
             case Event.AllocationReleased gone -> {
-                Optional<Held> was =
-                        Optional.ofNullable(
-                                held.remove(
-                                        new WorkerKey(gone.jobId(), gone.epoch(), gone.rank())));
+                var key = new WorkerKey(gone.jobId(), gone.epoch(), gone.rank());
+                Optional<Held> was = Optional.ofNullable(held.remove(key));
                 require(
                         was.isPresent(),
                         "I6: job %d releases rank %d twice",
                         gone.jobId(),
                         gone.rank());
                 heldMilliMillis += was.get().milli() * (at - was.get().since());
+                requireHeld(key);
             }
+            case Event.CheckpointReported report -> checkpoints.reported(report);
             case Event.JobSubmitted job ->
                     require(
                             submitted.add(job.spec().name()),
@@ -148,6 +168,14 @@ final class Truth implements Machine.Watcher {
         }
     }
 
+    private void requireHeld(WorkerKey key) {
+        require(
+                !processes.containsKey(key) || held.containsKey(key) || excused.contains(key),
+                "I5: rank %d of job %d runs on GPUs that were taken from it",
+                key.rank(),
+                key.jobId());
+    }
+
     private void hold(long at, long job, long epoch, Allocation one) {
         held.put(new WorkerKey(job, epoch, one.rank()), new Held(one.gpuMilli(), at));
     }
@@ -159,7 +187,8 @@ final class Truth implements Machine.Watcher {
     }
 
     @Override
-    public void began(int node, WorkerKey key, Allocation allocation) {
+    public void began(int node, WorkerKey key, Order.StartWorker order) {
+        Allocation allocation = order.allocation();
         diary.note(() -> "node %d runs %s".formatted(node, key));
         Long job = placedBy.get(key.epoch());
         require(
@@ -170,6 +199,9 @@ final class Truth implements Machine.Watcher {
         int[] held = new int[64];
         add(held, allocation);
         for (Process other : processes.values()) {
+            if (excused.contains(other.key()) && !this.held.containsKey(other.key())) {
+                continue;
+            }
             require(
                     other.key().jobId() != key.jobId() || other.key().epoch() == key.epoch(),
                     "I5: two attempts of job %d run at once (epoch %d is not gone)",
@@ -187,6 +219,26 @@ final class Truth implements Machine.Watcher {
                 "I5: rank %d of job %d runs twice",
                 key.rank(),
                 key.jobId());
+        requireHeld(key);
+        checkpoints.began(order);
+    }
+
+    @Override
+    public void saved(WorkerKey key, long step) {
+        if (held.containsKey(key)) {
+            checkpoints.saved(key, step);
+        }
+    }
+
+    @Override
+    public void paused(WorkerKey key) {
+        excused.add(key);
+    }
+
+    @Override
+    public void awake(WorkerKey key) {
+        excused.remove(key);
+        requireHeld(key);
     }
 
     private static void add(int[] held, Allocation allocation) {
@@ -199,16 +251,11 @@ final class Truth implements Machine.Watcher {
     public void ended(int node, WorkerKey key) {
         diary.note(() -> "node %d is rid of %s".formatted(node, key));
         processes.remove(key);
+        excused.remove(key);
     }
 
     /// {@return workers that run somewhere}
     int running() {
         return processes.size();
-    }
-
-    private static void require(boolean holds, String text, long first, long second) {
-        if (!holds) {
-            throw new Violation(text.formatted(first, second));
-        }
     }
 }

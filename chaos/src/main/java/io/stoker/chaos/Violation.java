@@ -7,4 +7,10 @@ final class Violation extends RuntimeException {
     Violation(String what) {
         super(what);
     }
+
+    static void require(boolean holds, String text, long first, long second) {
+        if (!holds) {
+            throw new Violation(text.formatted(first, second));
+        }
+    }
 }

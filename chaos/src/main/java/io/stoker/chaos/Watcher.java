@@ -30,12 +30,13 @@ final class Watcher {
     }
 
     private void read(Replica replica) {
-        List<Watched.Entry> newest = replica.newest();
         long applied = replica.state().appliedIndex();
+        if (applied < next) {
+            return;
+        }
+        List<Watched.Entry> newest = replica.newest();
         if (newest.isEmpty()) {
-            if (applied >= next) {
-                drop(applied + 1);
-            }
+            drop(applied + 1);
             return;
         }
         if (newest.getFirst().index() > next) {

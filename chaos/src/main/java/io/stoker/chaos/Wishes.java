@@ -6,6 +6,7 @@ import io.stoker.model.ElasticRules;
 import io.stoker.model.GpuRequest;
 import io.stoker.model.JobSpec;
 import io.stoker.model.PolicySpec;
+import io.stoker.model.QueueSpec;
 import io.stoker.model.RetryRules;
 import io.stoker.model.StopRules;
 import io.stoker.model.WorkerRequest;
@@ -46,6 +47,17 @@ final class Wishes {
                                 List.of(new ArrayRules.Range(0, 1 + draws.below(5), 1)),
                                 draws.below(3)))
                 : spec;
+    }
+
+    /// Each has room for the largest gang, which has six GPUs.
+    static List<QueueSpec> queues(long seed) {
+        if (Draws.stream(seed, "queues").happens(0.5)) {
+            return List.of();
+        }
+        return List.of(
+                new QueueSpec("borrows", false)
+                        .withQuota(4_000).toBuilder().borrowGpuMilli(3_000).build(),
+                new QueueSpec("limited", false).withQuota(6_000).withLimits(8_000, 0));
     }
 
     static PolicySpec policy(long seed) {

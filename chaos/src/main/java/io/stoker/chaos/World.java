@@ -16,7 +16,10 @@ import io.stoker.model.Draws;
 import io.stoker.model.JobImage;
 import io.stoker.model.NodeImage;
 import io.stoker.model.NodeState;
+import io.stoker.model.Plan;
+import io.stoker.model.StateImage;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -115,6 +118,7 @@ public final class World implements Replica.Listener {
 
     private void run() {
         people.ask(at -> new Command.SetPolicy(at, Wishes.policy(trial.seed()), "chaos"), _ -> {});
+        Wishes.queues(trial.seed()).forEach(people::open);
         for (Happening happening : trial.happenings()) {
             time.runUntil(happening.at());
             diary.note(() -> "  ! " + happening.text());
@@ -126,8 +130,9 @@ public final class World implements Replica.Listener {
         Optional<String> left = Optional.of("nothing was looked at");
         while (left.isPresent() && time.now() < until) {
             time.runUntil(time.now() + 2_000);
-            faults.undrain(newest().image().nodes());
-            left = unsettled();
+            StateImage image = newest().image();
+            faults.undrain(image.nodes());
+            left = unsettled(image);
         }
         if (left.isPresent()) {
             throw new Violation(
@@ -166,17 +171,16 @@ public final class World implements Replica.Listener {
     }
 
     /// {@return what still has to happen, empty when everything is at rest}
-    private Optional<String> unsettled() {
+    private Optional<String> unsettled(StateImage image) {
         if (people.waiting() > 0) {
             return Optional.of(people.waiting() + " requests have no answer");
         }
-        ClusterState state = newest();
+
         for (Optional<Replica> replica : replicas) {
             if (replica.isEmpty() || replica.get().state().appliedIndex() != truth.applied()) {
                 return Optional.of("controllers are at different places");
             }
         }
-        var image = state.image();
         for (NodeImage node : image.nodes()) {
             if (node.state() != NodeState.UP) {
                 return Optional.of(node.spec().name() + " is " + node.state());
@@ -195,14 +199,11 @@ public final class World implements Replica.Listener {
 
     /// {@return the state that is furthest}
     private ClusterState newest() {
-        ClusterState newest = new ClusterState();
-        for (Optional<Replica> replica : replicas) {
-            if (replica.isPresent()
-                    && replica.get().state().appliedIndex() >= newest.appliedIndex()) {
-                newest = replica.get().state();
-            }
-        }
-        return newest;
+        return replicas.stream()
+                .flatMap(Optional::stream)
+                .map(Replica::state)
+                .max(Comparator.comparingLong(ClusterState::appliedIndex))
+                .orElseGet(ClusterState::new);
     }
 
     Trial trial() {
@@ -268,8 +269,13 @@ public final class World implements Replica.Listener {
     }
 
     @Override
-    public void applied(Replica replica, long index, List<Effect.Publish> events) {
-        truth.applied(replica.id, index, events, replica.state());
+    public void applied(Replica replica, Watched.Entry entry, List<Effect.Publish> events) {
+        truth.applied(replica.id, entry, events, replica.state());
+    }
+
+    @Override
+    public void planned(Replica replica, Plan plan) {
+        truth.planned(plan, replica.state());
     }
 
     @Override

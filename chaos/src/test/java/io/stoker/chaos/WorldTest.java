@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.stoker.chaos.edge.Campaign;
 import io.stoker.chaos.edge.Tally;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -42,8 +43,18 @@ class WorldTest {
     }
 
     @Test
-    void aDrainThatComesAfterItsEndIsTakenBack() {
-        assertThat(World.run(Trial.of(5450)).violation()).isEmpty();
+    void workersEndInTimeWhenTheirAgentFreezesJustBeforeItWouldKillThem() {
+        List<Happening> some =
+                new ArrayList<>(
+                        Collections.nCopies(
+                                6, new Happening(22_600, Happening.Kind.SUBMIT, 0, 0, 0)));
+        some.add(new Happening(23_000, Happening.Kind.CUT_OFF, 0, 0, 20_000));
+        some.add(new Happening(30_201, Happening.Kind.AGENT_FROZEN, 2, 0, 5_000));
+        some.add(new Happening(30_201, Happening.Kind.AGENT_FROZEN, 1, 0, 5_000));
+        some.add(new Happening(40_000, Happening.Kind.READ, 0, 0, 0));
+
+        // This seed has a slow clock, and a long worker that only KILL ends.
+        assertThat(World.run(new Trial(437, 1, 3, some)).violation()).isEmpty();
     }
 
     @Test

@@ -358,14 +358,11 @@ public final class Invariants {
 
     private void quarantine() {
         long automatic =
-                state.nodes().stream()
-                        .filter(node ->
-                                state.faults.values().stream()
-                                        .anyMatch(f ->
-                                                f.nodeId() == node.id
-                                                        && f.closedAt() == 0
-                                                        && f.quarantined()
-                                                        && !f.report().injected()))
+                state.faults.values().stream()
+                        .filter(f -> f.closedAt() == 0 && f.quarantined() && !f.report().injected())
+                        .map(f -> f.nodeId())
+                        .distinct()
+                        .filter(id -> state.node(id) != null)
                         .count();
         require(
                 automatic

@@ -11,6 +11,7 @@ import java.util.List;
 final class MutantLoader extends ClassLoader {
 
     private static final String ROOT = "io.stoker.";
+    private static final String SCHEDULER = "scheduler.";
     private static final List<String> OWN =
             List.of(ROOT + "control.", ROOT + "agent.core.", ROOT + "chaos.");
 
@@ -40,7 +41,11 @@ final class MutantLoader extends ClassLoader {
         }
     }
 
-    private static boolean own(String name) {
+    private boolean own(String name) {
+        // Shared where it can be: each copy is compiled anew.
+        if (name.startsWith(ROOT + SCHEDULER)) {
+            return edits.stream().anyMatch(edit -> edit.type().startsWith(SCHEDULER));
+        }
         return OWN.stream().anyMatch(name::startsWith) && !name.startsWith(ROOT + "chaos.edge.");
     }
 

@@ -81,7 +81,43 @@ public enum PlantedBug {
             new Edit("chaos.journal.Member", "snapshot", new Edit.OneMore("handedOver"))),
     REPLACED_LEADER_RENEWS_LEASES(
             "a leader that was replaced without knowing it renews leases",
-            gives("chaos.journal.Member", "confirmLeading", "size", 1));
+            gives("chaos.journal.Member", "confirmLeading", "size", 1)),
+    OLD_LEADER_OBEYED(
+            "an agent obeys a leader of an older term",
+            gives("agent.core.AgentCore", "heard", "lets", 1)),
+    ZOMBIE_SAVES(
+            "a checkpoint from after the lease counts",
+            gives("agent.core.AgentCore", "said", "agoMillis", 1_000_000L)),
+    PART_COUNTS_AS_WHOLE(
+            "a part of a checkpoint counts as all of it",
+            gives("control.CheckpointDecisions", "report", "completes", 1),
+            gives("control.CheckpointEvolver", "reported", "complete", 0)),
+    CHECKPOINT_FORGOTTEN(
+            "the next attempt is not told of its checkpoint",
+            givesNothing("control.Muster", "recovery", "newest")),
+    QUOTA_IGNORED(
+            "a queue borrows more than it may",
+            gives("scheduler.QuotaTree", "define", "borrowGpuMilli", -1L)),
+    LIMIT_IGNORED(
+            "a queue holds more than its limit",
+            gives("scheduler.QueueGate", "refusesQueue", "over", 0)),
+    ELASTIC_GANG_PASSES_LIMIT(
+            "an elastic gang that stops others starts larger than its queue allows",
+            gives("scheduler.MadeRoom", "makes", "active", 0)),
+    PRIORITY_IGNORED(
+            "a job is stopped for one of a lower priority",
+            gives("scheduler.Orders$Priority", "major", "priority", 0),
+            gives("scheduler.Rivalry", "of", "knowsPriorities", 0)),
+    GRACE_TOO_LONG(
+            "a worker that is stopped runs on after its grace",
+            gives("agent.core.AgentCore", "stop", "graceMillis", 10_000L)),
+    DRAIN_IGNORED("a drained node gets new work", gives("control.Node", "open", "drained", 0)),
+    QUARANTINE_IGNORED(
+            "a GPU that failed gets new work",
+            skips("control.Evolver", "refreshFaultyGpus", "setFaulty")),
+    QUARANTINE_WITHOUT_LIMIT(
+            "automation takes any number of nodes out of service",
+            gives("control.NodeDecisions", "fault", "mayQuarantine", 1));
 
     private final String text;
     private final List<Edit> edits;

@@ -1,6 +1,5 @@
 package io.stoker.chaos.world;
 
-import java.util.Comparator;
 import java.util.PriorityQueue;
 
 /// Virtual time: what is to happen, in order. Two things of one moment happen in the order in which
@@ -10,10 +9,14 @@ public final class Timeline {
     /// More than can happen in one millisecond unless somebody never rests.
     private static final int MOST_AT_ONCE = 100_000;
 
-    private record Task(long at, long order, Runnable what) {}
+    private record Task(long at, long order, Runnable what) implements Comparable<Task> {
+        @Override
+        public int compareTo(Task other) {
+            return at != other.at ? Long.compare(at, other.at) : Long.compare(order, other.order);
+        }
+    }
 
-    private final PriorityQueue<Task> tasks =
-            new PriorityQueue<>(Comparator.comparingLong(Task::at).thenComparingLong(Task::order));
+    private final PriorityQueue<Task> tasks = new PriorityQueue<>();
     private long now;
     private long nextOrder;
     private int atOnce;
