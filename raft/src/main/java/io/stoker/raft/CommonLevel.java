@@ -55,7 +55,8 @@ final class CommonLevel {
         }
     }
 
-    private RaftClient client(Collection<RaftPeer> members) {
+    /// {@return who puts questions to these members; the caller closes it}
+    RaftClient client(Collection<RaftPeer> members) {
         RaftProperties properties = new RaftProperties();
         RaftConfigKeys.Rpc.setType(properties, SupportedRpcType.GRPC);
         RaftGroupId group = division.getMemberId().getGroupId();

@@ -252,10 +252,14 @@ final class JournalMachine extends BaseStateMachine {
         follow();
     }
 
-    /// Answers what [CommonLevel] asks.
+    /// Answers what [CommonLevel] and [ClockPoll] ask.
     @Override
     public CompletableFuture<Message> query(Message question) {
-        return CompletableFuture.completedFuture(Message.valueOf(String.valueOf(understands)));
+        String answer =
+                question.getContent().toStringUtf8().equals(ClockPoll.WORD)
+                        ? ClockPoll.WORD + System.currentTimeMillis()
+                        : String.valueOf(understands);
+        return CompletableFuture.completedFuture(Message.valueOf(answer));
     }
 
     /// Entries come from this process alone: others ask it over its own faces, where it looks who

@@ -39,6 +39,12 @@ public final class Membership {
     /// A newcomer that was let in has this long to open its journal and to be heard of.
     static final long JOIN_MILLIS = 30_000;
 
+    /// What a newcomer is told that should ask again. Newcomers of other versions look for these
+    /// words.
+    public static final String ONE_AT_A_TIME = "controllers join one at a time";
+
+    private static final long TURN_MILLIS = 2_000;
+
     /// Each one more makes every write wait for another disk.
     private static final int MOST = 7;
 
@@ -53,6 +59,7 @@ public final class Membership {
     private volatile long heardAt = System.nanoTime();
     private final AtomicLong calls = new AtomicLong(1);
     private final MemberChanges changes;
+    private CompletableFuture<Boolean> joining = CompletableFuture.completedFuture(true);
 
     Membership(Seat seat, JournalMember self, RaftServer server, RaftServer.Division division) {
         this.seat = seat;
@@ -143,6 +150,8 @@ public final class Membership {
     public synchronized Admission admit(JournalMember newcomer, Optional<String> formerSeat)
             throws JournalException {
         requireLead();
+        boolean itsTurn =
+                joining.copy().completeOnTimeout(false, TURN_MILLIS, TimeUnit.MILLISECONDS).join();
         List<RaftPeer> members = peers();
         Optional<RaftPeer> former = find(newcomer.name());
         if (former.isPresent()) {
@@ -155,6 +164,7 @@ public final class Membership {
                 return admission(id);
             }
             requireGone(former.get(), formerSeat);
+            requireTurn(itsTurn);
             LOG.info("Controller {} comes anew; its former place is given up", newcomer.name());
             changes.make(with(members, former.get(), Optional.empty()));
             members = peers();
@@ -170,18 +180,29 @@ public final class Membership {
             throw new JournalException(
                     "a cluster has at most %d controllers; remove one first".formatted(MOST));
         }
+        requireTurn(itsTurn);
         String id = newcomer.name() + "~" + division.getRaftLog().getNextIndex();
         List<RaftPeer> wanted = new ArrayList<>(with(members));
         wanted.add(RatisSettings.peer(id, newcomer, wanted.getFirst().getPriority()));
         Admission admission = admission(id);
-        changes.send(wanted)
-                .thenAccept(refusal ->
-                        LOG.info(
-                                "Controller {} {}",
-                                newcomer.name(),
-                                refusal.map(why -> "did not join: " + why.getMessage())
-                                        .orElse("joined")));
+        joining =
+                changes.send(wanted)
+                        .thenAccept(refusal ->
+                                LOG.info(
+                                        "Controller {} {}",
+                                        newcomer.name(),
+                                        refusal.map(why -> "did not join: " + why.getMessage())
+                                                .orElse("joined")))
+                        .handle((_, _) -> true);
         return admission;
+    }
+
+    /// Ratis refuses a second change while one is under way, and the newcomer would wait in vain.
+    private static void requireTurn(boolean itsTurn) throws JournalException {
+        if (!itsTurn) {
+            throw new JournalException(
+                    ONE_AT_A_TIME + ", and another one is coming in; try again in a moment");
+        }
     }
 
     /// Removes a controller; it stops by itself when it hears of it.

@@ -58,6 +58,7 @@ public final class RatisJournal implements AutoCloseable {
     private final RaftClientAsynchronousProtocol submit;
     private final Membership membership;
     private final LeadWatch watch;
+    private final ClockPoll clocks;
     private final LeadConfirmation confirmation;
     private final RaftServer.Division division;
 
@@ -83,17 +84,14 @@ public final class RatisJournal implements AutoCloseable {
         this.membership = membership;
         this.division = division;
         this.confirmation = confirmation;
-        this.watch =
-                new LeadWatch(
-                        membership,
+        CommonLevel levels =
+                new CommonLevel(
                         division,
-                        machine,
-                        new CommonLevel(
-                                division,
-                                machine.understands(),
-                                RatisSettings.parameters(
-                                        config, GrpcServices.Customizer.getDefaultInstance())),
-                        loss);
+                        machine.understands(),
+                        RatisSettings.parameters(
+                                config, GrpcServices.Customizer.getDefaultInstance()));
+        this.clocks = new ClockPoll(division, levels::client);
+        this.watch = new LeadWatch(membership, division, machine, levels, loss);
         watch.start();
     }
 
@@ -278,6 +276,11 @@ public final class RatisJournal implements AutoCloseable {
         }
     }
 
+    /// Tells a clock from now on what those of the other members show.
+    public void compareClocks(AgreedClock clock) {
+        clocks.start(clock);
+    }
+
     /// Appends an entry as it is.
     CompletableFuture<Long> append(byte[] bytes, long[] requestIds) {
         return append(bytes, List.of(), requestIds);
@@ -382,6 +385,7 @@ public final class RatisJournal implements AutoCloseable {
     /// Stops without a word to the others.
     void abandon() {
         watch.close();
+        clocks.close();
         close(server);
         proposals.failAll(new JournalException("the journal was closed"));
         release(lock);

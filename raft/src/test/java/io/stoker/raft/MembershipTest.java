@@ -39,6 +39,9 @@ class MembershipTest {
             cluster.join("c");
             cluster.append(201, 300);
             cluster.awaitJobs(300, "a", "b", "c");
+            var wrong = new AgreedClock(() -> 0, System::nanoTime);
+            cluster.get("a").journal().compareClocks(wrong);
+            SeveralMembers.await(() -> Optional.of(wrong.millis()).filter(theirs -> theirs > 0));
 
             JournalStatus seen = cluster.get("c").journal().membership().status();
             assertThat(seen.leader()).contains("a");
@@ -194,6 +197,9 @@ class MembershipTest {
                     new JournalMember("c", cluster.get("b").who().raft(), "", "");
             assertThatThrownBy(() -> leader.admit(sameAddress, Optional.empty()))
                     .hasMessageContaining("belongs to controller b");
+            leader.admit(cluster.address("slow"), Optional.empty());
+            assertThatThrownBy(() -> leader.admit(cluster.address("next"), Optional.empty()))
+                    .hasMessageContaining("one at a time");
         }
     }
 }

@@ -8,6 +8,7 @@ import io.grpc.inprocess.InProcessServerBuilder;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
 import io.stoker.model.NodeState;
 import io.stoker.protocol.proto.AgentsGrpc;
+import io.stoker.raft.AgreedClock;
 import io.stoker.raft.JournalConfig;
 import io.stoker.raft.JournalException;
 import io.stoker.raft.JournalMember;
@@ -24,7 +25,6 @@ import io.stoker.server.trust.OwnUser;
 import io.stoker.server.trust.Refusals;
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
@@ -115,7 +115,8 @@ public final class ControllerProcess implements AutoCloseable {
     /// @throws IOException when the agents' port cannot be used; the message says which setting
     ///   moves it
     public static ControllerProcess start(Config config) throws JournalException, IOException {
-        LiveShell shell = LiveShell.start(config.shell(), InstantSource.system());
+        var clock = new AgreedClock(System::currentTimeMillis, System::nanoTime);
+        LiveShell shell = LiveShell.start(config.shell(), clock);
         var endpoint =
                 new AgentsEndpoint(
                         shell,
@@ -142,7 +143,7 @@ public final class ControllerProcess implements AutoCloseable {
         }
         JournalLink journal;
         try {
-            journal = JournalLink.open(config.journal(), shell);
+            journal = JournalLink.open(config.journal(), shell, clock, config.refusals());
         } catch (JournalException refused) {
             agents.shutdownNow();
             shell.close();

@@ -1,7 +1,6 @@
 package io.stoker.cli.assembly;
 
 import io.stoker.cli.config.Settings;
-import io.stoker.cli.wire.ServerClient;
 import java.nio.file.Path;
 import java.util.Optional;
 
@@ -17,7 +16,7 @@ public record ClusterPlan(
         Path data,
         boolean localAgent,
         Optional<DemoPlan> demo,
-        Optional<ServerClient> join) {
+        Optional<Newcomer> join) {
 
     /// A process that joins nobody.
     public ClusterPlan(Settings settings, Path data, boolean localAgent, Optional<DemoPlan> demo) {

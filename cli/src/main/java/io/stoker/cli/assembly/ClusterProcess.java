@@ -186,8 +186,7 @@ public final class ClusterProcess implements AutoCloseable {
                 JournalConfig.of(plan.data().resolve("journal"), self)
                         .withCredentials(guard.credentials(Setting.RAFT));
         for (int tried = 1; ; tried++) {
-            JournalConfig journal =
-                    plan.join().isPresent() ? Newcomer.join(own, plan.join().get()) : own;
+            JournalConfig journal = plan.join().isPresent() ? plan.join().get().join(own) : own;
             ControllerProcess controller =
                     ControllerProcess.start(
                             new ControllerProcess.Config(

@@ -19,31 +19,71 @@ import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// How a controller comes into a cluster that runs: it asks any controller there, and the leader
 /// tells it with whom it will be.
-final class Newcomer {
+public final class Newcomer {
     private static final Logger LOG = LoggerFactory.getLogger(Newcomer.class);
 
     private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(32);
     private static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
-    private Newcomer() {}
+    private static final long ASKING_NANOS = TimeUnit.SECONDS.toNanos(60);
+    private static final long AGAIN_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
-    /// {@return the journal with what the leader said. A controller that was in the cluster before
-    /// goes on by itself when nobody answers}
-    static JournalConfig join(JournalConfig journal, ServerClient cluster) throws JournalException {
+    /// A controller of this machine answers a moment before it says where its token lies.
+    private static final int MOST_DENIALS = 12;
+
+    private final Supplier<ServerClient> clients;
+    private ServerClient cluster;
+
+    /// @param clients looks for the token anew each time: the cluster may be starting too
+    public Newcomer(Supplier<ServerClient> clients) {
+        this.clients = clients;
+        this.cluster = clients.get();
+    }
+
+    /// {@return the token by which it was let in}
+    Optional<String> token() {
+        return cluster.token();
+    }
+
+    /// {@return the journal with what the leader said. When nobody answers, a controller that was
+    /// in the cluster before goes on by itself, and a new one keeps asking for a while}
+    JournalConfig join(JournalConfig journal) throws JournalException {
         Optional<String> seat = Membership.seatOf(journal.directory());
-        try {
-            return journal.admitted(ask(journal.self(), seat, cluster));
-        } catch (CliFailure refused) {
-            if (seat.isPresent() && refused.exitCode() == ExitCode.UNREACHABLE) {
-                LOG.warn("--join: {}; going on with the controllers known here", refused.words());
-                return journal;
+        long until = System.nanoTime() + ASKING_NANOS;
+        int denials = 0;
+        for (boolean first = true; ; first = false) {
+            try {
+                return journal.admitted(ask(journal.self(), seat));
+            } catch (CliFailure refused) {
+                if (seat.isPresent() && refused.exitCode() == ExitCode.UNREACHABLE) {
+                    LOG.warn(
+                            "--join: {}; going on with the controllers known here",
+                            refused.words());
+                    return journal;
+                }
+                boolean mayPass =
+                        switch (refused.exitCode()) {
+                            case ExitCode.UNREACHABLE -> true;
+                            case ExitCode.NOT_ALLOWED -> ++denials < MOST_DENIALS;
+                            default -> refused.words().contains(Membership.ONE_AT_A_TIME);
+                        };
+                if (!mayPass || System.nanoTime() > until) {
+                    throw refused;
+                }
+                if (first) {
+                    LOG.warn(
+                            "--join: {}; asking again for a while",
+                            refused.words().lines().findFirst().orElse(""));
+                }
             }
-            throw refused;
+            LockSupport.parkNanos(AGAIN_NANOS);
+            cluster = clients.get();
         }
     }
 
@@ -66,14 +106,18 @@ final class Newcomer {
                 && now.members().stream().anyMatch(one -> one.member().name().equals(now.self()));
     }
 
-    private static Admission ask(JournalMember self, Optional<String> seat, ServerClient cluster) {
+    private Admission ask(JournalMember self, Optional<String> seat) {
         Map<String, Json> body = new LinkedHashMap<>();
         body.put("name", Json.of(self.name()));
         body.put("raft", Json.of(self.raft()));
         body.put("http", Json.of(self.http()));
         body.put("agents", Json.of(self.agents()));
         seat.ifPresent(former -> body.put("seat", Json.of(former)));
-        Json answer = cluster.post("/api/v1/controllers", new Json.Obj(body));
+        // Not in the body, where an older leader would refuse it as unknown.
+        Json answer =
+                cluster.post(
+                        "/api/v1/controllers?clock=" + System.currentTimeMillis(),
+                        new Json.Obj(body));
         SortedMap<String, JournalMember> members = new TreeMap<>();
         answer.at("members")
                 .fields()

@@ -5,6 +5,7 @@ import io.stoker.cli.Session;
 import io.stoker.cli.assembly.ClusterPlan;
 import io.stoker.cli.assembly.ClusterProcess;
 import io.stoker.cli.assembly.Demo;
+import io.stoker.cli.assembly.Newcomer;
 import io.stoker.cli.config.Setting;
 import io.stoker.cli.config.Settings;
 import io.stoker.cli.config.SettingsLoader;
@@ -124,7 +125,7 @@ final class ServerTraining {
                         data.resolve(name),
                         false,
                         Optional.empty(),
-                        join));
+                        join.map(cluster -> new Newcomer(() -> cluster))));
     }
 
     private static ServerClient client(ClusterProcess process) {

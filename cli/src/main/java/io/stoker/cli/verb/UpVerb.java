@@ -11,6 +11,7 @@ import io.stoker.cli.assembly.ClusterProcess;
 import io.stoker.cli.assembly.ControllerKeys;
 import io.stoker.cli.assembly.Demo;
 import io.stoker.cli.assembly.Lifetime;
+import io.stoker.cli.assembly.Newcomer;
 import io.stoker.cli.config.Setting;
 import io.stoker.cli.config.Settings;
 import io.stoker.cli.config.SettingsLoader;
@@ -184,7 +185,8 @@ public record UpVerb(Kind kind) implements Verb {
                 kind != Kind.CONTROLLER,
                 demo,
                 join.map(word -> ControllerKeys.entered(own, word))
-                        .map(url -> Servers.client("--join", url, own, session)));
+                        .map(url ->
+                                new Newcomer(() -> Servers.client("--join", url, own, session))));
     }
 
     /// Nothing in a demo is worth a token, unless somebody wants one.

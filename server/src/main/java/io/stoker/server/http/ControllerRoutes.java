@@ -36,6 +36,7 @@ final class ControllerRoutes {
                                 TAG,
                                 "Lets a controller in that is about to start, and tells it with whom it will be",
                                 this::admit)
+                        .query("clock", "integer", "what its clock shows, epoch milliseconds")
                         .takes("NewController")
                         .replies("Admission"),
                 Route.get(
@@ -87,7 +88,13 @@ final class ControllerRoutes {
     private Reply admit(Request request) {
         Newcomer newcomer = Bodies.fields(request, ControllerRoutes::newcomer);
         try {
-            Admission admission = controller.members().admit(newcomer.member(), newcomer.seat());
+            Admission admission =
+                    controller
+                            .members()
+                            .admit(
+                                    newcomer.member(),
+                                    newcomer.seat(),
+                                    request.query().number("clock"));
             ObjectNode node = Json.ofKind("Admission");
             node.put("cluster", admission.cluster().toString()).put("seat", admission.seat());
             ObjectNode members = node.putObject("members");

@@ -2,6 +2,8 @@ package io.stoker.server.shell;
 
 import io.stoker.model.Command;
 import io.stoker.model.StateImage;
+import io.stoker.protocol.trust.UntrustedException;
+import io.stoker.raft.AgreedClock;
 import io.stoker.raft.JournalConfig;
 import io.stoker.raft.JournalException;
 import io.stoker.raft.JournalListener;
@@ -10,6 +12,7 @@ import io.stoker.raft.RatisJournal;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 
 /// The Raft journal on one side, the shell on the other.
 public final class JournalLink implements JournalPort {
@@ -17,16 +20,25 @@ public final class JournalLink implements JournalPort {
     private final RatisJournal journal;
     private final Members members;
 
-    private JournalLink(RatisJournal journal) {
+    private JournalLink(
+            RatisJournal journal, AgreedClock clock, Consumer<UntrustedException> refusals) {
         this.journal = journal;
-        this.members = new JournalMembers(journal.membership());
+        this.members = new JournalMembers(journal.membership(), clock, refusals);
     }
 
     /// Opens the journal for a shell, replays it, and attaches it.
     ///
+    /// @param clock the shell's; it is told of the other members' clocks
+    /// @param refusals hears of controllers that are not let in for their clock
     /// @throws JournalException when it cannot be opened; the message says what to do
-    public static JournalLink open(JournalConfig config, LiveShell shell) throws JournalException {
-        var link = new JournalLink(RatisJournal.open(config, new Listener(shell)));
+    public static JournalLink open(
+            JournalConfig config,
+            LiveShell shell,
+            AgreedClock clock,
+            Consumer<UntrustedException> refusals)
+            throws JournalException {
+        var link = new JournalLink(RatisJournal.open(config, new Listener(shell)), clock, refusals);
+        link.journal.compareClocks(clock);
         shell.attach(link);
         link.journal.offerLevelIfAlone();
         return link;

@@ -1,14 +1,20 @@
 package io.stoker.server.shell;
 
+import io.stoker.protocol.trust.Refusal;
+import io.stoker.protocol.trust.UntrustedException;
 import io.stoker.raft.Admission;
+import io.stoker.raft.AgreedClock;
 import io.stoker.raft.JournalException;
 import io.stoker.raft.JournalMember;
 import io.stoker.raft.JournalStatus;
 import io.stoker.raft.Membership;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /// The members of the Raft journal.
-record JournalMembers(Membership membership) implements Members {
+record JournalMembers(
+        Membership membership, AgreedClock clock, Consumer<UntrustedException> refusals)
+        implements Members {
 
     @Override
     public JournalStatus status() {
@@ -31,8 +37,18 @@ record JournalMembers(Membership membership) implements Members {
     }
 
     @Override
-    public Admission admit(JournalMember newcomer, Optional<String> formerSeat)
+    public Admission admit(
+            JournalMember newcomer, Optional<String> formerSeat, Optional<Long> clockAt)
             throws JournalException {
+        Optional<String> skew =
+                clockAt.flatMap(at ->
+                        AgreedClock.complaint(
+                                newcomer.name(), at - clock.millis(), "the cluster's"));
+        // One that comes back may be needed for the next majority, and be the one that is right.
+        if (skew.isPresent() && formerSeat.isEmpty()) {
+            refusals.accept(new UntrustedException(Refusal.CLOCK_SKEW, skew.get()));
+            throw new JournalException(skew.get());
+        }
         return membership.admit(newcomer, formerSeat);
     }
 

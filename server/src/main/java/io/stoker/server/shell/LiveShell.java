@@ -57,7 +57,6 @@ public final class LiveShell implements Controller, AutoCloseable {
 
     private final ShellConfig config;
     private final InstantSource clock;
-    private final SteadyClock time;
     private final LinkedBlockingQueue<Message> inbox = new LinkedBlockingQueue<>();
     private final AtomicInteger waiting = new AtomicInteger();
     private final CopyOnWriteArrayList<Fleet> fleets = new CopyOnWriteArrayList<>();
@@ -72,6 +71,8 @@ public final class LiveShell implements Controller, AutoCloseable {
 
     // Owned by the brain's thread from here on.
     private Brain brain;
+    private SteadyClock time;
+    private long ledUntilAt;
     private final HeapRoom heap = HeapRoom.ofThisProcess();
     private long wakeAt = Long.MAX_VALUE;
     private long nextRequestId = 1;
@@ -93,15 +94,18 @@ public final class LiveShell implements Controller, AutoCloseable {
     private LiveShell(ShellConfig config, InstantSource clock) {
         this.config = config;
         this.clock = clock;
-        this.time =
-                new SteadyClock(
-                        clock::millis, System::nanoTime, config.brain().suspectAfterMillis());
+        this.time = steadyClock();
         this.entryCommands = config.mostCommandsPerEntry();
         this.brain = new Brain(config.brain(), new ClusterState());
         this.views = new ViewStore();
         this.views.reset(brain.state(), brain.state().image());
         this.lookout = new LeaderLookout(views, this::members);
         this.thread = Thread.ofPlatform().name("stoker-brain").daemon(true).unstarted(this::run);
+    }
+
+    private SteadyClock steadyClock() {
+        return new SteadyClock(
+                clock::millis, System::nanoTime, config.brain().suspectAfterMillis());
     }
 
     /// Starts the brain's thread. Nothing happens before a journal is attached.
@@ -285,6 +289,9 @@ public final class LiveShell implements Controller, AutoCloseable {
                 long now = time.now();
                 for (Message message : batch) {
                     handle(now, message);
+                    if (message instanceof Message.Lead) {
+                        now = time.now();
+                    }
                 }
                 batch.clear();
                 if (wakeAt <= now) {
@@ -351,8 +358,13 @@ public final class LiveShell implements Controller, AutoCloseable {
     }
 
     private void lead(Message.Lead m) {
+        if (brain.leading()) {
+            ledUntilAt = time.now();
+        }
         if (m.leads()) {
-            time.notBefore(brain.state().lastAt());
+            // Nothing rests on what a follower's clock showed, which may have been far ahead.
+            time = steadyClock();
+            time.notBefore(Math.max(ledUntilAt, brain.state().lastAt()));
             var lead = new Input.Lead(m.term(), members().several());
             brain.step(time.now(), lead, this::carryOut);
             LOG.info("this controller leads (term {})", m.term());

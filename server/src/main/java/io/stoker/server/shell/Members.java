@@ -33,8 +33,10 @@ public interface Members {
     /// Lets another controller in; only the leader can.
     ///
     /// @param formerSeat where it sat before, when its directory is not empty
+    /// @param clockAt what its wall clock shows; older versions do not say
     /// @throws JournalException when it cannot come in; the message says what to do
-    Admission admit(JournalMember newcomer, Optional<String> formerSeat) throws JournalException;
+    Admission admit(JournalMember newcomer, Optional<String> formerSeat, Optional<Long> clockAt)
+            throws JournalException;
 
     /// Removes a controller; only the leader can.
     ///
@@ -73,7 +75,8 @@ public interface Members {
                 }
 
                 @Override
-                public Admission admit(JournalMember newcomer, Optional<String> formerSeat)
+                public Admission admit(
+                        JournalMember newcomer, Optional<String> formerSeat, Optional<Long> clockAt)
                         throws JournalException {
                     throw new JournalException("this controller cannot be joined");
                 }
