@@ -186,4 +186,19 @@ class FollowTest {
         assertThat(ran.out()).contains("JobStarted").contains("job/12").contains("job 12 runs");
         assertThat(ran.code()).isEqualTo(ExitCode.UNREACHABLE);
     }
+
+    @Test
+    void followsABurstOfEventsAndSaysWhatWasLeftOut() {
+        String event =
+                "{\"time\":\"2026-11-22T01:10:00Z\",\"message\":\"%s\"}".formatted("x".repeat(400));
+        server.stream(
+                "GET /api/v1/stream?topics=events",
+                "event: events\ndata: {\"items\":[%s],\"skipped\":7}\n\n"
+                        .formatted((event + ",").repeat(199) + event));
+
+        Shell.Ran ran = shell.run("events", "-f");
+
+        assertThat(ran.out()).as(ran.err()).hasLineCount(200);
+        assertThat(ran.err()).contains("7 events");
+    }
 }

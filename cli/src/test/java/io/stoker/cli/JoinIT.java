@@ -19,6 +19,8 @@ import io.stoker.cli.assembly.ClusterProcess;
 import io.stoker.cli.config.Setting;
 import io.stoker.cli.config.Settings;
 import io.stoker.cli.config.SettingsLoader;
+import io.stoker.cli.wire.JsonReader;
+import io.stoker.cli.wire.ServerClient;
 import io.stoker.model.NodeSpec;
 import io.stoker.protocol.WordsCodec;
 import io.stoker.protocol.proto.AgentsGrpc;
@@ -46,6 +48,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -193,6 +196,36 @@ class JoinIT {
             awaitRefused(Refusal.REVOKED);
             assertThat(shell().run("certs", "list").out()).contains("revoked");
         }
+    }
+
+    @Test
+    void rotatesTheTokenAndTellsWhoHasTheOldOneWhatToDo() throws IOException {
+        String old = Files.readString(data.resolve("token"));
+
+        Shell.Ran rotated = shell().run("token", "rotate");
+
+        assertThat(rotated.code()).as(rotated.err()).isZero();
+        assertThat(shell().set("STOKER_TOKEN", old).run("jobs").err())
+                .contains("stoker token rotate", "copy");
+    }
+
+    @Test
+    void refusesAControllerWhoseClockIsADayAhead() throws Exception {
+        ServerClient client =
+                new ServerClient(
+                        Map.of(
+                                URI.create(cluster.url()),
+                                Optional.of(Files.readString(data.resolve("token")).strip())),
+                        Optional.of(
+                                ServerTrust.context(data.resolve("ca/ca.pem")).getSocketFactory()));
+        long tomorrow = Instant.now().plus(Duration.ofDays(1)).toEpochMilli();
+
+        assertThatThrownBy(() ->
+                        client.post(
+                                "/api/v1/controllers?clock=" + tomorrow,
+                                JsonReader.read("{\"name\":\"c2\",\"raft\":\"127.0.0.1:1\"}")))
+                .hasMessageContainingAll("clock of controller c2", "ahead", "NTP");
+        assertThat(refused(Refusal.CLOCK_SKEW)).isOne();
     }
 
     @Test

@@ -28,7 +28,11 @@ public final class StubServer implements AutoCloseable {
             String token,
             String body) {}
 
-    private record Answer(int status, String contentType, String body) {}
+    private record Answer(int status, Map<String, String> headers, String body) {
+        Answer(int status, String contentType, String body) {
+            this(status, Map.of("Content-Type", contentType), body);
+        }
+    }
 
     public StubServer() throws IOException {
         server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
@@ -46,6 +50,18 @@ public final class StubServer implements AutoCloseable {
         answers.computeIfAbsent(call, _ -> new ArrayList<>())
                 .add(new Answer(status, "application/json", json));
         return this;
+    }
+
+    /// Answers as a controller that has not heard of a leader for so long.
+    public StubServer stale(String call, long ageMillis, String json) {
+        answers.computeIfAbsent(call, _ -> new ArrayList<>())
+                .add(new Answer(200, Map.of("Stoker-Age-Millis", Long.toString(ageMillis)), json));
+        return this;
+    }
+
+    /// Takes the call and closes the connection without a word.
+    public StubServer hangUp(String call) {
+        return on(call, 0, "");
     }
 
     public StubServer stream(String call, String text) {
@@ -94,7 +110,11 @@ public final class StubServer implements AutoCloseable {
                                 "{\"code\":\"unknown_path\",\"detail\":\"stub: no " + call + "\"}")
                         : known.size() > 1 ? known.removeFirst() : known.getFirst();
         byte[] bytes = answer.body().getBytes(StandardCharsets.UTF_8);
-        exchange.getResponseHeaders().set("Content-Type", answer.contentType());
+        if (answer.status() == 0) {
+            exchange.close();
+            return;
+        }
+        answer.headers().forEach(exchange.getResponseHeaders()::set);
         // length 0 makes the server answer in chunks
         exchange.sendResponseHeaders(answer.status(), 0);
         exchange.getResponseBody().write(bytes);

@@ -89,6 +89,10 @@ public final class EventsVerb implements Verb {
                     session.say("the controller has ended the stream");
                     return ExitCode.UNREACHABLE;
                 }
+                long skipped = message.get().data().at("skipped").whole();
+                if (skipped > 0) {
+                    session.say("%d events came too fast and are left out".formatted(skipped));
+                }
                 for (Json event : message.get().data().at("items").items()) {
                     print(event, format, session);
                 }

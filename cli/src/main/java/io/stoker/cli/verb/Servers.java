@@ -40,7 +40,9 @@ final class Servers {
         }
         boolean secure = servers.keySet().stream().anyMatch(one -> one.getScheme().equals("https"));
         return new ServerClient(
-                servers, secure ? AuthorityFiles.sockets(settings, session) : Optional.empty());
+                servers,
+                secure ? AuthorityFiles.sockets(settings, session) : Optional.empty(),
+                session::say);
     }
 
     /// {@return the token for a controller}

@@ -310,12 +310,13 @@ public final class TokenVerb implements Verb {
                                     before.at("expiresAt").words().isPresent() ? "90d" : "never"));
             String secret = made.at("secret").text();
             SecretFile.write(file.get(), secret);
-            new ServerClient(server, Optional.of(secret))
-                    .call("DELETE", PATH + "/" + old, "application/json", "");
+            client.withToken(secret).call("DELETE", PATH + "/" + old, "application/json", "");
             session.out()
                     .printf(
                             "token %s in %s takes the place of %s%n",
                             made.at("id").text(), file.get(), old);
+            session.say(
+                    "  Where other controllers have the old one, copy this file to their data directories.");
             return ExitCode.OK;
         }
     }

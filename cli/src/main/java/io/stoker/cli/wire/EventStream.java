@@ -6,6 +6,9 @@ import java.util.Optional;
 
 /// A stream of server-sent events. One thread reads it.
 public final class EventStream implements AutoCloseable {
+    /// A message is one line, with up to 200 events.
+    private static final int MAX_MESSAGE_BYTES = 64 << 20;
+
     private final HttpWire.Answer answer;
 
     EventStream(HttpWire.Answer answer) {
@@ -25,7 +28,7 @@ public final class EventStream implements AutoCloseable {
         while (true) {
             String line;
             try {
-                line = HttpWire.line(answer.body());
+                line = HttpWire.line(answer.body(), MAX_MESSAGE_BYTES);
             } catch (EOFException ended) {
                 return Optional.empty();
             }

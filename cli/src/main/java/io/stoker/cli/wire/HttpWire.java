@@ -50,15 +50,27 @@ final class HttpWire {
         }
     }
 
+    /// A failure before any of the request has left.
+    static final class NotSent extends IOException {
+        private static final long serialVersionUID = 1;
+
+        NotSent(IOException why) {
+            super(why.getMessage(), why);
+        }
+    }
+
     /// Sends the request and reads the answer up to its body.
     ///
     /// @param sockets make connections to an `https` server; Java's own when absent
     static Answer send(URI server, Request request, Optional<SSLSocketFactory> sockets)
             throws IOException {
-        Socket socket = connect(server, sockets);
+        Socket socket;
         try {
-            socket.setTcpNoDelay(true);
-            socket.setSoTimeout(request.readMillis());
+            socket = connect(server, sockets, request.readMillis());
+        } catch (IOException away) {
+            throw new NotSent(away);
+        }
+        try {
             socket.getOutputStream().write(bytes(server, request));
             socket.getOutputStream().flush();
             return answer(new BufferedInputStream(socket.getInputStream(), 64 * 1024), socket);
@@ -68,7 +80,7 @@ final class HttpWire {
         }
     }
 
-    private static Socket connect(URI server, Optional<SSLSocketFactory> sockets)
+    private static Socket connect(URI server, Optional<SSLSocketFactory> sockets, int readMillis)
             throws IOException {
         boolean secure = "https".equalsIgnoreCase(server.getScheme());
         int port = server.getPort() >= 0 ? server.getPort() : secure ? 443 : 80;
@@ -77,6 +89,8 @@ final class HttpWire {
         Socket plain = new Socket();
         try {
             plain.connect(new InetSocketAddress(bare, port), CONNECT_MILLIS);
+            plain.setTcpNoDelay(true);
+            plain.setSoTimeout(readMillis);
             if (!secure) {
                 return plain;
             }
@@ -87,6 +101,7 @@ final class HttpWire {
             javax.net.ssl.SSLParameters parameters = wrapped.getSSLParameters();
             parameters.setEndpointIdentificationAlgorithm("HTTPS");
             wrapped.setSSLParameters(parameters);
+            wrapped.startHandshake();
             return wrapped;
         } catch (IOException | RuntimeException broken) {
             plain.close();
@@ -164,16 +179,22 @@ final class HttpWire {
         }
     }
 
+    private static String line(InputStream in) throws IOException {
+        return line(in, MAX_LINE_BYTES);
+    }
+
     /// {@return the next line without its end}
-    static String line(InputStream in) throws IOException {
+    static String line(InputStream in, int mostBytes) throws IOException {
         ByteArrayOutputStream line = new ByteArrayOutputStream(128);
         for (int next = in.read(); next != '\n'; next = in.read()) {
             if (next < 0) {
                 throw new EOFException(
                         "the server closed the connection in the middle of its answer");
             }
-            if (line.size() > MAX_LINE_BYTES) {
-                throw new IOException("the answer is not HTTP: a line of more than 64 KiB");
+            if (line.size() > mostBytes) {
+                throw new IOException(
+                        "the answer is not HTTP: a line of more than %d KiB"
+                                .formatted(mostBytes >> 10));
             }
             if (next != '\r') {
                 line.write(next);

@@ -15,6 +15,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.regex.Pattern;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSocketFactory;
 
@@ -32,10 +34,17 @@ public final class ServerClient {
 
     private static final String CONSISTENT = "Stoker-Consistent";
 
+    /// POSTs whose keys are in the journal, or that change nothing. Keys of others die with a
+    /// leader.
+    private static final Pattern REPEATABLE =
+            Pattern.compile("/api/v1/(jobs|workflows|estimates)(\\?.*)?");
+
     private final List<URI> servers;
     private final Map<URI, Optional<String>> tokens;
     private final Optional<SSLSocketFactory> sockets;
+    private final Consumer<String> warnings;
     private int current;
+    private boolean warned;
 
     /// @param server such as `http://127.0.0.1:8000`
     /// @param token sent as bearer token, when there is one
@@ -47,9 +56,23 @@ public final class ServerClient {
     ///   token
     /// @param sockets make connections to `https` servers, and know them; Java's own when absent
     public ServerClient(Map<URI, Optional<String>> tokens, Optional<SSLSocketFactory> sockets) {
+        this(tokens, sockets, _ -> {});
+    }
+
+    /// @param warnings is told when answers begin to be old
+    public ServerClient(
+            Map<URI, Optional<String>> tokens,
+            Optional<SSLSocketFactory> sockets,
+            Consumer<String> warnings) {
+        this.warnings = warnings;
         this.servers = List.copyOf(tokens.keySet());
         this.tokens = Map.copyOf(tokens);
         this.sockets = sockets;
+    }
+
+    /// {@return a client of the controller that it talks to, with another token}
+    public ServerClient withToken(String token) {
+        return new ServerClient(Map.of(server(), Optional.of(token)), sockets, warnings);
     }
 
     /// {@return the token that opened the cluster, when there is one}
@@ -139,8 +162,7 @@ public final class ServerClient {
         return call("POST", path, "application/json", JsonWriter.line(body)).body();
     }
 
-    /// Makes one call. A POST carries an idempotency key of its own, so that trying again is safe
-    /// when the server is busy.
+    /// Makes one call. A POST carries an idempotency key of its own.
     public Reply call(String method, String path, String contentType, String body) {
         return call(method, path, contentType, body, newKey());
     }
@@ -163,21 +185,48 @@ public final class ServerClient {
             try (HttpWire.Answer answer = open(method, path, headers, body, READ_MILLIS)) {
                 String text = text(answer);
                 if (answer.status() < 400) {
+                    warnOfAge(answer, method.equals("GET") && !headers.containsKey(CONSISTENT));
                     boolean replayed = "true".equals(answer.header("idempotency-replayed"));
                     return new Reply(answer.status(), json(text), replayed);
                 }
                 if (text.contains("\"no_leader\"") && headers.remove(CONSISTENT) != null) {
                     continue; // Something older is better than nothing.
                 }
+                boolean notDone =
+                        answer.status() == 429
+                                || text.contains("\"no_leader\"")
+                                || text.contains("\"not_leader\"");
                 boolean busy = answer.status() == 429 || answer.status() == 503;
-                if (!busy || attempt == MAX_ATTEMPTS) {
+                if (!busy || !(notDone || repeatable(method, path)) || attempt == MAX_ATTEMPTS) {
                     throw problem(answer.status(), text);
                 }
                 pause(answer.header("retry-after"), attempt);
             } catch (IOException broken) {
-                throw unreachable(broken);
+                throw repeatable(method, path) || broken instanceof HttpWire.NotSent
+                        ? unreachable(broken)
+                        : uncertain(broken);
             }
         }
+    }
+
+    private static boolean repeatable(String method, String path) {
+        return method.equals("GET") || method.equals("PUT") || REPEATABLE.matcher(path).matches();
+    }
+
+    /// Once, not for each page of a list.
+    private void warnOfAge(HttpWire.Answer answer, boolean old) {
+        if (old && !warned) {
+            String millis = answer.header("stoker-age-millis");
+            warnings.accept(
+                    "warning: no leader answered; this is what %s knows, and it %s"
+                            .formatted(
+                                    server(),
+                                    millis.matches("\\d{1,18}")
+                                            ? "is at least %d s old"
+                                                    .formatted(Long.parseLong(millis) / 1_000)
+                                            : "may be old"));
+        }
+        warned = old;
     }
 
     /// Opens the stream of events at `path`; the caller closes it.
@@ -210,27 +259,53 @@ public final class ServerClient {
     }
 
     /// Asks one controller after the other until one answers. A request that may have arrived is
-    /// repeated too: it carries its idempotency key, or changes nothing when it comes twice.
+    /// repeated only where that is safe.
     private HttpWire.Answer open(
             String method, String path, Map<String, String> headers, String body, int readMillis)
             throws IOException {
         byte[] bytes = body.getBytes(StandardCharsets.UTF_8);
+        boolean repeatable = repeatable(method, path);
         for (int tried = 1; ; tried++) {
             boolean last = tried == servers.size();
             headers.remove("Authorization");
             token().ifPresent(secret -> headers.put("Authorization", "Bearer " + secret));
-            int silence = last ? readMillis : Math.min(readMillis, READ_MILLIS_OF_ONE);
+            int silence =
+                    last || !repeatable ? readMillis : Math.min(readMillis, READ_MILLIS_OF_ONE);
             try {
-                return HttpWire.send(
-                        server(),
-                        new HttpWire.Request(method, path, headers, bytes, silence),
-                        sockets);
+                if (!repeatable && !last) {
+                    requireAwake();
+                }
+                HttpWire.Answer answer =
+                        HttpWire.send(
+                                server(),
+                                new HttpWire.Request(method, path, headers, bytes, silence),
+                                sockets);
+                // No other one is asked any more, and a stream may be quiet for long.
+                answer.socket().setSoTimeout(readMillis);
+                return answer;
             } catch (IOException broken) {
+                if (!repeatable && !(broken instanceof HttpWire.NotSent)) {
+                    throw broken;
+                }
                 current = (current + 1) % servers.size();
                 if (last) {
                     throw broken;
                 }
             }
+        }
+    }
+
+    /// A frozen controller still takes connections, and would swallow what can be sent only once.
+    private void requireAwake() throws HttpWire.NotSent {
+        try {
+            HttpWire.send(
+                            server(),
+                            new HttpWire.Request(
+                                    "GET", "/healthz", Map.of(), new byte[0], READ_MILLIS_OF_ONE),
+                            sockets)
+                    .close();
+        } catch (IOException silent) {
+            throw new HttpWire.NotSent(silent);
         }
     }
 
@@ -271,7 +346,24 @@ public final class ServerClient {
         }
     }
 
+    private CliFailure uncertain(IOException broken) {
+        return new CliFailure(
+                ExitCode.UNREACHABLE,
+                "%s did not answer: %s%n  It may have been done: look before you ask again.%s"
+                        .formatted(
+                                server(),
+                                broken.getMessage(),
+                                maySpeakTls(broken) ? " If it speaks TLS, say https://" : ""));
+    }
+
+    private boolean maySpeakTls(IOException broken) {
+        return server().getScheme().equals("http") && broken instanceof EOFException;
+    }
+
     private CliFailure unreachable(IOException broken) {
+        if (broken instanceof HttpWire.NotSent && broken.getCause() instanceof IOException cause) {
+            return unreachable(cause);
+        }
         String why =
                 broken.getMessage() == null
                         ? broken.getClass().getSimpleName()
@@ -283,14 +375,13 @@ public final class ServerClient {
         } else if (broken instanceof SSLException) {
             return notTrusted(broken);
         }
-        boolean plain = server().getScheme().equals("http") && broken instanceof EOFException;
         return new CliFailure(
                 ExitCode.UNREACHABLE,
                 "no controller at %s: %s%n  %s"
                         .formatted(
                                 String.join(", ", servers.stream().map(URI::toString).toList()),
                                 why,
-                                plain
+                                maySpeakTls(broken)
                                         ? "If it speaks TLS, as it does where other machines reach it, say https://"
                                         : "Start one with `stoker up`, or name another with --server URL or STOKER_SERVER."));
     }

@@ -69,7 +69,7 @@ final class Asking {
             throw new ProblemException(
                     Problem.of(
                             ProblemCode.NOT_READY,
-                            "no answer within %d s; whether it was carried out is not known, so repeat it with the same Idempotency-Key"
+                            "no answer within %d s; whether it was carried out is not known, so look first; a submission can be repeated with its Idempotency-Key"
                                     .formatted(PATIENCE_SECONDS)));
         } catch (InterruptedException stopping) {
             Thread.currentThread().interrupt();

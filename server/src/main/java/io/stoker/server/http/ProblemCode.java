@@ -20,7 +20,7 @@ enum ProblemCode {
     INVALID_TOKEN(
             401,
             "The token is not valid",
-            "Ask an administrator for another one; `stoker token create` makes it."),
+            "Ask an administrator for another one; `stoker token create` makes it. After `stoker token rotate`, copy the new file `token` to the data directories of the other controllers."),
     EXPIRED_TOKEN(
             401,
             "The token is over",
