@@ -4,6 +4,8 @@ import io.stoker.server.metrics.HttpMetrics;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -25,6 +27,7 @@ final class Front {
     private final HttpMetrics metrics;
     private final Relay relay;
     private final Replays replays = new Replays();
+    private final AtomicLong misusedInMinute = new AtomicLong(Long.MIN_VALUE);
 
     /// @param relay finds the controller that can answer
     Front(RouteTable routes, Gate gate, Entrance entrance, Relay relay, HttpMetrics metrics) {
@@ -139,13 +142,43 @@ final class Front {
 
     private Reply handled(Request request, Route route) {
         Optional<String> key = request.header("idempotency-key");
+        if (key.isPresent() && route.submits()) {
+            return submitted(request, route);
+        }
         return key.isEmpty()
                         || route.access() == Route.Access.EVERYBODY
                         || !request.method().equals("POST")
-                        || route.submits()
                         || route.body().equals("TokenWish")
                 ? route.handler().handle(request)
                 : once(request, route, key.get());
+    }
+
+    /// The journal knows these keys; here it is only counted what it said.
+    private Reply submitted(Request request, Route route) {
+        try {
+            Reply reply = route.handler().handle(request);
+            if (reply.headers().containsKey("Idempotency-Replayed")) {
+                metrics.replayed("replayed");
+            }
+            return reply;
+        } catch (ProblemException refused) {
+            if (refused.problem().code() == ProblemCode.IDEMPOTENCY_KEY_REUSED) {
+                misused(request);
+            }
+            throw refused;
+        }
+    }
+
+    /// The log names one in a minute: a script in a loop shall not fill it.
+    private void misused(Request request) {
+        metrics.replayed("mismatch");
+        long minute = TimeUnit.NANOSECONDS.toMinutes(System.nanoTime());
+        if (misusedInMinute.getAndSet(minute) != minute) {
+            LOG.warn(
+                    "request {} of user '{}' refused: its Idempotency-Key came before with another request",
+                    request.id(),
+                    request.caller().user());
+        }
     }
 
     private Reply once(Request request, Route route, String sent) {
@@ -153,7 +186,7 @@ final class Front {
         long now = System.currentTimeMillis();
         return switch (replays.claim(key, request.path(), request.body(), now)) {
             case Replays.Misused misused -> {
-                metrics.replayed("mismatch");
+                misused(request);
                 yield problem(
                         Problem.of(
                                 ProblemCode.IDEMPOTENCY_KEY_REUSED,

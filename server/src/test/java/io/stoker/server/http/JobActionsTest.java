@@ -141,6 +141,7 @@ class JobActionsTest {
         assertThat(second.header("idempotency-replayed")).isEqualTo("true");
         assertThat(other.status()).isEqualTo(422);
         assertThat(other.json().get("code").asText()).isEqualTo("idempotency_key_reused");
+        assertCountedOneReplayAndOneMismatch();
         assertThat(server.get("/api/v1/jobs").json().at("/metadata/total").asInt()).isEqualTo(1);
     }
 
@@ -154,6 +155,18 @@ class JobActionsTest {
         assertThat(second.body()).isEqualTo(first.body());
         assertThat(second.header("idempotency-replayed")).isEqualTo("true");
         assertThat(other.status()).isEqualTo(422);
+        assertCountedOneReplayAndOneMismatch();
+    }
+
+    private void assertCountedOneReplayAndOneMismatch() {
+        assertThat(
+                        server.get("/metrics")
+                                .body()
+                                .lines()
+                                .filter(line -> line.startsWith("stoker_idem")))
+                .contains(
+                        "stoker_idempotent_replays_total{result=\"replayed\"} 1.0",
+                        "stoker_idempotent_replays_total{result=\"mismatch\"} 1.0");
     }
 
     @Test
