@@ -6,19 +6,16 @@ import io.stoker.chaos.history.Call;
 import io.stoker.chaos.history.JobCall;
 import io.stoker.chaos.history.JobModel;
 import io.stoker.chaos.history.Linearizability;
-import io.stoker.chaos.history.Watched;
 import io.stoker.cli.wire.Json;
-import io.stoker.cli.wire.JsonWriter;
 import io.stoker.cli.wire.ServerClient;
 import io.stoker.model.JobState;
-import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 
@@ -33,7 +30,8 @@ final class RealHistory implements AutoCloseable {
     private final Map<Integer, List<Call<JobCall>>> calls = new ConcurrentHashMap<>();
     private final Map<Integer, Long> numbers = new ConcurrentHashMap<>();
     private final AtomicInteger turns = new AtomicInteger();
-    private final List<Watched> shown = new ArrayList<>();
+    private final RealWatcher watcher;
+    private final Future<?> watching;
     private final ExecutorService people = Executors.newVirtualThreadPerTaskExecutor();
     private volatile boolean over;
 
@@ -46,15 +44,12 @@ final class RealHistory implements AutoCloseable {
                 }
             });
         }
-        people.execute(() -> {
-            for (int turn = 0; !over; turn++, LockSupport.parkNanos(10 * PAUSE_NANOS)) {
-                try {
-                    watch(entries(controllers.get(turn % controllers.size())));
-                } catch (CliFailure away) {
-                    // The next one, then.
-                }
-            }
-        });
+        watcher = new RealWatcher(controllers);
+        watching = people.submit(watcher);
+    }
+
+    RealWatcher watcher() {
+        return watcher;
     }
 
     private void call(ServerClient controller, int turn) {
@@ -113,40 +108,6 @@ final class RealHistory implements AutoCloseable {
         return new JobCall.Look(true, JobState.valueOf(job.at("status.state").text()));
     }
 
-    /// {@return a number for the events of each entry that a controller has applied, from the
-    /// first}
-    private static List<Integer> entries(ServerClient controller) {
-        int applied =
-                Integer.parseInt(
-                        controller
-                                .get("/api/v1/events?limit=1")
-                                .at("metadata.resourceVersion")
-                                .text());
-        int[] sums = new int[applied];
-        long after = 0;
-        Json page;
-        do {
-            page =
-                    controller.get(
-                            "/api/v1/events?limit=1000&fields=index,time,type,object.id&after="
-                                    + after);
-            for (Json event : page.at("items").items()) {
-                int place = (int) event.at("index").whole() - 1;
-                if (place < applied) {
-                    sums[place] = 31 * sums[place] + JsonWriter.line(event).hashCode();
-                }
-            }
-            after = page.at("metadata.lastSequence").whole();
-        } while (page.at("metadata.remainingItemCount").whole() > 0);
-        return Arrays.stream(sums).boxed().toList();
-    }
-
-    private void watch(List<Integer> entries) {
-        for (int place = shown.size(); place < entries.size(); place++) {
-            shown.add(new Watched.Entry(place + 1, entries.get(place)));
-        }
-    }
-
     /// Checks all of it, once it is closed.
     ///
     /// @param leader what it has is what was committed
@@ -158,15 +119,13 @@ final class RealHistory implements AutoCloseable {
                         assertThat(Linearizability.holds(new JobModel(), own))
                                 .as("%s", own)
                                 .isTrue());
-        assertThat(shown).isNotEmpty();
-        List<Integer> committed = entries(leader);
-        watch(committed);
-        assertThat(Watched.fault(shown, committed)).isEmpty();
+        watcher.check(leader);
     }
 
     @Override
     public void close() {
         over = true;
+        watching.cancel(true);
         people.close();
     }
 }

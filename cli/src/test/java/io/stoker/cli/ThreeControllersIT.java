@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.stoker.cli.assembly.AgentProcess;
 import io.stoker.cli.config.Setting;
 import io.stoker.cli.config.SettingsLoader;
+import io.stoker.cli.wire.EventStream;
 import io.stoker.cli.wire.Json;
 import io.stoker.cli.wire.ServerClient;
 import java.io.IOException;
@@ -76,6 +77,7 @@ class ThreeControllersIT {
                         new RealHistory(
                                 controllers.stream().map(one -> client(List.of(one))).toList()));
         Thread load = Thread.ofVirtual().start(this::submitUntilInterrupted);
+        await(history.get().watcher()::hasResumed);
         LiveProcess killed = leader();
         killed.kill();
         submitted(20);
@@ -84,10 +86,19 @@ class ThreeControllersIT {
         killed.restart();
         await(() -> caughtUp(client));
 
-        next.signal("STOP");
-        submitted(20);
+        assertWatcherKeepsUp();
+        try (EventStream passedOn = client(List.of(killed)).stream("/api/v1/stream")) {
+            next.signal("STOP");
+            // Few, for every third waits 8 s at the frozen one.
+            submitted(6);
+            // It must end, or its reader never looks for the new leader.
+            while (passedOn.next().isPresent()) {
+                Thread.onSpinWait();
+            }
+        }
         next.signal("CONT");
         submitted(20);
+        assertWatcherKeepsUp();
         load.interrupt();
         load.join();
         history.get().close();
@@ -110,6 +121,13 @@ class ThreeControllersIT {
         client.post("/api/v1/jobs/" + job + "/cancel", new Json.Obj(Map.of()));
         assertChargedOnce(job);
         assertFollowerSaysItsAgeAndCanBeRemoved();
+    }
+
+    private void assertWatcherKeepsUp() {
+        long newest = client().get("/api/v1/events?limit=1").at("metadata.lastSequence").whole();
+        await(
+                () -> history.orElseThrow().watcher().last() >= newest,
+                () -> "the watcher is shown event " + newest);
     }
 
     /// Three leaders have counted for it.

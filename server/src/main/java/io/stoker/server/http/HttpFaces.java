@@ -64,7 +64,6 @@ public final class HttpFaces implements AutoCloseable {
                         controller,
                         whole.views(),
                         cluster,
-                        pulse,
                         metrics.http(),
                         caller,
                         tokens::stillLetsIn);

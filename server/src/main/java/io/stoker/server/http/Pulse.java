@@ -31,16 +31,9 @@ final class Pulse implements Views.EventListener {
     private final long[] waits = new long[MOST_WAITS];
     private int waitCount;
     private final Map<Long, Long> queuedAt = new HashMap<>();
-    private volatile long lastSequence;
-
-    /// {@return the newest event's sequence}
-    long lastSequence() {
-        return lastSequence;
-    }
 
     @Override
     public void onEvent(Recorded recorded) {
-        lastSequence = recorded.sequence();
         switch (recorded.event()) {
             case Event.JobSubmitted e -> {
                 note(recorded.at(), Kind.SUBMITTED);

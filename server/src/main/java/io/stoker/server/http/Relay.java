@@ -6,6 +6,7 @@ import io.stoker.server.shell.LeaderLookout;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.net.ConnectException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -193,7 +194,7 @@ final class Relay implements AutoCloseable {
         long patience = now() + ANSWER_MILLIS;
         while (true) {
             try {
-                return reply(answer.get(LOOK_MILLIS, TimeUnit.MILLISECONDS));
+                return reply(answer.get(LOOK_MILLIS, TimeUnit.MILLISECONDS), leader);
             } catch (TimeoutException silent) {
                 boolean replaced = !lookout.now().equals(new LeaderLookout.There(leader));
                 if (replaced && repeatable) {
@@ -256,7 +257,8 @@ final class Relay implements AutoCloseable {
         return out.build();
     }
 
-    private static Optional<Reply> reply(HttpResponse<InputStream> answer) throws IOException {
+    private Optional<Reply> reply(HttpResponse<InputStream> answer, JournalMember leader)
+            throws IOException {
         Map<String, String> headers = new LinkedHashMap<>();
         answer.headers()
                 .map()
@@ -272,15 +274,7 @@ final class Relay implements AutoCloseable {
                             answer.statusCode(),
                             type,
                             headers,
-                            out -> {
-                                try (InputStream in = answer.body()) {
-                                    byte[] piece = new byte[16 << 10];
-                                    for (int n = in.read(piece); n >= 0; n = in.read(piece)) {
-                                        out.write(piece, 0, n);
-                                        out.flush();
-                                    }
-                                }
-                            }));
+                            out -> passOnStream(answer.body(), out, leader)));
         }
         byte[] body;
         try (InputStream in = answer.body()) {
@@ -293,6 +287,35 @@ final class Relay implements AutoCloseable {
         return notDone
                 ? Optional.empty()
                 : Optional.of(new Reply.Full(answer.statusCode(), type, body, headers));
+    }
+
+    private void passOnStream(InputStream in, OutputStream out, JournalMember leader)
+            throws IOException {
+        Thread watch = Thread.ofVirtual().start(() -> closeWhenReplaced(in, leader));
+        try (in) {
+            byte[] piece = new byte[16 << 10];
+            for (int n = in.read(piece); n >= 0; n = in.read(piece)) {
+                out.write(piece, 0, n);
+                out.flush();
+            }
+        } finally {
+            watch.interrupt();
+        }
+    }
+
+    /// A leader that is frozen or cut off ends no stream, whose reader would never come again.
+    private void closeWhenReplaced(InputStream in, JournalMember leader) {
+        try (in) {
+            do {
+                Thread.sleep(Stream.TICK_MILLIS);
+            } while (controller
+                    .members()
+                    .leader()
+                    .filter(one -> one.name().equals(leader.name()))
+                    .isPresent());
+        } catch (IOException | InterruptedException ended) {
+            // The stream is over either way.
+        }
     }
 
     private static void pause() {

@@ -40,7 +40,7 @@ final class Stream implements AutoCloseable {
     private final Supplier<Tick> newTick;
     private final Caller caller;
     private final Predicate<Identity> welcome;
-    private final Pulse pulse;
+    private final Views history;
     private final HttpMetrics metrics;
     private final Set<StreamClient> clients = ConcurrentHashMap.newKeySet();
     private final String boot;
@@ -54,7 +54,6 @@ final class Stream implements AutoCloseable {
             Controller controller,
             Views history,
             ClusterShape cluster,
-            Pulse pulse,
             HttpMetrics metrics,
             Caller caller,
             Predicate<Identity> welcome) {
@@ -63,7 +62,7 @@ final class Stream implements AutoCloseable {
         this.controller = controller;
         this.newTick = () -> new Tick(controller, history, cluster, caller);
         this.caller = caller;
-        this.pulse = pulse;
+        this.history = history;
         this.metrics = metrics;
         this.ticker = Thread.ofVirtual().name("stoker-stream").unstarted(this::run);
     }
@@ -157,12 +156,14 @@ final class Stream implements AutoCloseable {
 
     // What a client gets first: where it stands, and for a new one the present state of its topics.
     private StreamClient.Message hello(StreamClient client, Optional<String> lastId) {
+        String lead = lead();
+        long newest = Tick.newest(history);
         long resumeAfter = -1;
         if (lastId.isPresent()) {
             String[] parts = lastId.get().split("-", 2);
             boolean ours =
-                    parts.length == 2 && parts[0].equals(boot) && parts[1].matches("\\d{1,18}");
-            if (ours && pulse.lastSequence() - Long.parseLong(parts[1]) < EventList.ALL) {
+                    parts.length == 2 && parts[0].equals(lead) && parts[1].matches("\\d{1,18}");
+            if (ours && newest - Long.parseLong(parts[1]) < EventList.ALL) {
                 resumeAfter = Long.parseLong(parts[1]);
             } else {
                 String reason = ours ? "gap" : "restart";
@@ -171,13 +172,19 @@ final class Stream implements AutoCloseable {
             }
         }
         boolean resumes = resumeAfter >= 0;
-        client.joinAfter(resumes ? resumeAfter : pulse.lastSequence(), resumes);
+        client.joinAfter(resumes ? resumeAfter : newest, resumes);
         var node = Json.object();
         var list = node.putArray("topics");
         client.topics().stream().sorted().forEach(list::add);
         node.put("resumed", resumes);
-        String id = resumes ? boot + "-" + resumeAfter : "";
+        String id = resumes ? lead + "-" + resumeAfter : "";
         return StreamClient.Message.of("hello", id, "retry: 2000\n", node);
+    }
+
+    /// {@return how ids begin. They count for one lead: before its next one a controller may be
+    /// sent a snapshot, which changes things without events}
+    private String lead() {
+        return boot + controller.members().status().term();
     }
 
     /// Those who see the same are told the same, so that each message is made once for all of them.
@@ -193,14 +200,7 @@ final class Stream implements AutoCloseable {
                     clients.stream().collect(Collectors.groupingBy(StreamClient::sight));
             ticks.keySet().retainAll(groups.keySet());
             groups.forEach((sight, group) -> {
-                Tick tick =
-                        ticks.computeIfAbsent(
-                                sight,
-                                _ -> {
-                                    Tick first = newTick.get();
-                                    first.rest(pulse.lastSequence());
-                                    return first;
-                                });
+                Tick tick = ticks.computeIfAbsent(sight, _ -> newTick.get());
                 tell(sight, tick, group);
             });
         }
@@ -211,7 +211,7 @@ final class Stream implements AutoCloseable {
             caller.as(
                     sight.identity(),
                     () -> {
-                        tick.once(group, boot);
+                        tick.once(group, lead());
                         return group;
                     });
         } catch (RuntimeException mistake) {

@@ -44,27 +44,38 @@ final class Tick {
         this.views = controller.views();
         this.cluster = cluster;
         this.heatmap = new Heatmap(views);
+        this.seen = newest(history);
     }
 
-    /// Nobody watches: what happened until here will not be told.
-    void rest(long sequence) {
-        seen = sequence;
+    /// {@return sequence of the newest event that the views show; no later tick ends before it}
+    static long newest(Views history) {
+        long shown = history.index();
+        List<Recorded> kept = history.eventsAfter(0, EventList.ALL);
+        return kept.isEmpty()
+                ? 0
+                : kept.getFirst().sequence()
+                        - 1
+                        + kept.stream().filter(one -> one.index() <= shown).count();
     }
 
     /// What happened between two ticks.
     ///
-    /// @param gap whether some of it is lost
+    /// @param lost how many events before these are not kept any more
     /// @param last sequence of the newest event that was looked at
     private record Changes(
             List<Recorded> events,
             Set<Long> jobs,
             Set<Integer> nodes,
             Set<Long> faults,
-            boolean gap,
-            long last) {}
+            long lost,
+            long last) {
+        boolean gap() {
+            return lost > 0;
+        }
+    }
 
     void once(Collection<StreamClient> clients, String boot) {
-        Changes changes = since(seen);
+        Changes changes = between(seen, Long.MAX_VALUE);
         seen = changes.last();
         String id = boot + "-" + seen;
         Map<String, Optional<StreamClient.Message>> shared = new LinkedHashMap<>();
@@ -92,17 +103,18 @@ final class Tick {
 
     // Only events whose images are shown already: the views run behind the events within one turn
     // of the brain.
-    private Changes since(long sequence) {
+    private Changes between(long sequence, long until) {
         long shown = views.index();
         List<Recorded> found = history.eventsAfter(sequence, EventList.ALL);
-        long last = sequence;
-        boolean gap = !found.isEmpty() && found.getFirst().sequence() > sequence + 1;
+        long lost =
+                found.isEmpty() ? 0 : Math.min(until, found.getFirst().sequence() - 1) - sequence;
+        long last = sequence + lost;
         List<Recorded> events = new ArrayList<>(found.size());
         Set<Long> jobs = new LinkedHashSet<>();
         Set<Integer> nodes = new LinkedHashSet<>();
         Set<Long> faults = new LinkedHashSet<>();
         for (Recorded one : found) {
-            if (one.index() > shown) {
+            if (one.index() > shown || one.sequence() > until) {
                 break;
             }
             last = one.sequence();
@@ -111,7 +123,7 @@ final class Tick {
                 note(one.event(), jobs, nodes, faults);
             }
         }
-        return new Changes(events, jobs, nodes, faults, gap, last);
+        return new Changes(events, jobs, nodes, faults, lost, last);
     }
 
     private void note(Event event, Set<Long> jobs, Set<Integer> nodes, Set<Long> faults) {
@@ -154,7 +166,8 @@ final class Tick {
                                 StreamClient.Message.of(
                                         "reset", id, "", Json.object().put("reason", reason))));
         boolean resumes = client.resumes();
-        Changes missed = since(client.joinedAfter());
+        // What has happened since this tick began is the next one's to tell.
+        Changes missed = between(client.joinedAfter(), seen);
         for (String topic : client.topics()) {
             Optional<StreamClient.Message> message =
                     switch (topic) {
@@ -282,7 +295,7 @@ final class Tick {
     }
 
     private Optional<StreamClient.Message> events(Changes changes, String id) {
-        if (changes.events().isEmpty()) {
+        if (changes.events().isEmpty() && !changes.gap()) {
             return Optional.empty();
         }
         int from = Math.max(0, changes.events().size() - MOST_EVENTS);
@@ -292,7 +305,7 @@ final class Tick {
         changes.events()
                 .subList(from, changes.events().size())
                 .forEach(one -> items.add(shape.event(one)));
-        node.put("skipped", from);
+        node.put("skipped", from + changes.lost());
         return Optional.of(StreamClient.Message.of("events", id, "", node));
     }
 }

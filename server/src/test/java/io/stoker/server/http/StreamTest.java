@@ -12,6 +12,10 @@ import java.io.InputStreamReader;
 import java.net.HttpURLConnection;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Executors;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -133,6 +137,51 @@ class StreamTest {
             assertThat(reader.next().data().get("resumed").asBoolean()).isTrue();
             Message missed = reader.until(message -> message.event().equals("jobs"));
             assertThat(missed.data().at("/changed/0/metadata/id").asLong()).isEqualTo(id);
+        }
+    }
+
+    @Test
+    void showsReturningClientsEachEventOnceWhileMoreHappen() throws IOException {
+        String lastId;
+        try (Reader reader = new Reader(server.url("/api/v1/stream?topics=cluster"), "")) {
+            lastId = reader.until(message -> message.event().equals("cluster")).id();
+        }
+        List<Reader> readers = new ArrayList<>();
+        AtomicBoolean over = new AtomicBoolean();
+        try (var load = Executors.newVirtualThreadPerTaskExecutor()) {
+            load.execute(() -> {
+                for (int i = 0; i < 2_000 && !over.get(); i++) {
+                    server.submit("{\"run\":\"x\",\"held\":true}");
+                }
+            });
+            try {
+                // So many that events happen while the ticker goes from one to the next.
+                for (int i = 0; i < 20; i++) {
+                    readers.add(
+                            new Reader(server.url("/api/v1/stream?topics=events,cluster"), lastId));
+                }
+                for (Reader reader : readers) {
+                    assertInOrder(
+                            reader, Long.parseLong(lastId.substring(lastId.indexOf('-') + 1)));
+                }
+            } finally {
+                over.set(true);
+                readers.forEach(Reader::close);
+            }
+        }
+    }
+
+    private static void assertInOrder(Reader reader, long after) throws IOException {
+        long last = after;
+        for (int i = 0; i < 5; i++) {
+            Message message = reader.next();
+            if (message.event().equals("events")) {
+                last += message.data().get("skipped").asLong();
+                for (JsonNode event : message.data().get("items")) {
+                    assertThat(event.get("sequence").asLong()).isEqualTo(++last);
+                }
+                assertThat(message.id()).endsWith("-" + last);
+            }
         }
     }
 
