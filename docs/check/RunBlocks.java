@@ -29,8 +29,12 @@ import java.util.stream.Stream;
 /// `<!-- file NAME -->` above a fenced block writes it to that file. A page with files has a folder
 /// of its own, in which `./stoker` is the project's.
 ///
+/// A command that ends in `&`, or in `& NAME=$!`, is started and not waited for; its page has a
+/// folder of its own too, and `stoker` on its path. `export NAME=VALUE` holds for the commands that
+/// follow. `<!-- run soon -->` repeats each command until it prints what it should.
+///
 /// Each file gets ports and a data directory of its own: `localhost:8000` in a command means its
-/// port.
+/// port, and `127.0.0.1:8001` to `8099` stand for other free ones.
 ///
 /// usage, in the project's root: `java docs/check/RunBlocks.java FILE.md...`
 final class RunBlocks {
@@ -38,6 +42,14 @@ final class RunBlocks {
     private static final long COMMAND_SECONDS = 300;
     private static final Pattern RUN = Pattern.compile("<!-- run(?<how>( [a-z=0-9]+)*) -->");
     private static final Pattern FILE = Pattern.compile("<!-- file (?<name>[A-Za-z0-9._-]+) -->");
+
+    private static final Pattern BEHIND = Pattern.compile("(?s)(?<text>.*) &( (?<pid>\\w+)=\\$!)?");
+    private static final Pattern EXPORT = Pattern.compile("export (?<name>\\w+)=(?<value>\\S+)");
+    private static final Pattern ADDRESS = Pattern.compile("127\\.0\\.0\\.1:80\\d\\d\\b");
+    private static final long SOON_SECONDS = 60;
+
+    /// For each address on the page, the one that is used.
+    private final Map<String, String> addresses = new LinkedHashMap<>();
 
     private final Path file;
     private final Path folder;
@@ -51,19 +63,18 @@ final class RunBlocks {
     private RunBlocks(Path file) throws IOException {
         this.file = file;
         this.folder = Files.createTempDirectory("stoker-docs-");
-        this.address = "127.0.0.1:" + freePort();
+        this.address = here("127.0.0.1:8000");
         environment.put("STOKER_HTTP", address);
         environment.put("STOKER_SERVER", "http://" + address);
-        environment.put("STOKER_RAFT", "127.0.0.1:" + freePort());
-        environment.put("STOKER_AGENTS", "127.0.0.1:" + freePort());
+        environment.put("STOKER_RAFT", here("127.0.0.1:8001"));
+        environment.put("STOKER_AGENTS", here("127.0.0.1:8002"));
         environment.put("STOKER_DATA_DIR", folder.resolve("data").toString());
         environment.put("STOKER_VIRTUAL_GPUS", "4");
         environment.put("NO_COLOR", "1");
     }
 
     /// What to run and what to expect.
-    private record Command(
-            int line, String text, List<String> expected, boolean background, int exit) {}
+    private record Command(int line, String text, List<String> expected, String how, int exit) {}
 
     public static void main(String[] files) throws Exception {
         int failures = 0;
@@ -85,12 +96,58 @@ final class RunBlocks {
         for (Command command : commands(Files.readAllLines(file))) {
             commands++;
             System.out.printf("%s:%d: $ %s%n", file, command.line(), command.text());
-            String trouble = command.background() ? start(command) : run(command);
+            String trouble = carryOut(command);
             if (!trouble.isEmpty()) {
                 failures++;
                 System.out.printf("%s:%d: FAILED: %s%n", file, command.line(), trouble);
             }
         }
+    }
+
+    /// {@return what went wrong, empty when nothing did}
+    private String carryOut(Command command) throws IOException, InterruptedException {
+        if (command.how().contains("background")) {
+            return start(command);
+        }
+        var export = EXPORT.matcher(command.text());
+        if (export.matches()) {
+            environment.put(export.group("name"), here(export.group("value")));
+            return "";
+        }
+        var behind = BEHIND.matcher(command.text());
+        if (behind.matches()) {
+            ownFolder();
+            environment.put("PATH", workplace + ":" + System.getenv("PATH"));
+            environment.put("XDG_STATE_HOME", folder.resolve("state").toString());
+            Path output = folder.resolve("background-%d.txt".formatted(commands));
+            background.add(launch("exec " + behind.group("text"), output));
+            if (behind.group("pid") != null) {
+                environment.put(behind.group("pid"), Long.toString(background.getLast().pid()));
+            }
+            return "";
+        }
+        boolean soon = command.how().contains("soon") && failures == 0;
+        long until = System.nanoTime() + TimeUnit.SECONDS.toNanos(soon ? SOON_SECONDS : 0);
+        String trouble = run(command);
+        while (!trouble.isEmpty() && System.nanoTime() < until) {
+            Thread.sleep(500);
+            trouble = run(command);
+        }
+        return trouble;
+    }
+
+    /// {@return the text with this page's own ports}
+    private String here(String text) throws IOException {
+        var found = ADDRESS.matcher(text.replace("localhost:8000", "127.0.0.1:8000"));
+        while (found.find()) {
+            while (!addresses.containsKey(found.group())) {
+                String free = "127.0.0.1:" + freePort();
+                if (!addresses.containsValue(free)) {
+                    addresses.put(found.group(), free);
+                }
+            }
+        }
+        return found.replaceAll(one -> addresses.get(one.group()));
     }
 
     private List<Command> commands(List<String> lines) throws IOException {
@@ -113,13 +170,13 @@ final class RunBlocks {
                     System.out.printf("%s:%d: skipped: python3 has no PyTorch%n", file, i + 1);
                     continue;
                 }
-                i = block(lines, i + 2, how.contains("background"), exitCode(how), commands);
+                i = block(lines, i + 2, how, exitCode(how), commands);
             }
         }
         return commands;
     }
 
-    private int file(List<String> lines, int from, String name) throws IOException {
+    private void ownFolder() throws IOException {
         if (!workplace.startsWith(folder)) {
             Path stoker = workplace.resolve("stoker");
             workplace = Files.createDirectory(folder.resolve("workplace"));
@@ -127,6 +184,10 @@ final class RunBlocks {
                     workplace.resolve("stoker"), "#!/bin/sh\nexec '%s' \"$@\"\n".formatted(stoker));
             workplace.resolve("stoker").toFile().setExecutable(true);
         }
+    }
+
+    private int file(List<String> lines, int from, String name) throws IOException {
+        ownFolder();
         int end = from;
         while (end < lines.size() && !lines.get(end).startsWith("```")) {
             end++;
@@ -156,7 +217,7 @@ final class RunBlocks {
     }
 
     private static int block(
-            List<String> lines, int from, boolean background, int exit, List<Command> commands) {
+            List<String> lines, int from, String how, int exit, List<Command> commands) {
         int i = from;
         while (i < lines.size() && !lines.get(i).startsWith("```")) {
             int number = i + 1;
@@ -177,7 +238,7 @@ final class RunBlocks {
                 }
                 i++;
             }
-            commands.add(new Command(number, text.toString(), expected, background, exit));
+            commands.add(new Command(number, text.toString(), expected, how, exit));
         }
         return i;
     }
@@ -225,9 +286,8 @@ final class RunBlocks {
     }
 
     private Process launch(String text, Path output) throws IOException {
-        String here = text.replace("localhost:8000", address).replace("127.0.0.1:8000", address);
         ProcessBuilder builder =
-                new ProcessBuilder("bash", "-c", here).directory(workplace.toFile());
+                new ProcessBuilder("bash", "-c", here(text)).directory(workplace.toFile());
         // Whoever runs this may have a token of another cluster.
         builder.environment().remove("STOKER_TOKEN");
         builder.environment().remove("STOKER_TOKEN_FILE");
@@ -255,8 +315,11 @@ final class RunBlocks {
 
     /// {@return what is missing, empty when every expected line appears in order}
     private String compare(List<String> expected, String printed) {
-        List<String> lines =
-                printed.replace(address, "127.0.0.1:8000").lines().map(RunBlocks::squeeze).toList();
+        String asOnThePage = printed;
+        for (var one : addresses.entrySet()) {
+            asOnThePage = asOnThePage.replace(one.getValue(), one.getKey());
+        }
+        List<String> lines = asOnThePage.lines().map(RunBlocks::squeeze).toList();
         int at = 0;
         for (String line : expected) {
             Pattern pattern = pattern(line);
@@ -317,8 +380,8 @@ final class RunBlocks {
     }
 
     private void stopBackground() throws InterruptedException {
+        background.forEach(Process::destroy);
         for (Process process : background) {
-            process.destroy();
             if (!process.waitFor(20, TimeUnit.SECONDS)) {
                 process.destroyForcibly().waitFor();
             }
