@@ -26,7 +26,7 @@ public final class JournalException extends Exception {
     }
 
     /// {@return one for an entry of which nobody here can say whether it was committed}
-    static JournalException unknownOutcome(String what, JournalException cause) {
+    public static JournalException unknownOutcome(String what, JournalException cause) {
         return new JournalException(what + "; the entry may still be committed", cause, true);
     }
 

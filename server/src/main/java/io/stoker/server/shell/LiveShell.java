@@ -309,7 +309,9 @@ public final class LiveShell implements Controller, AutoCloseable {
             LOG.error("stopping: {}", bug.toString(), bug);
             broken.complete(bug);
         }
-        var end = new IllegalStateException("the controller stopped");
+        var end =
+                JournalException.unknownOutcome(
+                        "no answer came", new JournalException("the controller stopped"));
         asked.values().forEach(answer -> answer.completeExceptionally(end));
     }
 
