@@ -144,8 +144,9 @@ class JoinIT {
                                     "Bearer " + Files.readString(data.resolve("token")).strip())
                             .build();
             String line = "stoker_members_refused_total{reason=\"%s\"} ".formatted(reason.word());
-            return client.send(request, HttpResponse.BodyHandlers.ofLines())
+            return client.send(request, HttpResponse.BodyHandlers.ofString())
                     .body()
+                    .lines()
                     .filter(text -> text.startsWith(line))
                     .mapToLong(text -> (long) Double.parseDouble(text.substring(line.length())))
                     .findFirst()
