@@ -116,9 +116,6 @@ final class FailoverBenchmark implements Benchmark {
                 run(parameters, Optional.empty(), found);
             }
         }
-        if (found.lost + found.restarted > 0) {
-            throw new IllegalStateException("expected 0 lost and 0 restarted: " + found.rows());
-        }
         return new BenchResult(
                 name(),
                 parameters.asMap(),
@@ -132,15 +129,33 @@ final class FailoverBenchmark implements Benchmark {
     private static void run(
             Parameters parameters, Optional<PretendMachines> machines, Findings found)
             throws IOException, InterruptedException {
-        int running = parameters.whole("running");
-        int count = parameters.whole("nodes");
-        List<LiveAgent> nodes = new ArrayList<>();
         try (LiveControllers controllers =
                 LiveControllers.start(
                         parameters.text("stoker"),
                         parameters.whole("controllers"),
                         machines,
                         parameters.whole(Kind.DISK_FULL.parameter()) > 0)) {
+            try {
+                withNodes(parameters, controllers, machines, found);
+            } catch (IOException | RuntimeException failed) {
+                throw new IOException(
+                        "%s; the controllers' log is kept in %s"
+                                .formatted(failed.getMessage(), controllers.keepLog()),
+                        failed);
+            }
+        }
+    }
+
+    private static void withNodes(
+            Parameters parameters,
+            LiveControllers controllers,
+            Optional<PretendMachines> machines,
+            Findings found)
+            throws IOException, InterruptedException {
+        int running = parameters.whole("running");
+        int count = parameters.whole("nodes");
+        List<LiveAgent> nodes = new ArrayList<>();
+        try {
             for (int number = 1; number <= count; number++) {
                 nodes.add(controllers.node(number, Math.ceilDiv(running, count)));
             }
@@ -151,6 +166,9 @@ final class FailoverBenchmark implements Benchmark {
             found.cpuSeconds += controllers.cpuSeconds();
             found.restarted += restarted(controllers, jobs);
             found.lost += lost(controllers, taken);
+            if (found.lost + found.restarted > 0) {
+                throw new IllegalStateException("expected 0 lost and 0 restarted: " + found.rows());
+            }
         } finally {
             for (LiveAgent node : nodes) {
                 node.close();

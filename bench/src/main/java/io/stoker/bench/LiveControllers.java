@@ -232,6 +232,12 @@ final class LiveControllers implements AutoCloseable {
         all.get(number).process = launch(all.get(number).command);
     }
 
+    /// {@return a copy of what they have printed so far, which stays when they are closed}
+    Path keepLog() throws IOException {
+        Path kept = Files.createTempFile("stoker-controllers-", ".log");
+        return Files.write(kept, Files.readAllBytes(folder.resolve("out.txt")));
+    }
+
     /// Sends a signal, such as `STOP`.
     void signal(int number, String signal) throws IOException, InterruptedException {
         String pid = Long.toString(all.get(number).process.pid());
