@@ -55,7 +55,8 @@ final class AttemptDecisions {
                         .promised()
                         .hold(job.id, job.spec, at, state.free, new ArrayList<>());
             }
-            for (Allocation allocation : gang.workers()) {
+            for (int i = 0; i < gang.workers().size(); i++) {
+                Allocation allocation = gang.workers().get(i);
                 Node node = state.node(allocation.nodeId());
                 if (node == null
                         || node.spec.realm() != job.spec.realm()

@@ -91,6 +91,10 @@ public final class ElasticGangs {
 
     /// {@return whether a person wants a gang larger than it is}
     public boolean anyAsked() {
+        // Asked after every event. Each gang that may grow has its pause listed.
+        if (pauses.isEmpty()) {
+            return false;
+        }
         for (OfRealm own : realms.values()) {
             if (!own.asked.isEmpty()) {
                 return true;

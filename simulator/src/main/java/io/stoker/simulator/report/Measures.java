@@ -1,17 +1,13 @@
 package io.stoker.simulator.report;
 
-import io.stoker.model.JobState;
 import io.stoker.simulator.fleet.FleetUse;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalDouble;
-import java.util.TreeMap;
-import java.util.function.Predicate;
-import java.util.function.ToDoubleFunction;
-import java.util.stream.Stream;
 
 /// What a finished run measured. A measure that means nothing for the run is empty.
 ///
@@ -23,13 +19,11 @@ import java.util.stream.Stream;
 /// idealised cluster, which has no nodes.
 public final class Measures {
 
-    /// What a large job wants at least, thousandths of GPUs: as many as most nodes have.
-    private static final long LARGE_GPU_MILLI = 8_000;
-
     private final Totals tally;
     private final FleetUse use;
     private final boolean snapshot;
     private final Areas areas;
+    private final JobSummary summary;
     private final List<ArrivalPoint> arrivalCurve;
 
     Measures(Totals tally, FleetUse use, boolean endless) {
@@ -37,7 +31,8 @@ public final class Measures {
         this.use = use;
         this.areas = tally.areas();
         this.snapshot = endless || areas.millis() <= 0;
-        this.arrivalCurve = tally.arrivalCurve();
+        this.arrivalCurve = snapshot ? tally.arrivalCurve() : List.of();
+        this.summary = new JobSummary(tally);
     }
 
     public int jobsSubmitted() {
@@ -45,21 +40,18 @@ public final class Measures {
     }
 
     public int jobsCompleted() {
-        return count(line -> line.state == JobState.COMPLETED);
+        return summary.completed;
     }
 
     /// {@return jobs that ended without success: failed, timed out, missed their deadline or were
     /// cancelled}
     public int jobsFailed() {
-        return count(line ->
-                line.state.terminal()
-                        && line.state != JobState.COMPLETED
-                        && line.state != JobState.REJECTED);
+        return summary.failed;
     }
 
     /// {@return jobs that never got their GPUs, those included that the cluster could never hold}
     public int jobsUnplaced() {
-        return count(line -> line.attempts == 0);
+        return summary.unplaced;
     }
 
     /// {@return gangs placed}
@@ -98,7 +90,7 @@ public final class Measures {
     /// {@return how full the cluster was when work for so many per cent of its GPUs had arrived;
     /// empty for runs in which work ends}
     public List<ArrivalPoint> arrivalCurve() {
-        return snapshot ? arrivalCurve : List.of();
+        return arrivalCurve;
     }
 
     /// {@return GPUs not held, of all GPUs, when work for `percent` of them had arrived}
@@ -153,95 +145,57 @@ public final class Measures {
 
     /// {@return from the first submission to the last end of a job}
     public OptionalDouble makespanSeconds() {
-        long first = tally.jobs().stream().mapToLong(line -> line.submittedAt).min().orElse(0);
-        long last =
-                tally.jobs().stream()
-                        .mapToLong(line -> line.finishedAt)
-                        .max()
-                        .orElse(JobLine.NEVER);
-        return last == JobLine.NEVER
+        return summary.lastFinishedAt == JobLine.NEVER
                 ? OptionalDouble.empty()
-                : OptionalDouble.of((last - first) / 1_000.0);
+                : OptionalDouble.of((summary.lastFinishedAt - summary.firstSubmittedAt) / 1_000.0);
     }
 
     /// {@return from submission to completion, over completed jobs}
     public Optional<Distribution> jctSeconds() {
-        return distribution(
-                line -> line.state == JobState.COMPLETED,
-                line -> (line.finishedAt - line.submittedAt) / 1_000.0);
+        return summary.completions.distribution();
     }
 
     /// {@return from submission to the first moment the whole gang ran, over jobs that ever did}
     public Optional<Distribution> waitSeconds() {
-        return distribution(line -> line.firstStartedAt != JobLine.NEVER, Measures::wait);
+        return summary.waits.distribution();
     }
 
     /// {@return the same by class: `high` from 800, `low` below 300, else `normal`}
     public Map<String, Distribution> waitSecondsByPriority() {
-        Map<String, Distribution> classes = new LinkedHashMap<>();
-        for (String name : List.of("low", "normal", "high")) {
-            distribution(
-                            line ->
-                                    line.firstStartedAt != JobLine.NEVER
-                                            && priorityClass(line.priority).equals(name),
-                            Measures::wait)
-                    .ifPresent(found -> classes.put(name, found));
-        }
-        return classes;
+        return distributions(summary.waitsByPriority);
     }
 
     /// {@return the same by size: `large` for jobs that want 8 GPUs or more in all, else `small`}
     public Map<String, Distribution> waitSecondsBySize() {
-        Map<String, Distribution> sizes = new LinkedHashMap<>();
-        for (String name : List.of("small", "large")) {
-            distribution(
-                            line ->
-                                    line.firstStartedAt != JobLine.NEVER
-                                            && line.gpuMilli >= LARGE_GPU_MILLI
-                                                    == name.equals("large"),
-                            Measures::wait)
-                    .ifPresent(found -> sizes.put(name, found));
-        }
-        return sizes;
+        return distributions(summary.waitsBySize);
     }
 
     /// {@return jobs that did not complete by their deadline, of those that have one and came to an
     /// end}
     public OptionalDouble deadlineMissRatio() {
-        List<JobLine> due =
-                measured().filter(line -> line.deadlineAt != 0 && line.state.terminal()).toList();
-        long met = due.stream().filter(JobLine::inTime).count();
-        return due.isEmpty()
+        return summary.due == 0
                 ? OptionalDouble.empty()
-                : OptionalDouble.of((due.size() - met) / (double) due.size());
+                : OptionalDouble.of(summary.missed / (double) summary.due);
     }
 
     /// {@return jobs whose deadline was promised}
     public int deadlinesPromised() {
-        return count(line -> line.promised);
+        return summary.promised;
     }
 
     /// {@return those of them that came to an end, and not in time with success}
     public int promisesBroken() {
-        return count(line -> line.promised && line.state.terminal() && !line.inTime());
+        return summary.promisesBroken;
     }
 
     /// {@return Jain's index over users of their mean run time over completion time; empty below
     /// two users}
     public OptionalDouble jainIndex() {
-        Map<String, double[]> users = new TreeMap<>();
-        for (JobLine line : measured().toList()) {
-            long took = line.finishedAt - line.submittedAt;
-            if (line.state == JobState.COMPLETED && took > 0) {
-                double[] sums = users.computeIfAbsent(line.user, _ -> new double[2]);
-                sums[0] += line.usefulMillis / (double) took;
-                sums[1]++;
-            }
-        }
+        Collection<JobSummary.Mean> users = summary.shares.values();
         double sum = 0;
         double squares = 0;
-        for (double[] sums : users.values()) {
-            double share = sums[0] / sums[1];
+        for (JobSummary.Mean user : users) {
+            double share = user.value();
             sum += share;
             squares += share * share;
         }
@@ -344,25 +298,15 @@ public final class Measures {
         return priority >= 800 ? "high" : priority < 300 ? "low" : "normal";
     }
 
-    private static double wait(JobLine line) {
-        return (line.firstStartedAt - line.submittedAt) / 1_000.0;
-    }
-
     private double seconds(long at) {
         return at == JobLine.NEVER ? -1 : (at - tally.startAt()) / 1_000.0;
     }
 
-    private int count(Predicate<JobLine> which) {
-        return (int) tally.jobs().stream().filter(which).count();
-    }
-
-    private Stream<JobLine> measured() {
-        return tally.jobs().stream().filter(line -> tally.measures(line.submittedAt));
-    }
-
-    private Optional<Distribution> distribution(
-            Predicate<JobLine> which, ToDoubleFunction<JobLine> value) {
-        double[] values = measured().filter(which).mapToDouble(value).toArray();
-        return values.length == 0 ? Optional.empty() : Optional.of(Distribution.of(values));
+    private static Map<String, Distribution> distributions(
+            Map<String, JobSummary.Seconds> classes) {
+        Map<String, Distribution> found = new LinkedHashMap<>();
+        classes.forEach(
+                (name, times) -> times.distribution().ifPresent(some -> found.put(name, some)));
+        return found;
     }
 }

@@ -325,7 +325,8 @@ public final class RunTally extends Totals implements Observer {
     private void released(long at, Event.AllocationReleased e) {
         JobLine line = job(e.jobId());
         settle(at);
-        for (JobLine.HeldGang gang : line.held) {
+        for (int i = 0; i < line.held.size(); i++) {
+            JobLine.HeldGang gang = line.held.get(i);
             if (gang.epoch == e.epoch()) {
                 require(
                         gang.giveBack(e.rank()),
