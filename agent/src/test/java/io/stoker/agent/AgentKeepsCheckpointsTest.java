@@ -2,6 +2,7 @@ package io.stoker.agent;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.protobuf.ByteString;
 import io.grpc.ManagedChannel;
 import io.stoker.model.CheckpointRules;
 import io.stoker.protocol.proto.CheckpointPlaces;
@@ -38,7 +39,8 @@ class AgentKeepsCheckpointsTest {
 
     private static CheckpointPlaces places(CheckpointsKept kept) {
         return CheckpointPlaces.newBuilder()
-                .setCheckpoint(kept.getKept(0))
+                .setCheckpoint(
+                        kept.getKept(0).toBuilder().setSignature(ByteString.copyFromUtf8("leader")))
                 .addEndpoints("127.0.0.1:1")
                 .addEndpoints(kept.getEndpoint())
                 .build();
@@ -127,12 +129,13 @@ class AgentKeepsCheckpointsTest {
             CheckpointsKept kept = kept(here, "a checkpoint", AgentKeepsCheckpointsTest::isThere);
 
             there.send(ToAgent.newBuilder().setCopyCheckpoint(places(kept)).build());
-            CheckpointsKept copy = kept(there, "a copy", AgentKeepsCheckpointsTest::isThere);
+            CheckpointsKept copy =
+                    kept(there, "a signed copy", one -> !one.getSignature().isEmpty());
             there.forget();
             there.send(
                     ToAgent.newBuilder().setJobsOver(JobsOver.newBuilder().addJobIds(7)).build());
 
-            assertThat(copy.getKept(0)).isEqualTo(kept.getKept(0));
+            assertThat(copy.getKept(0)).isEqualTo(places(kept).getCheckpoint());
             there.await(
                     "nothing left",
                     m -> m.hasCheckpointsKept() && m.getCheckpointsKept().getKeptCount() == 0);

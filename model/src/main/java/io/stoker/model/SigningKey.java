@@ -3,8 +3,8 @@ package io.stoker.model;
 import java.nio.charset.StandardCharsets;
 import java.util.zip.CRC32C;
 
-/// The secret with which a cluster's controllers sign the tokens of its jobs. It never prints
-/// itself.
+/// The secret with which a cluster's controllers sign the tokens and checkpoints of its jobs. It
+/// never prints itself.
 ///
 /// @param hex 256 random bits, in hexadecimal
 public record SigningKey(String hex) {

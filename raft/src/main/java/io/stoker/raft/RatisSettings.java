@@ -99,7 +99,7 @@ final class RatisSettings {
         RaftServerConfigKeys.Log.setSegmentSizeMax(
                 properties, SizeInBytes.valueOf(config.limits().segmentBytes()));
         // Small entries gain by zeros ahead of them: their syncs need not write the file's size.
-        // Large ones would write each block twice, so they get none.
+        // Large ones would send each block to the disk twice, so no zeros are synced ahead of them.
         RaftServerConfigKeys.Log.setPreallocatedSize(
                 properties,
                 SizeInBytes.valueOf(Math.min(32 << 10, config.limits().segmentBytes())));

@@ -14,6 +14,7 @@ import io.stoker.model.JobSpec;
 import io.stoker.model.NodeSpec;
 import io.stoker.model.PolicySpec;
 import io.stoker.model.Realm;
+import io.stoker.model.SigningKey;
 import io.stoker.protocol.WordsCodec;
 import io.stoker.protocol.proto.AgentsGrpc;
 import io.stoker.protocol.proto.Bundle;
@@ -142,12 +143,16 @@ class AgentsPortIT {
         }
 
         /// Says what it keeps, and waits until that was heard.
-        Line keeping(KeptCheckpoint... all) throws InterruptedException {
+        void tell(KeptCheckpoint... all) {
             var kept =
                     CheckpointsKept.newBuilder()
                             .setEndpoint("127.0.0.1:1")
                             .addAllKept(List.of(all));
             out.onNext(FromAgent.newBuilder().setCheckpointsKept(kept).build());
+        }
+
+        Line keeping(KeptCheckpoint... all) throws InterruptedException {
+            tell(all);
 
             beat(Heartbeat.newBuilder());
             return this;
@@ -333,8 +338,9 @@ class AgentsPortIT {
         assertThat(controller.shell().propose(command).get()).isInstanceOf(Outcome.Done.class);
     }
 
-    /// {@return what job 1 has saved on node 0}
+    /// {@return what job 1 has saved on node 0, as the leader signed it}
     private KeptCheckpoint savedAtHome() throws Exception {
+        carryOut(at -> new Command.SetSigningKey(at, new SigningKey("5a".repeat(32))));
         Line home = new Line(node("n1"));
         carryOut(at -> new Command.SubmitJob(at, JobSpec.named("a"), Optional.empty()));
         long epoch = home.await(ToAgent::hasStart).getStart().getEpoch();
@@ -343,8 +349,8 @@ class AgentsPortIT {
                 new Command.ReportCheckpoint(
                         at, 1, epoch, 0, 1, CheckpointReport.saved(5, "/a", 1, 1)));
         KeptCheckpoint saved = kept("true", epoch, 5, 1);
-        home.keeping(saved);
-        return saved;
+        home.tell(saved);
+        return home.await(ToAgent::hasCopyCheckpoint).getCopyCheckpoint().getCheckpoint();
     }
 
     @Test
@@ -370,11 +376,19 @@ class AgentsPortIT {
     }
 
     @Test
-    void aNewLeaderBelievesACopyAsFarAsTheJournalKnowsOfIt() throws Exception {
+    void aNewLeaderTellsACopyFromAForgeryWhenTheJobsOwnNodeIsGone() throws Exception {
         KeptCheckpoint saved = savedAtHome();
         stop();
         open();
-        Line peer = new Line(node("n2")).keeping(saved, kept("forged", saved.getEpoch(), 6, 2));
+        Line peer =
+                new Line(node("n2"))
+                        .keeping(
+                                saved,
+                                kept("forged", saved.getEpoch(), 5, 2),
+                                saved.toBuilder()
+                                        .setId(ByteString.copyFromUtf8("other files"))
+                                        .build(),
+                                saved.toBuilder().setSavedAtMillis(3).build());
 
         carryOut(at -> new Command.LoseNode(at, 0, "test"));
 

@@ -221,11 +221,12 @@ public final class CheckpointKeeper implements AutoCloseable {
         });
     }
 
-    private static KeptCheckpoint.Builder wire(Kept kept) {
+    private KeptCheckpoint.Builder wire(Kept kept) {
         ByteBuffer id = ByteBuffer.allocate(ContentId.BYTES);
         kept.id().write(id);
         return wire(kept.origin())
                 .setId(ByteString.copyFrom(id.flip()))
+                .setSignature(store.signature(kept.id()))
                 .setBytes(kept.bytes())
                 .setSavedAtMillis(kept.savedAtMillis());
     }

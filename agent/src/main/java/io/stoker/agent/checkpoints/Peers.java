@@ -44,7 +44,9 @@ final class Peers {
         IOException last = new IOException("no node that has it can be reached");
         for (String endpoint : wanted.getEndpointsList()) {
             try (Peer peer = new Peer(endpoint, secret)) {
-                return store.fetch(id(wanted), peer);
+                Kept kept = store.fetch(id(wanted), peer);
+                keepSignature(kept, wanted);
+                return kept;
             } catch (IOException next) {
                 last = next;
             }
@@ -52,11 +54,28 @@ final class Peers {
         throw last;
     }
 
-    /// Makes a copy of a checkpoint some time.
+    /// {@return whether it is new here. A checkpoint serves without it, and it is sent again}
+    private boolean keepSignature(Kept kept, CheckpointPlaces signed) {
+        try {
+            return store.keepSignature(kept, signed.getCheckpoint().getSignature());
+        } catch (IOException later) {
+            LOG.warn("checkpoint {}: its signature is not kept: {}", kept.id(), later.toString());
+            return false;
+        }
+    }
+
+    /// Makes a copy of a checkpoint some time; of one that is here, keeps the signature.
     ///
     /// @param done is run after it, and after each that was wanted meanwhile
     void copy(CheckpointPlaces wanted, Runnable done) {
-        if (store.find(id(wanted)).isEmpty() && copies.add(Part.of(wanted), wanted)) {
+        Optional<Kept> here = store.find(id(wanted));
+        if (here.isPresent()) {
+            background.execute(() -> {
+                if (keepSignature(here.get(), wanted)) {
+                    done.run();
+                }
+            });
+        } else if (wanted.getEndpointsCount() > 0 && copies.add(Part.of(wanted), wanted)) {
             background.execute(() -> {
                 Optional<CheckpointPlaces> next = Optional.of(wanted);
                 while (next.isPresent() && !background.isShutdown()) {

@@ -1,5 +1,6 @@
 package io.stoker.agent.store;
 
+import com.google.protobuf.ByteString;
 import io.stoker.protocol.proto.CheckpointEntry;
 import io.stoker.protocol.proto.CheckpointFile;
 import io.stoker.protocol.proto.CheckpointManifest;
@@ -35,6 +36,7 @@ public final class CheckpointStore {
     private final Lanes lanes;
     private final InstantSource clock;
     private final Object ending = new Object();
+    private final Object signing = new Object();
     private final Tally tally = new Tally();
 
     CheckpointStore(
@@ -85,6 +87,22 @@ public final class CheckpointStore {
     /// {@return the checkpoint with this id, if it is here}
     public Optional<Kept> find(ContentId id) {
         return shelves.find(id);
+    }
+
+    /// {@return what a controller has signed a checkpoint with; empty when none has}
+    public ByteString signature(ContentId id) {
+        return shelves.signature(id);
+    }
+
+    /// Keeps a controller's signature for as long as its checkpoint is here.
+    ///
+    /// @return whether that changed anything
+    public boolean keepSignature(Kept kept, ByteString signature) throws IOException {
+        synchronized (signing) {
+            try (Shelves.Shelf shelf = shelves.use(kept.origin().jobId())) {
+                return shelf.addSignature(kept.id(), signature);
+            }
+        }
     }
 
     /// Takes a checkpoint in. When this returns, it outlasts a loss of power.

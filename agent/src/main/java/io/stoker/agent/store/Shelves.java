@@ -1,5 +1,6 @@
 package io.stoker.agent.store;
 
+import com.google.protobuf.ByteString;
 import io.stoker.protocol.proto.CheckpointEntry;
 import io.stoker.protocol.proto.CheckpointManifest;
 import java.io.IOException;
@@ -33,6 +34,9 @@ final class Shelves {
     /// A file `ID.restored` says what the files of checkpoint ID looked like once it was put back.
     private static final String RESTORED = ".restored";
 
+    /// A file `ID.signature` holds the controller's word that checkpoint ID is its job's own.
+    private static final String SIGNATURE = ".signature";
+
     /// Jobs that share a lock only wait for each other's directories now and then.
     private static final int LOCKS = 256;
 
@@ -40,6 +44,8 @@ final class Shelves {
     private final Path directory;
     private final AtomicLong nextPack;
     private final Map<ContentId, Kept> kept = new ConcurrentHashMap<>();
+
+    private final Map<ContentId, ByteString> signatures = new ConcurrentHashMap<>();
 
     /// What each job's directory took on the disk when it was last used.
     private final Map<Long, Long> usedBytes = new ConcurrentHashMap<>();
@@ -87,6 +93,10 @@ final class Shelves {
         try {
             Kept found = Manifest.read(manifest).kept();
             if (found.origin().jobId() == jobId) {
+                Path signature = place(jobId).resolve(found.id() + SIGNATURE);
+                if (Files.exists(signature)) {
+                    signatures.put(found.id(), ByteString.copyFrom(Files.readAllBytes(signature)));
+                }
                 kept.put(found.id(), found);
                 return true;
             }
@@ -111,6 +121,10 @@ final class Shelves {
 
     Optional<Kept> find(ContentId id) {
         return Optional.ofNullable(kept.get(id));
+    }
+
+    ByteString signature(ContentId id) {
+        return signatures.getOrDefault(id, ByteString.EMPTY);
     }
 
     /// {@return the jobs that have checkpoints here}
@@ -169,8 +183,10 @@ final class Shelves {
         try {
             for (Kept one : some) {
                 kept.remove(one.id());
+                signatures.remove(one.id());
                 disk.delete(place(jobId).resolve(one.id() + Manifest.SUFFIX));
                 disk.delete(place(jobId).resolve(one.id() + RESTORED));
+                disk.delete(place(jobId).resolve(one.id() + SIGNATURE));
             }
             if (Files.isDirectory(place(jobId))) {
                 disk.forceDirectory(place(jobId));
@@ -293,6 +309,16 @@ final class Shelves {
             write(
                     id + RESTORED,
                     CheckpointManifest.newBuilder().addAllEntries(entries).build().toByteArray());
+        }
+
+        /// {@return whether the checkpoint is here, and had another signature or none}
+        boolean addSignature(ContentId id, ByteString signature) throws IOException {
+            if (!kept.containsKey(id) || signature(id).equals(signature)) {
+                return false;
+            }
+            write(id + SIGNATURE, signature.toByteArray());
+            signatures.put(id, signature);
+            return true;
         }
 
         /// The job is over.

@@ -3,6 +3,7 @@ package io.stoker.agent.checkpoints;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import com.google.protobuf.ByteString;
 import io.stoker.agent.container.Engine;
 import io.stoker.agent.core.WorkerKey;
 import io.stoker.agent.process.Directories;
@@ -17,6 +18,7 @@ import io.stoker.protocol.proto.ToAgent;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.BlockingQueue;
@@ -34,14 +36,14 @@ class CheckpointKeeperTest {
 
     @TempDir Path directory;
 
-    private final BlockingQueue<CheckpointsKept> told = new LinkedBlockingQueue<>();
+    private BlockingQueue<CheckpointsKept> told = new LinkedBlockingQueue<>();
     private Path own;
     private CheckpointKeeper keeper;
 
     @BeforeEach
     void registerANodeWhoseJobsRunAsAnotherUser() throws IOException {
         Directories directories = Directories.below(directory, "");
-        own = Files.createDirectory(directories.checkpoints().resolve("7"));
+        own = Files.createDirectories(directories.checkpoints().resolve("7"));
         keeper =
                 new CheckpointKeeper(
                         new CheckpointKeeper.Settings(
@@ -117,5 +119,21 @@ class CheckpointKeeperTest {
 
         assertThat(keeper.resumed(7, 2)).failsWithin(30, TimeUnit.SECONDS);
         assertThat(await(now -> now.getKeptCount() == 0).getKeptList()).isEmpty();
+    }
+
+    @Test
+    void showsALeadersSignatureAlsoAfterItWasStartedAgain() throws Exception {
+        save(5, Files.writeString(own.resolve("model"), "weights"));
+        KeptCheckpoint signed =
+                firstKept().toBuilder().setSignature(ByteString.copyFromUtf8("leader")).build();
+        var here = CheckpointPlaces.newBuilder().setCheckpoint(signed);
+        keeper.heard(ToAgent.newBuilder().setCopyCheckpoint(here).build(), Set.of());
+        await(now -> now.getKeptList().equals(List.of(signed)));
+
+        keeper.close();
+        told = new LinkedBlockingQueue<>();
+        registerANodeWhoseJobsRunAsAnotherUser();
+
+        assertThat(firstKept()).isEqualTo(signed);
     }
 }

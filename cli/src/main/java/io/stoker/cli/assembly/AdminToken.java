@@ -37,20 +37,23 @@ final class AdminToken {
         }
     }
 
-    /// Makes the token and the cluster's signing key where there is none yet. A file whose token
-    /// opens nothing, because it was revoked, is over, or is another journal's, gets a new one.
-    /// Only a controller that leads can do so; others leave things as they are.
-    static void ensure(Path data, LiveShell shell) throws IOException {
-        SecureRandom random = new SecureRandom();
+    /// Makes the cluster's signing key where there is none yet, if this controller leads.
+    static void ensureKey(LiveShell shell) throws IOException {
         if (shell.views().access().signingKey().isEmpty()) {
             byte[] key = new byte[32];
-            random.nextBytes(key);
+            new SecureRandom().nextBytes(key);
             ask(shell, at -> new Command.SetSigningKey(at, new SigningKey(hex(key))));
         }
+    }
+
+    /// Makes the token where there is none yet. A file whose token opens nothing, because it was
+    /// revoked, is over, or is another journal's, gets a new one. Only a controller that leads can
+    /// do so; others leave things as they are.
+    static void ensure(Path data, LiveShell shell) throws IOException {
         if (SecretFile.read(file(data)).filter(text -> known(text, shell)).isPresent()) {
             return;
         }
-        TokenText made = TokenText.made(random);
+        TokenText made = TokenText.made(new SecureRandom());
         String user = System.getProperty("user.name", "admin");
         Outcome outcome =
                 ask(
@@ -90,7 +93,7 @@ final class AdminToken {
         try {
             return shell.propose(commandAt).get(PATIENCE_SECONDS, TimeUnit.SECONDS);
         } catch (ExecutionException | TimeoutException refused) {
-            throw new IOException("the first token cannot be made: " + refused, refused);
+            throw new IOException("the first key or token cannot be made: " + refused, refused);
         } catch (InterruptedException stopped) {
             Thread.currentThread().interrupt();
             throw new IOException("interrupted", stopped);

@@ -62,6 +62,7 @@ public final class ClusterProcess implements AutoCloseable {
         Metrics metrics = parts.keep(Metrics.of(shell, Version.NUMBER));
         controller.endpoint().register(metrics.registry());
         Optional<FaultInjector> injector = fleet.map(FaultInjector.class::cast);
+        AdminToken.ensureKey(shell);
         boolean open = settings.truth(Setting.INSECURE_LOOPBACK);
         if (!open) {
             if (plan.join().isPresent()) {

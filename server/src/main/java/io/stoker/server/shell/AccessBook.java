@@ -18,7 +18,8 @@ import javax.crypto.spec.SecretKeySpec;
 ///
 /// @param tokens by id
 /// @param users tokens by their users
-/// @param signingKey what jobs' tokens are signed with; empty before a controller has led
+/// @param signingKey what jobs' tokens and checkpoints are signed with; empty before a controller
+///   has led
 public record AccessBook(
         Map<String, AccessToken> tokens,
         Map<String, List<AccessToken>> users,
@@ -58,7 +59,8 @@ public record AccessBook(
         });
     }
 
-    private static byte[] signed(SigningKey key, String text) {
+    /// {@return HMAC-SHA256 of a text, whose first word must tell what it is for}
+    static byte[] signed(SigningKey key, String text) {
         try {
             Mac mac = Mac.getInstance("HmacSHA256");
             mac.init(new SecretKeySpec(HexFormat.of().parseHex(key.hex()), "HmacSHA256"));

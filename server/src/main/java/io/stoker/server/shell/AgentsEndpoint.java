@@ -90,9 +90,7 @@ public final class AgentsEndpoint extends AgentsGrpc.AgentsImplBase implements F
     /// Agents of a controller that does not lead any more are told where to go.
     @Override
     public void leads(boolean leads) {
-        if (leads) {
-            checkpoints.leadBegins();
-        } else {
+        if (!leads) {
             String leader =
                     lookout.now() instanceof LeaderLookout.There(var other) ? other.agents() : "";
             sessions.values().forEach(session -> session.notLeader(leader));

@@ -4,7 +4,6 @@ import com.google.protobuf.ByteString;
 import io.stoker.protocol.proto.CheckpointPlaces;
 import io.stoker.protocol.proto.KeptCheckpoint;
 import io.stoker.protocol.proto.StoreTraffic;
-import io.stoker.server.shell.CheckpointOrigins.Credit;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -15,7 +14,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.function.Function;
 
 /// Which connected nodes keep which checkpoints, as they say themselves; nothing of it is
 /// journalled. From that follow the checkpoint that an attempt goes on from, and who shall have a
@@ -49,10 +47,7 @@ public final class CheckpointCopies {
     /// A node shall fetch a copy.
     record Wanted(int nodeId, CheckpointPlaces places) {}
 
-    private record Copy(Shelf shelf, KeptCheckpoint checkpoint, Credit credit) {
-        boolean vouched() {
-            return credit == Credit.VOUCHED && there();
-        }
+    private record Copy(Shelf shelf, KeptCheckpoint checkpoint, boolean believed) {
 
         boolean there() {
             return !checkpoint.getId().isEmpty();
@@ -60,12 +55,7 @@ public final class CheckpointCopies {
     }
 
     /// All that a job saved at one point of its work.
-    private record Point(long epoch, long step, int parts) {
-        boolean reaches(KeptCheckpoint other) {
-            return epoch > other.getEpoch()
-                    || (epoch == other.getEpoch() && step >= other.getStep());
-        }
-    }
+    private record Point(long epoch, long step, int parts) {}
 
     private record Decided(long epoch, List<KeptCheckpoint> parts) {}
 
@@ -86,26 +76,20 @@ public final class CheckpointCopies {
 
     /// A node says all that it keeps.
     ///
-    /// @param credit how far it is believed
+    /// @param doubted what nothing speaks for; the node is only told when their jobs are over
     synchronized void set(
-            Shelf shelf, Collection<KeptCheckpoint> kept, Function<KeptCheckpoint, Credit> credit) {
+            Shelf shelf, Collection<KeptCheckpoint> believed, Collection<KeptCheckpoint> doubted) {
         remove(shelf.nodeId());
         shelves.put(shelf.nodeId(), shelf);
         StoreTraffic now = shelf.traffic();
         StoreTraffic before = Optional.ofNullable(traffic.put(shelf.nodeId(), now)).orElse(NOTHING);
         total = plus(total, now, before);
-        for (KeptCheckpoint one : kept) {
-            List<Copy> copies = byJob.computeIfAbsent(one.getJobId(), _ -> new ArrayList<>());
-            Copy told = new Copy(shelf, one, credit.apply(one));
-            if (told.vouched()) {
-                // A node with a copy may have come to this leader first.
-                copies.replaceAll(copy ->
-                        !copy.vouched() && copy.checkpoint().equals(one)
-                                ? new Copy(copy.shelf(), one, Credit.VOUCHED)
-                                : copy);
-            }
-            copies.add(told);
-        }
+        believed.forEach(one -> add(new Copy(shelf, one, true)));
+        doubted.forEach(one -> add(new Copy(shelf, one, false)));
+    }
+
+    private void add(Copy copy) {
+        byJob.computeIfAbsent(copy.checkpoint().getJobId(), _ -> new ArrayList<>()).add(copy);
     }
 
     /// A node is gone, and what it keeps cannot be read now.
@@ -176,7 +160,7 @@ public final class CheckpointCopies {
             return from(known.parts(), copies, nodeId);
         }
         Optional<List<Copy>> newest =
-                points(surest(copies, epoch), epoch).entrySet().stream()
+                points(copies, epoch).entrySet().stream()
                         .filter(one -> whole(one.getKey(), one.getValue()))
                         .max(NEWEST_LAST)
                         .map(Map.Entry::getValue);
@@ -206,28 +190,7 @@ public final class CheckpointCopies {
     }
 
     private List<Copy> copies(long jobId) {
-        return byJob.getOrDefault(jobId, List.of()).stream()
-                .filter(copy -> copy.credit() != Credit.NONE)
-                .toList();
-    }
-
-    /// {@return the copies without hearsay that is no newer than a whole checkpoint which is
-    /// vouched for}
-    private static List<Copy> surest(List<Copy> copies, long before) {
-        if (copies.stream().noneMatch(copy -> copy.credit() == Credit.HEARSAY)) {
-            return copies;
-        }
-        List<Point> sure =
-                points(copies.stream().filter(Copy::vouched).toList(), before).entrySet().stream()
-                        .filter(one -> whole(one.getKey(), one.getValue()))
-                        .map(Map.Entry::getKey)
-                        .toList();
-        return copies.stream()
-                .filter(copy ->
-                        copy.credit() == Credit.VOUCHED
-                                || sure.stream()
-                                        .noneMatch(point -> point.reaches(copy.checkpoint())))
-                .toList();
+        return byJob.getOrDefault(jobId, List.of()).stream().filter(Copy::believed).toList();
     }
 
     private static Map<Point, List<Copy>> points(List<Copy> copies, long before) {
@@ -291,7 +254,7 @@ public final class CheckpointCopies {
         List<Wanted> wanted = new ArrayList<>();
         for (long job : byJob.keySet()) {
             List<Copy> copies = copies(job);
-            points(surest(copies, Long.MAX_VALUE), Long.MAX_VALUE).entrySet().stream()
+            points(copies, Long.MAX_VALUE).entrySet().stream()
                     .filter(one ->
                             whole(one.getKey(), one.getValue())
                                     && one.getValue().stream().allMatch(Copy::there))

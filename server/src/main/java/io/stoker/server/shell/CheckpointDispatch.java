@@ -7,6 +7,7 @@ import io.stoker.model.NodeImage;
 import io.stoker.model.NodeState;
 import io.stoker.model.Order;
 import io.stoker.model.Realm;
+import io.stoker.model.SigningKey;
 import io.stoker.protocol.proto.CheckpointPlaces;
 import io.stoker.protocol.proto.JobsOver;
 import io.stoker.protocol.proto.KeptCheckpoint;
@@ -67,13 +68,17 @@ final class CheckpointDispatch implements AutoCloseable {
     CheckpointDispatch(LiveShell shell, Map<Integer, AgentSession> sessions) {
         this.shell = shell;
         this.copies = shell.viewStore().copies();
-        this.origins = new CheckpointOrigins(shell.views());
+        this.origins = new CheckpointOrigins(shell.views(), new SigningKey(newSecret()));
         this.sessions = sessions;
-        byte[] random = new byte[SECRET_BYTES];
-        new SecureRandom().nextBytes(random);
-        this.secret = HexFormat.of().formatHex(random);
+        this.secret = newSecret();
         this.subscription = shell.views().subscribe(this::hear);
         timer.scheduleWithFixedDelay(this::look, LOOK_MILLIS, LOOK_MILLIS, TimeUnit.MILLISECONDS);
+    }
+
+    private static String newSecret() {
+        byte[] random = new byte[SECRET_BYTES];
+        new SecureRandom().nextBytes(random);
+        return HexFormat.of().formatHex(random);
     }
 
     /// {@return what nodes show each other to read checkpoints; another one for each leader}
@@ -81,12 +86,20 @@ final class CheckpointDispatch implements AutoCloseable {
         return secret;
     }
 
-    void leadBegins() {
-        origins.leadBegins(shell.now());
-    }
-
     void kept(CheckpointCopies.Shelf shelf, List<KeptCheckpoint> kept) {
-        copies.set(shelf, kept, one -> origins.hear(shelf.nodeId(), one));
+        List<KeptCheckpoint> believed = new ArrayList<>();
+        List<KeptCheckpoint> doubted = new ArrayList<>();
+        for (KeptCheckpoint told : kept) {
+            Optional<KeptCheckpoint> signed = origins.believed(shelf.nodeId(), told);
+            signed.ifPresentOrElse(believed::add, () -> doubted.add(told));
+            // Its own node needs the signature too, for the time when the job has forgotten that
+            // attempt.
+            if (signed.isPresent() && !signed.get().equals(told)) {
+                var here = CheckpointPlaces.newBuilder().setCheckpoint(signed.get());
+                send(shelf.nodeId(), ToAgent.newBuilder().setCopyCheckpoint(here).build());
+            }
+        }
+        copies.set(shelf, believed, doubted);
         startHeld();
         askForCopies();
     }
@@ -171,7 +184,7 @@ final class CheckpointDispatch implements AutoCloseable {
             if (shell.views().ready()) {
                 askForCopies();
                 tellOfEnds();
-                origins.tidy();
+
                 someUnheard = shell.views().nodes().stream().anyMatch(this::unheard);
                 startHeld();
             }

@@ -1,106 +1,73 @@
 package io.stoker.server.shell;
 
+import com.google.protobuf.ByteString;
 import io.stoker.model.AttemptImage;
-import io.stoker.model.Checkpoints;
 import io.stoker.model.JobImage;
+import io.stoker.model.SigningKey;
 import io.stoker.protocol.proto.KeptCheckpoint;
-import java.util.HashMap;
-import java.util.LinkedHashSet;
-import java.util.Map;
+import java.security.MessageDigest;
+import java.util.Arrays;
+import java.util.HexFormat;
 import java.util.Optional;
-import java.util.SequencedSet;
 
-/// How far a node is believed when it says that it keeps a checkpoint. A job loads what it goes on
-/// from, so who can name that can run code as the job. Safe for use by several threads.
+/// Whether a node is believed when it says that it keeps a checkpoint. A job loads what it goes on
+/// from, so who can name that can run code as the job.
+///
+/// The node that ran the worker is believed, and the leader signs what it said. The signature goes
+/// with every copy, and its key is in the journal: so a later leader tells a copy from a forgery
+/// even when that node is gone. Safe for use by several threads.
 final class CheckpointOrigins {
 
-    /// Of one worker; a copy may be told of when its node has newer ones only, or is gone.
-    private static final int MOST_REMEMBERED = 32;
-
-    /// What speaks for a checkpoint.
-    enum Credit {
-        /// A node that ran its attempt has told this controller of it.
-        VOUCHED,
-        /// It may have been copied under an earlier leader. The journal knows that the job saved so
-        /// far, but not what.
-        HEARSAY,
-        /// Nothing.
-        NONE
-    }
-
-    private record Worker(long jobId, int rank) {}
-
     private final Views views;
-    private final Map<Worker, SequencedSet<KeptCheckpoint>> vouched = new HashMap<>();
-    private volatile long leadBeganAt = Long.MAX_VALUE;
 
-    CheckpointOrigins(Views views) {
+    /// Serves until the journal has a key; no other leader knows it.
+    private final SigningKey ownKey;
+
+    CheckpointOrigins(Views views, SigningKey ownKey) {
         this.views = views;
+        this.ownKey = ownKey;
     }
 
-    /// This controller has heard all that attempts save which are placed later.
-    void leadBegins(long at) {
-        leadBeganAt = at;
+    /// {@return the checkpoint that this node names, signed; empty when nothing speaks for it}
+    Optional<KeptCheckpoint> believed(int nodeId, KeptCheckpoint told) {
+        Optional<JobImage> job = views.job(told.getJobId());
+        if (job.isEmpty() || !job.get().spec().checkpoint().path().isEmpty()) {
+            return Optional.empty();
+        }
+        boolean own = job.get().attempts().stream().anyMatch(one -> savedOn(one, told, nodeId));
+        if (told.getId().isEmpty()) {
+            return own ? Optional.of(told) : Optional.empty();
+        }
+        byte[] signature = signature(job.get(), told);
+        return own || MessageDigest.isEqual(signature, told.getSignature().toByteArray())
+                ? Optional.of(told.toBuilder().setSignature(ByteString.copyFrom(signature)).build())
+                : Optional.empty();
     }
 
-    /// {@return what speaks for a checkpoint that this node names}
-    synchronized Credit hear(int nodeId, KeptCheckpoint kept) {
-        Optional<JobImage> job = views.job(kept.getJobId());
-        if (job.isEmpty()
-                || job.get().attempts().isEmpty()
-                || !job.get().spec().checkpoint().path().isEmpty()) {
-            return Credit.NONE;
-        }
-        Optional<AttemptImage> attempt =
-                job.get().attempts().stream()
-                        .filter(one -> one.epoch() == kept.getEpoch())
-                        .findFirst();
-        boolean own = attempt.filter(one -> ranOn(one, kept.getRank(), nodeId)).isPresent();
-        if (kept.getId().isEmpty()) {
-            return own ? Credit.VOUCHED : Credit.NONE;
-        }
-        Worker worker = new Worker(kept.getJobId(), kept.getRank());
-        SequencedSet<KeptCheckpoint> known = vouched.getOrDefault(worker, new LinkedHashSet<>());
-        if (own || known.contains(kept)) {
-            known.addLast(kept);
-            if (known.size() > MOST_REMEMBERED) {
-                known.removeFirst();
-            }
-            vouched.put(worker, known);
-            return Credit.VOUCHED;
-        }
-        // Only the newest attempts of a job are kept.
-        boolean earlier =
-                attempt.map(one -> one.placedAt() <= leadBeganAt)
-                        .orElseGet(() -> forgotten(job.get(), kept.getEpoch()));
-        return earlier && journalled(job.get().checkpoints(), kept) ? Credit.HEARSAY : Credit.NONE;
-    }
-
-    private static boolean ranOn(AttemptImage attempt, int rank, int nodeId) {
-        return rank >= 0
+    private static boolean savedOn(AttemptImage attempt, KeptCheckpoint told, int nodeId) {
+        int rank = told.getRank();
+        return attempt.epoch() == told.getEpoch()
+                && rank >= 0
                 && rank < attempt.workers().size()
                 && attempt.workers().get(rank).allocation().nodeId() == nodeId;
     }
 
-    private boolean forgotten(JobImage job, long epoch) {
-        AttemptImage oldest = job.attempts().getFirst();
-        return oldest.number() > 1 && epoch < oldest.epoch() && job.submittedAt() <= leadBeganAt;
-    }
-
-    /// An older one too: the copy of the newest may not have been made in time.
-    private static boolean journalled(Checkpoints saved, KeptCheckpoint kept) {
-        return saved.newest()
-                .filter(newest ->
-                        kept.getEpoch() < newest.epoch()
-                                || (kept.getEpoch() == newest.epoch()
-                                        && kept.getStep() <= newest.step()))
-                .isPresent();
-    }
-
-    /// Forgets the jobs that are over.
-    synchronized void tidy() {
-        vouched.keySet()
-                .removeIf(worker ->
-                        views.job(worker.jobId()).map(job -> job.state().terminal()).orElse(true));
+    /// With the time of the submission: after a backup was restored, job numbers are used again.
+    private byte[] signature(JobImage job, KeptCheckpoint kept) {
+        long[] numbers = {
+            job.id(),
+            job.submittedAt(),
+            kept.getEpoch(),
+            kept.getRank(),
+            kept.getStep(),
+            kept.getPart(),
+            kept.getParts(),
+            kept.getSavedAtMillis(),
+            kept.getBytes()
+        };
+        String id = HexFormat.of().formatHex(kept.getId().toByteArray());
+        return AccessBook.signed(
+                views.access().signingKey().orElse(ownKey),
+                "checkpoint " + id + Arrays.toString(numbers));
     }
 }

@@ -9,7 +9,6 @@ import io.stoker.protocol.proto.StoreTraffic;
 import io.stoker.server.shell.CheckpointCopies.Resume;
 import io.stoker.server.shell.CheckpointCopies.Shelf;
 import io.stoker.server.shell.CheckpointCopies.Wanted;
-import io.stoker.server.shell.CheckpointOrigins.Credit;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -48,7 +47,7 @@ class CheckpointCopiesTest {
     }
 
     private void keeps(Shelf shelf, List<KeptCheckpoint> kept) {
-        copies.set(shelf, kept, _ -> Credit.VOUCHED);
+        copies.set(shelf, kept, List.of());
     }
 
     private List<String> resume(long epoch) {
@@ -177,11 +176,8 @@ class CheckpointCopiesTest {
     }
 
     @Test
-    void hearsayGivesWayToWhatTheJobsOwnNodeSaidEvenWhenThatIsGone() {
-        KeptCheckpoint forged = saved(1, 999).toBuilder().setStep(100).build();
-        copies.set(N3, List.of(saved(1, 100), forged), _ -> Credit.HEARSAY);
-        keeps(N1, List.of(saved(1, 100)));
-        copies.remove(N1.nodeId());
+    void whatIsDoubtedIsNotGoneOnFrom() {
+        copies.set(N3, List.of(saved(1, 100)), List.of(saved(1, 200)));
 
         assertThat(resume(2)).containsExactly("1/100/0 at [n3:1]");
     }
