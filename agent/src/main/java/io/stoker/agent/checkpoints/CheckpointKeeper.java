@@ -82,6 +82,10 @@ public final class CheckpointKeeper implements AutoCloseable {
     private final Executor restorers =
             task -> Thread.ofPlatform().daemon().name("stoker-restore").start(task);
     private final Peers peers;
+
+    /// Keeps an older list of what is here from overtaking a newer one.
+    private final Object telling = new Object();
+
     private final Map<Long, Return> returns = new ConcurrentHashMap<>();
     private volatile Optional<PeerServer> server = Optional.empty();
 
@@ -213,11 +217,13 @@ public final class CheckpointKeeper implements AutoCloseable {
     /// Says what is here, and what soon will be.
     private void tell() {
         server.ifPresent(listening -> {
-            CheckpointsKept.Builder all =
-                    CheckpointsKept.newBuilder().setEndpoint(listening.endpoint());
-            store.wanted().forEach(kept -> all.addKept(wire(kept)));
-            queue.all().forEach(saved -> all.addKept(wire(saved.origin())));
-            controller.accept(all.setTraffic(traffic()).build());
+            synchronized (telling) {
+                CheckpointsKept.Builder all =
+                        CheckpointsKept.newBuilder().setEndpoint(listening.endpoint());
+                store.wanted().forEach(kept -> all.addKept(wire(kept)));
+                queue.all().forEach(saved -> all.addKept(wire(saved.origin())));
+                controller.accept(all.setTraffic(traffic()).build());
+            }
         });
     }
 

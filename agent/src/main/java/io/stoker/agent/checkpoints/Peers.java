@@ -56,6 +56,11 @@ final class Peers {
 
     /// {@return whether it is new here. A checkpoint serves without it, and it is sent again}
     private boolean keepSignature(Kept kept, CheckpointPlaces signed) {
+        // A node may have passed this checkpoint off as that of a job of its own, to spoil its
+        // signature.
+        if (kept.origin().jobId() != signed.getCheckpoint().getJobId()) {
+            return false;
+        }
         try {
             return store.keepSignature(kept, signed.getCheckpoint().getSignature());
         } catch (IOException later) {

@@ -37,12 +37,19 @@ final class AdminToken {
         }
     }
 
-    /// Makes the cluster's signing key where there is none yet, if this controller leads.
+    /// Makes the cluster's signing key where there is none yet: now if this controller leads, else
+    /// when it does.
     static void ensureKey(LiveShell shell) throws IOException {
+        byte[] key = new byte[32];
+        new SecureRandom().nextBytes(key);
+        LongFunction<Command> set = at -> new Command.SetSigningKey(at, new SigningKey(hex(key)));
+        shell.tellOfLead(leads -> {
+            if (leads && shell.views().access().signingKey().isEmpty()) {
+                shell.propose(set);
+            }
+        });
         if (shell.views().access().signingKey().isEmpty()) {
-            byte[] key = new byte[32];
-            new SecureRandom().nextBytes(key);
-            ask(shell, at -> new Command.SetSigningKey(at, new SigningKey(hex(key))));
+            ask(shell, set);
         }
     }
 

@@ -136,7 +136,7 @@ final class Front {
                     }
                     // The leader looks at the token again: nothing that is passed on says who was
                     // let in here.
-                    return relay.answer(known, route, () -> handled(known, route));
+                    return relay.answer(known, route, own -> handled(own, route));
                 });
     }
 

@@ -19,11 +19,13 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.function.Supplier;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
 import javax.net.ssl.SSLContext;
 
 /// Lets each request be answered by the controller that can: this one, or the leader, to whom it is
@@ -71,6 +73,19 @@ final class Relay implements AutoCloseable {
     private final LeaderLookout lookout;
     private final HttpClient client;
     private final String scheme;
+    private final String keyPrefix = "relay-" + UUID.randomUUID() + "-";
+    private final AtomicLong keysMade = new AtomicLong();
+
+    /// What came of a request that was passed on.
+    private sealed interface Passed {
+        record Answered(Reply reply) implements Passed {}
+
+        /// It did not arrive, or at a controller that does not lead.
+        record NotDone() implements Passed {}
+
+        /// It may have been done, and may be asked for again.
+        record Unanswered() implements Passed {}
+    }
 
     /// @param tls how other controllers are called; absent where they speak plainly
     Relay(Controller controller, Optional<SSLContext> tls) {
@@ -92,16 +107,17 @@ final class Relay implements AutoCloseable {
     /// {@return the answer of whoever can give it}
     ///
     /// @param here asks this controller
-    Reply answer(Request request, Route route, Supplier<Reply> here) {
+    Reply answer(Request request, Route route, Function<Request, Reply> here) {
         if (route.access() == Route.Access.EVERYBODY && route.source() != Route.Source.LEADER) {
-            return here.get();
+            return here.apply(request);
         }
         boolean consistent =
                 request.query().flag("consistent")
                         || request.header(CONSISTENT).filter("true"::equals).isPresent();
         return switch (route.source()) {
-            case SELF -> here.get();
-            case VIEWS -> consistent ? byLeader(request, route, true, here) : marked(here.get());
+            case SELF -> here.apply(request);
+            case VIEWS ->
+                    consistent ? byLeader(request, route, true, here) : marked(here.apply(request));
             case LEADER -> byLeader(request, route, consistent, here);
         };
     }
@@ -114,34 +130,43 @@ final class Relay implements AutoCloseable {
                 .with("Stoker-Age-Millis", Long.toString(controller.members().heardMillis()));
     }
 
-    private Reply byLeader(Request request, Route route, boolean consistent, Supplier<Reply> here) {
+    private Reply byLeader(
+            Request request, Route route, boolean consistent, Function<Request, Reply> here) {
         long until = now() + LEADER_MILLIS;
         Request sent = route.submits() ? keyed(request) : request;
         boolean repeatable =
                 route.submits() || List.of("GET", "HEAD", "PUT").contains(request.method());
+        boolean maybeDone = false;
         do {
             switch (lookout.await(until - now())) {
                 case LeaderLookout.Here() -> {
                     if (!consistent || upToDate(until - now())) {
+                        // The last leader may have taken it, under the key that it was given here.
+                        Request own = maybeDone ? sent : request;
                         try {
-                            return here.get();
+                            return here.apply(own);
                         } catch (ProblemException lost) {
-                            if (!mayAskAgain(lost, request, route)) {
+                            if (!mayAskAgain(lost, own, route)) {
                                 throw lost;
                             }
+                            maybeDone |= lost.problem().code() == ProblemCode.UNCERTAIN;
                         }
                     }
                 }
                 case LeaderLookout.There(JournalMember leader) -> {
                     if (request.header(RELAYED).isPresent()) {
-                        throw new ProblemException(
-                                Problem.of(
-                                        ProblemCode.NOT_LEADER,
-                                        "this controller does not lead any more"));
+                        throw givenUp(
+                                request,
+                                maybeDone,
+                                ProblemCode.NOT_LEADER,
+                                "this controller does not lead any more");
                     }
-                    Optional<Reply> reply = passOn(sent, leader, repeatable, until);
-                    if (reply.isPresent()) {
-                        return reply.get();
+                    switch (passOn(sent, leader, repeatable, until)) {
+                        case Passed.Answered(Reply reply) -> {
+                            return reply;
+                        }
+                        case Passed.Unanswered() -> maybeDone = true;
+                        case Passed.NotDone() -> {}
                     }
                 }
                 case LeaderLookout.Nobody() -> {
@@ -150,11 +175,22 @@ final class Relay implements AutoCloseable {
             }
             pause();
         } while (now() < until);
-        throw new ProblemException(
-                Problem.of(
-                        ProblemCode.NO_LEADER,
-                        "no controller led for %d s: a majority of them must run and reach each other"
-                                .formatted(LEADER_MILLIS / 1_000)));
+        throw givenUp(
+                request,
+                maybeDone,
+                ProblemCode.NO_LEADER,
+                "no controller led for %d s: a majority of them must run and reach each other"
+                        .formatted(LEADER_MILLIS / 1_000));
+    }
+
+    /// @param notDone a code that tells callers that they may simply ask again
+    private static ProblemException givenUp(
+            Request request, boolean maybeDone, ProblemCode notDone, String why) {
+        return new ProblemException(
+                maybeDone && request.changes()
+                        ? Problem.of(
+                                ProblemCode.UNCERTAIN, "the last leader may have done this; " + why)
+                        : Problem.of(notDone, why));
     }
 
     /// {@return whether the new leader may do it: nothing was done here, or doing it twice does no
@@ -168,10 +204,11 @@ final class Relay implements AutoCloseable {
     }
 
     /// A submission that is repeated must stay one job, whether its caller thought of that or not.
-    private static Request keyed(Request request) {
+    /// The request's id would not do: callers may give one to many requests.
+    private Request keyed(Request request) {
         return request.header(KEY).isPresent()
                 ? request
-                : request.withHeader(KEY, "relay-" + request.id());
+                : request.withHeader(KEY, keyPrefix + keysMade.incrementAndGet());
     }
 
     private boolean upToDate(long mostMillis) {
@@ -186,9 +223,8 @@ final class Relay implements AutoCloseable {
         }
     }
 
-    /// {@return the leader's answer; empty when it was not done, or may be asked for again}
-    private Optional<Reply> passOn(
-            Request request, JournalMember leader, boolean repeatable, long until) {
+    /// @throws ProblemException when it may have been done, and must not be asked for again
+    private Passed passOn(Request request, JournalMember leader, boolean repeatable, long until) {
         CompletableFuture<HttpResponse<InputStream>> answer =
                 client.sendAsync(outgoing(request, leader), Relay::body);
         long patience = now() + ANSWER_MILLIS;
@@ -199,7 +235,7 @@ final class Relay implements AutoCloseable {
                 boolean replaced = !lookout.now().equals(new LeaderLookout.There(leader));
                 if (replaced && repeatable) {
                     answer.cancel(true);
-                    return Optional.empty();
+                    return new Passed.Unanswered();
                 }
                 if (now() > (replaced ? until : patience)) {
                     answer.cancel(true);
@@ -208,10 +244,11 @@ final class Relay implements AutoCloseable {
             } catch (ExecutionException | IOException broken) {
                 lookout.unreachable(leader);
                 Throwable why = broken.getCause() == null ? broken : broken.getCause();
-                if (repeatable
-                        || why instanceof ConnectException
-                        || why instanceof HttpConnectTimeoutException) {
-                    return Optional.empty();
+                if (why instanceof ConnectException || why instanceof HttpConnectTimeoutException) {
+                    return new Passed.NotDone();
+                }
+                if (repeatable) {
+                    return new Passed.Unanswered();
                 }
                 throw uncertain(leader);
             } catch (InterruptedException stopping) {
@@ -257,7 +294,7 @@ final class Relay implements AutoCloseable {
         return out.build();
     }
 
-    private Optional<Reply> reply(HttpResponse<InputStream> answer, JournalMember leader)
+    private Passed reply(HttpResponse<InputStream> answer, JournalMember leader)
             throws IOException {
         Map<String, String> headers = new LinkedHashMap<>();
         answer.headers()
@@ -269,7 +306,7 @@ final class Relay implements AutoCloseable {
                 });
         String type = answer.headers().firstValue("content-type").orElse("");
         if (type.startsWith(EVENTS)) {
-            return Optional.of(
+            return new Passed.Answered(
                     new Reply.Live(
                             answer.statusCode(),
                             type,
@@ -285,8 +322,8 @@ final class Relay implements AutoCloseable {
                         && new String(body, StandardCharsets.UTF_8)
                                 .contains("\"" + ProblemCode.NOT_LEADER.code() + "\"");
         return notDone
-                ? Optional.empty()
-                : Optional.of(new Reply.Full(answer.statusCode(), type, body, headers));
+                ? new Passed.NotDone()
+                : new Passed.Answered(new Reply.Full(answer.statusCode(), type, body, headers));
     }
 
     private void passOnStream(InputStream in, OutputStream out, JournalMember leader)

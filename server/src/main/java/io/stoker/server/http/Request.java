@@ -145,7 +145,7 @@ public final class Request {
     Request withHeader(String name, String value) {
         Function<String, Optional<String>> more =
                 asked -> asked.equals(name) ? Optional.of(value) : headers.apply(asked);
-        return new Request(method, path, query, more, body, id, pathValues);
+        return new Request(method, path, query, more, body, id, pathValues, caller);
     }
 
     /// {@return path and query as they are sent}

@@ -40,9 +40,8 @@ final class WorkflowRoutes {
         if (request.query().flag("dryRun")) {
             return Reply.json(shape(workflow, List.of()).put("dryRun", true));
         }
-        Asking.Done done =
-                asking.ask(at ->
-                        new Command.SubmitWorkflow(at, workflow, IdempotencyKeys.of(request)));
+        var key = IdempotencyKeys.of(request);
+        Asking.Done done = asking.ask(at -> new Command.SubmitWorkflow(at, workflow, key));
         Reply.Full reply =
                 Reply.json(
                         done.replayed() ? 200 : 201,

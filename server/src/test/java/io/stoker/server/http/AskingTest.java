@@ -53,4 +53,20 @@ class AskingTest {
                         ProblemException.class,
                         told -> assertThat(told.problem().code()).isEqualTo(ProblemCode.UNCERTAIN));
     }
+
+    @Test
+    void aWorkflowsKeyThatIsTooLongIsTheCallersMistake() {
+        try (TestServer server = new TestServer()) {
+            var got =
+                    server.post(
+                            "/api/v1/workflows",
+                            "{\"name\":\"w\",\"jobs\":[{\"name\":\"a\",\"run\":\"true\"}]}",
+                            "Idempotency-Key",
+                            "k".repeat(300));
+
+            assertThat(got.json().get("code").asText())
+                    .as(got.body())
+                    .isEqualTo("invalid_parameter");
+        }
+    }
 }

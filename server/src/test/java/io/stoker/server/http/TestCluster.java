@@ -13,6 +13,7 @@ import io.stoker.model.WorkerExit;
 import io.stoker.server.shell.JobProgress;
 import io.stoker.server.shell.JournalPort;
 import io.stoker.server.shell.LiveShell;
+import io.stoker.server.shell.Members;
 import io.stoker.server.shell.NodeLogs;
 import io.stoker.server.shell.ShellConfig;
 import io.stoker.server.shell.WorkerLines;
@@ -30,6 +31,7 @@ import java.util.function.LongFunction;
 public final class TestCluster implements AutoCloseable {
 
     private final LiveShell shell;
+    private volatile Members members = Members.ALONE;
     final Map<String, String> logs = new ConcurrentHashMap<>();
 
     public TestCluster() {
@@ -49,6 +51,16 @@ public final class TestCluster implements AutoCloseable {
             return shell.propose(commandAt).get(10, TimeUnit.SECONDS);
         } catch (Exception failed) {
             throw new AssertionError(failed);
+        }
+    }
+
+    /// Lets this controller lead or follow among these, and waits until it does.
+    void among(Members all, boolean leads) {
+        members = all;
+        shell.leading(leads, 1);
+        shell.image().join();
+        while (shell.views().ready() != leads) {
+            LockSupport.parkNanos(1_000_000);
         }
     }
 
@@ -145,6 +157,11 @@ public final class TestCluster implements AutoCloseable {
             shell.committed(nextIndex, commands, requestIds);
             nextIndex += commands.size();
             return CompletableFuture.completedFuture(null);
+        }
+
+        @Override
+        public Members members() {
+            return members;
         }
 
         @Override
