@@ -53,12 +53,17 @@ public record JournalConfig(
 
     /// When snapshots are taken and files are closed.
     ///
-    /// @param snapshotCommands a snapshot is due after so many commands
+    /// @param snapshotCommands a snapshot is due after so many commands; see
+    ///   [#LEAST_COMMANDS_AN_ENTRY]
     /// @param snapshotBytes a snapshot is due after so many bytes of commands
     /// @param segmentBytes size of one file of the log
     public record Limits(long snapshotCommands, long snapshotBytes, int segmentBytes) {
 
-        /// Replay after a crash reads at most this much: about a second of work.
+        /// A smaller entry counts as so many commands: most of its replay is spent on the entry
+        /// itself.
+        static final int LEAST_COMMANDS_AN_ENTRY = 5;
+
+        /// Replay after a crash reads at most this much: a few seconds of work.
         public static final Limits DEFAULT = new Limits(100_000, 32 << 20, 8 << 20);
 
         public Limits {

@@ -399,7 +399,8 @@ final class JournalMachine extends BaseStateMachine {
             first = commands + 1;
             applied = listener.committed(first, batch, proposal.requestIds());
             commands += batch.size();
-            commandsSinceSnapshot += batch.size();
+            commandsSinceSnapshot +=
+                    Math.max(batch.size(), JournalConfig.Limits.LEAST_COMMANDS_AN_ENTRY);
             bytesSinceSnapshot += entry.getSerializedSize();
             handedOver = TermIndex.valueOf(entry);
             updateLastAppliedTermIndex(handedOver);

@@ -7,8 +7,9 @@ import org.apache.ratis.util.LifeCycle;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Ends a lead that does more harm than good: without a majority, over a disk that stands still, or
-/// over one that failed. Notices as well when Ratis stopped by itself.
+/// Ends a lead that does more harm than good: without a majority, with a long log still to apply,
+/// over a disk that stands still, or over one that failed. Notices as well when Ratis stopped by
+/// itself.
 ///
 /// Ratis looks for the majority only when nothing else happens: a leader that is cut off and asked
 /// to write all the time would keep its lead for ever.
@@ -28,6 +29,9 @@ final class LeadWatch implements AutoCloseable {
     /// A write that takes longer comes from a disk that is about to fail, or from a frozen one.
     private static final long SLOW_DISK_MILLIS = 2_000;
 
+    /// Where all have just started, the lead goes round at this pace until one is done.
+    private static final long PASS_AGAIN_NANOS = 1_000_000_000L;
+
     /// Upgrades take minutes.
     private static final int LOOKS_BETWEEN_LEVELS = 20;
 
@@ -42,6 +46,7 @@ final class LeadWatch implements AutoCloseable {
     private volatile boolean stopping;
 
     // Of the watching thread alone.
+    private long passedAt = System.nanoTime() - PASS_AGAIN_NANOS;
     private long lastFlushed = -1;
     private long flushedAt = System.nanoTime();
 
@@ -79,6 +84,9 @@ final class LeadWatch implements AutoCloseable {
                 membership.leave();
                 return;
             }
+            if (electedTooEarly()) {
+                passOn();
+            }
             if (diskStandsStill()) {
                 giveAway();
             }
@@ -95,6 +103,25 @@ final class LeadWatch implements AutoCloseable {
             } catch (InterruptedException closed) {
                 return;
             }
+        }
+    }
+
+    /// Raft elects by what is in a log, not by what was applied of it. Nobody takes jobs or renews
+    /// leases until this member is through, while another could at once.
+    private boolean electedTooEarly() {
+        return division.getInfo().isLeader()
+                && !division.getInfo().isLeaderReady()
+                && membership.replaying()
+                // Where all have just started, none can apply its log before one has committed it.
+                && division.getRaftLog().getLastCommittedIndex()
+                        >= division.getRaftLog().getFlushIndex()
+                && System.nanoTime() - passedAt > PASS_AGAIN_NANOS;
+    }
+
+    private void passOn() {
+        if (membership.successor().filter(next -> loss.callToStand(next.getId())).isPresent()) {
+            passedAt = System.nanoTime();
+            LOG.info("This controller is still applying its journal; another one shall lead");
         }
     }
 

@@ -267,12 +267,33 @@ final class LeaderLoss extends ServerTransportFilter implements GrpcServices.Cus
 
     /// Tells the own server what a leader that hands over would tell it.
     private void stand(RaftServer.Division own, RaftPeerId leader) throws IOException {
-        Objects.requireNonNull(server)
-                .startLeaderElection(
-                        StartLeaderElectionRequestProto.newBuilder()
-                                .setServerRequest(envelope(own, leader, own.getId()))
-                                .setLeaderLastEntry(lastEntry(own).toProto())
-                                .build());
+        Objects.requireNonNull(server).startLeaderElection(call(own, leader, own.getId()));
+    }
+
+    /// Tells a follower to stand. Ratis itself hands over no lead before its leader has applied the
+    /// log.
+    ///
+    /// @return whether it does; not while it lacks entries
+    boolean callToStand(RaftPeerId follower) {
+        RaftServer.Division own = Objects.requireNonNull(division);
+        try {
+            return Objects.requireNonNull(server)
+                    .getServerRpc()
+                    .startLeaderElection(call(own, own.getId(), follower))
+                    .getServerReply()
+                    .getSuccess();
+        } catch (IOException | RuntimeException silent) {
+            LOG.debug("A follower was not told to stand", silent);
+            return false;
+        }
+    }
+
+    private static StartLeaderElectionRequestProto call(
+            RaftServer.Division own, RaftPeerId leader, RaftPeerId follower) {
+        return StartLeaderElectionRequestProto.newBuilder()
+                .setServerRequest(envelope(own, leader, follower))
+                .setLeaderLastEntry(lastEntry(own).toProto())
+                .build();
     }
 
     private static RaftRpcRequestProto envelope(

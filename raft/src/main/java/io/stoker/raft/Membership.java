@@ -49,6 +49,10 @@ public final class Membership {
     private static final int MOST = 7;
 
     private static final long CHANGE_MILLIS = 10_000;
+
+    /// A process that has just started applies as many in about the time of an election.
+    static final int REPLAYING_FROM_ENTRIES = 1_000;
+
     private static final Logger LOG = LoggerFactory.getLogger(Membership.class);
 
     private final Seat seat;
@@ -251,14 +255,7 @@ public final class Membership {
         if (!division.getInfo().isLeader()) {
             return true;
         }
-        Optional<JournalStatus.Seen> next =
-                status().members().stream()
-                        .filter(seen -> !seen.member().name().equals(self.name()))
-                        .filter(seen ->
-                                seen.silentMillis().orElse(Long.MAX_VALUE)
-                                        < RatisSettings.ELECTION_MILLIS_MAX)
-                        .max(Comparator.comparingLong(JournalStatus.Seen::committed));
-        Optional<RaftPeer> peer = next.flatMap(seen -> find(seen.member().name()));
+        Optional<RaftPeer> peer = successor();
         if (peer.isEmpty()) {
             return false;
         }
@@ -272,6 +269,28 @@ public final class Membership {
             LOG.info("The lead was not handed over: {}", without.toString());
         }
         return false;
+    }
+
+    /// {@return of the others that answer this leader, the one that is furthest; among equals the
+    /// lead goes round by name}
+    Optional<RaftPeer> successor() {
+        return status().members().stream()
+                .filter(seen -> !seen.member().name().equals(self.name()))
+                .filter(seen ->
+                        seen.silentMillis().orElse(Long.MAX_VALUE)
+                                < RatisSettings.ELECTION_MILLIS_MAX)
+                .max(
+                        Comparator.comparingLong(JournalStatus.Seen::committed)
+                                .thenComparing(
+                                        seen -> seen.member().name().compareTo(self.name()) > 0))
+                .flatMap(seen -> find(seen.member().name()));
+    }
+
+    /// {@return whether this member has much in its log that it has not applied yet, as after a
+    /// start}
+    public boolean replaying() {
+        return division.getRaftLog().getFlushIndex() - division.getInfo().getLastAppliedIndex()
+                > REPLAYING_FROM_ENTRIES;
     }
 
     /// Gives up the lead to nobody in particular.

@@ -8,13 +8,16 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.SimpleFileVisitor;
 import java.nio.file.attribute.BasicFileAttributes;
+import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Members that lack more than the others still have in their logs.
+/// Members that lack more than the others still have in their logs, or have much to apply.
 @Timeout(180)
 class LaggardTest {
 
@@ -93,5 +96,38 @@ class LaggardTest {
                         return FileVisitResult.CONTINUE;
                     }
                 });
+    }
+
+    @Test
+    void passesOnALeadThatItGotBeforeItHasAppliedItsLog() throws Exception {
+        try (SeveralMembers cluster =
+                SeveralMembers.three(directory, JournalConfig.Limits.DEFAULT)) {
+            SeveralMembers.Member first = cluster.leader();
+            List<String> others =
+                    Stream.of("a", "b", "c")
+                            .filter(name -> !name.equals(first.who().name()))
+                            .toList();
+            cluster.stop(others.getFirst());
+            SeveralMembers.Member slow = cluster.get(others.getLast());
+            int entries = Membership.REPLAYING_FROM_ENTRIES + 10;
+            // It applies nothing while its listener is held.
+            synchronized (slow.recorder()) {
+                CompletableFuture<Long> last = CompletableFuture.completedFuture(0L);
+                for (int job = 1; job <= entries; job++) {
+                    last = first.journal().append(List.of(Recorder.command(job)), new long[1]);
+                }
+                last.join();
+                assertThat(slow.journal().membership().replaying()).isTrue();
+                long term = first.recorder().terms().getLast();
+
+                first.journal().membership().handOver(10_000);
+
+                SeveralMembers.await(() ->
+                        Optional.of(first.recorder().terms().getLast()).filter(led -> led > term));
+                cluster.append(entries + 1, entries + 1);
+            }
+            cluster.awaitJobs(entries + 1, slow.who().name());
+            assertThat(slow.journal().membership().replaying()).isFalse();
+        }
     }
 }

@@ -66,7 +66,7 @@ final class ClusterRoutes {
                 Route.get(
                                 "/readyz",
                                 "health",
-                                "200 when this controller leads, or knows who does",
+                                "200 when this controller leads, or knows who does and has applied its journal",
                                 request -> ready())
                         .open(),
                 Route.get("/version", "health", "Version of the program", request -> version())
@@ -79,7 +79,8 @@ final class ClusterRoutes {
 
     private Reply ready() {
         boolean leads = views.ready();
-        boolean ready = !(asking.controller().lookout().now() instanceof LeaderLookout.Nobody);
+        boolean led = !(asking.controller().lookout().now() instanceof LeaderLookout.Nobody);
+        boolean ready = leads || led && !asking.controller().members().replaying();
         ObjectNode node =
                 Json.object()
                         .put("status", ready ? "ready" : "not ready")

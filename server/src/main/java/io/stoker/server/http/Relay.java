@@ -117,9 +117,17 @@ final class Relay implements AutoCloseable {
         return switch (route.source()) {
             case SELF -> here.apply(request);
             case VIEWS ->
-                    consistent ? byLeader(request, route, true, here) : marked(here.apply(request));
+                    consistent || outdated()
+                            ? byLeader(request, route, consistent, here)
+                            : marked(here.apply(request));
             case LEADER -> byLeader(request, route, consistent, here);
         };
+    }
+
+    /// {@return whether views are far older than the leader's last word, by which their age is
+    /// told}
+    private boolean outdated() {
+        return controller.members().replaying() && lookout.now() instanceof LeaderLookout.There;
     }
 
     private Reply marked(Reply reply) {

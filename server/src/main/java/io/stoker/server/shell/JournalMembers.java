@@ -32,6 +32,11 @@ record JournalMembers(
     }
 
     @Override
+    public boolean replaying() {
+        return membership.replaying();
+    }
+
+    @Override
     public long heardMillis() {
         return membership.heardMillis();
     }

@@ -30,6 +30,12 @@ public interface Members {
     /// what its views show; 0 for the leader itself}
     long heardMillis();
 
+    /// {@return whether this controller has much of its journal still to apply, as after a start:
+    /// its views may be of any age}
+    default boolean replaying() {
+        return false;
+    }
+
     /// Lets another controller in; only the leader can.
     ///
     /// @param formerSeat where it sat before, when its directory is not empty

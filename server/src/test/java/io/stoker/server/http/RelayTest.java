@@ -34,7 +34,7 @@ class RelayTest {
     void follow() throws IOException {
         leader = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
         leader.setSoTimeout(20_000);
-        server.cluster.among(new LedFrom(leader.getLocalPort()), false);
+        server.cluster.among(new LedFrom(leader.getLocalPort(), false), false);
     }
 
     @AfterEach
@@ -100,8 +100,25 @@ class RelayTest {
         }
     }
 
+    @Test
+    void aFollowerThatStillAppliesItsJournalIsNotReadyAndLeavesReadsToTheLeader()
+            throws IOException {
+        assertThat(server.get("/readyz").status()).isEqualTo(200);
+        server.cluster.among(new LedFrom(leader.getLocalPort(), true), false);
+
+        assertThat(server.get("/readyz").status()).isEqualTo(503);
+        Thread.startVirtualThread(() -> server.get(JOBS));
+        try (Socket call = leader.accept()) {
+            assertThat(call.getInputStream().readNBytes(16))
+                    .asString(StandardCharsets.US_ASCII)
+                    .isEqualTo("GET " + JOBS);
+        } finally {
+            server.cluster.among(Members.ALONE, true);
+        }
+    }
+
     /// Another controller leads, whose API is on this port.
-    private record LedFrom(int port) implements Members {
+    private record LedFrom(int port, boolean replaying) implements Members {
         @Override
         public Optional<JournalMember> leader() {
             return Optional.of(new JournalMember("other", "127.0.0.1:1", "127.0.0.1:" + port, ""));
