@@ -299,6 +299,8 @@ class LaunchersIT {
                         name: first
                         launcher: batch
                         run: |
+                          # The other node may not have told of its start yet.
+                          while squeue -h -j $SLURM_JOB_ID -o %T | grep -q CONFIGURING; do sleep 0.1; done
                           squeue -h -j $SLURM_JOB_ID -o "%j %T %D"
                           scontrol -o show job $SLURM_JOB_ID | grep -o "JobState=[A-Z]*"
                           next=$(sbatch --parsable -d afterok:$SLURM_JOB_ID next.sh "it's on")
