@@ -59,8 +59,7 @@ public record JournalConfig(
     /// @param segmentBytes size of one file of the log
     public record Limits(long snapshotCommands, long snapshotBytes, int segmentBytes) {
 
-        /// A smaller entry counts as so many commands: most of its replay is spent on the entry
-        /// itself.
+        /// A smaller entry counts as so many commands: each entry costs time to replay.
         static final int LEAST_COMMANDS_AN_ENTRY = 5;
 
         /// Replay after a crash reads at most this much: a few seconds of work.
