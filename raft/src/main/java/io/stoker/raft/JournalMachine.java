@@ -252,13 +252,15 @@ final class JournalMachine extends BaseStateMachine {
         follow();
     }
 
-    /// Answers what [CommonLevel] and [ClockPoll] ask.
+    /// Answers what [CommonLevel], [ClockPoll] and [Succession] ask.
     @Override
     public CompletableFuture<Message> query(Message question) {
         String answer =
-                question.getContent().toStringUtf8().equals(ClockPoll.WORD)
-                        ? ClockPoll.WORD + System.currentTimeMillis()
-                        : String.valueOf(understands);
+                switch (question.getContent().toStringUtf8()) {
+                    case ClockPoll.WORD -> ClockPoll.WORD + System.currentTimeMillis();
+                    case Succession.WORD -> Succession.WORD + getLastAppliedTermIndex().getIndex();
+                    default -> String.valueOf(understands);
+                };
         return CompletableFuture.completedFuture(Message.valueOf(answer));
     }
 

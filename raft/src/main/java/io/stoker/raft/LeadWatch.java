@@ -1,7 +1,9 @@
 package io.stoker.raft;
 
 import java.io.IOException;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.util.LifeCycle;
 import org.slf4j.Logger;
@@ -29,7 +31,7 @@ final class LeadWatch implements AutoCloseable {
     /// A write that takes longer comes from a disk that is about to fail, or from a frozen one.
     private static final long SLOW_DISK_MILLIS = 2_000;
 
-    /// Where all have just started, the lead goes round at this pace until one is done.
+    /// Where all have just started, the leader asks at this pace whether another is done before it.
     private static final long PASS_AGAIN_NANOS = 1_000_000_000L;
 
     /// Upgrades take minutes.
@@ -42,6 +44,7 @@ final class LeadWatch implements AutoCloseable {
     private final JournalMachine machine;
     private final CommonLevel levels;
     private final LeaderLoss loss;
+    private final Succession succession;
     private final Thread thread;
     private volatile boolean stopping;
 
@@ -55,9 +58,11 @@ final class LeadWatch implements AutoCloseable {
             RaftServer.Division division,
             JournalMachine machine,
             CommonLevel levels,
-            LeaderLoss loss) {
+            LeaderLoss loss,
+            Succession succession) {
         this.loss = loss;
         this.levels = levels;
+        this.succession = succession;
         this.membership = membership;
         this.division = division;
         this.machine = machine;
@@ -119,7 +124,11 @@ final class LeadWatch implements AutoCloseable {
     }
 
     private void passOn() {
-        if (membership.successor().filter(next -> loss.callToStand(next.getId())).isPresent()) {
+        long nearlyAll = division.getRaftLog().getFlushIndex() - Membership.REPLAYING_FROM_ENTRIES;
+        Optional<RaftPeer> next = succession.firstThrough(membership.successors(), nearlyAll);
+        if (next.isEmpty()) {
+            passedAt = System.nanoTime();
+        } else if (loss.callToStand(next.get().getId())) {
             passedAt = System.nanoTime();
             LOG.info("This controller is still applying its journal; another one shall lead");
         }

@@ -255,7 +255,7 @@ public final class Membership {
         if (!division.getInfo().isLeader()) {
             return true;
         }
-        Optional<RaftPeer> peer = successor();
+        Optional<RaftPeer> peer = successors().stream().findFirst();
         if (peer.isEmpty()) {
             return false;
         }
@@ -271,19 +271,21 @@ public final class Membership {
         return false;
     }
 
-    /// {@return of the others that answer this leader, the one that is furthest; among equals the
-    /// lead goes round by name}
-    Optional<RaftPeer> successor() {
+    /// {@return the others that answer this leader, the one that is furthest first; among equals
+    /// the lead goes round by name}
+    List<RaftPeer> successors() {
         return status().members().stream()
                 .filter(seen -> !seen.member().name().equals(self.name()))
                 .filter(seen ->
                         seen.silentMillis().orElse(Long.MAX_VALUE)
                                 < RatisSettings.ELECTION_MILLIS_MAX)
-                .max(
+                .sorted(
                         Comparator.comparingLong(JournalStatus.Seen::committed)
                                 .thenComparing(
-                                        seen -> seen.member().name().compareTo(self.name()) > 0))
-                .flatMap(seen -> find(seen.member().name()));
+                                        seen -> seen.member().name().compareTo(self.name()) > 0)
+                                .reversed())
+                .flatMap(seen -> find(seen.member().name()).stream())
+                .toList();
     }
 
     /// {@return whether this member has much in its log that it has not applied yet, as after a

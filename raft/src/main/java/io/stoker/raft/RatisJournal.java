@@ -59,6 +59,7 @@ public final class RatisJournal implements AutoCloseable {
     private final Membership membership;
     private final LeadWatch watch;
     private final ClockPoll clocks;
+    private final Succession succession;
     private final LeadConfirmation confirmation;
     private final RaftServer.Division division;
 
@@ -91,7 +92,8 @@ public final class RatisJournal implements AutoCloseable {
                         RatisSettings.parameters(
                                 config, GrpcServices.Customizer.getDefaultInstance()));
         this.clocks = new ClockPoll(division, levels::client);
-        this.watch = new LeadWatch(membership, division, machine, levels, loss);
+        this.succession = new Succession(levels::client);
+        this.watch = new LeadWatch(membership, division, machine, levels, loss, succession);
         watch.start();
     }
 
@@ -352,6 +354,11 @@ public final class RatisJournal implements AutoCloseable {
     /// {@return who belongs to the journal, and how that is changed}
     public Membership membership() {
         return membership;
+    }
+
+    /// {@return who asks followers whether they could lead at once}
+    Succession succession() {
+        return succession;
     }
 
     /// {@return completes when this member belongs to the group; never for one whose admission was

@@ -13,6 +13,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.apache.ratis.protocol.RaftPeer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -128,6 +129,29 @@ class LaggardTest {
             }
             cluster.awaitJobs(entries + 1, slow.who().name());
             assertThat(slow.journal().membership().replaying()).isFalse();
+        }
+    }
+
+    @Test
+    void theLeadIsOfferedOnlyToWhoHasAppliedTheLog() throws Exception {
+        try (SeveralMembers cluster =
+                SeveralMembers.three(directory, JournalConfig.Limits.DEFAULT)) {
+            RatisJournal leader = cluster.leader().journal();
+            List<RaftPeer> followers = leader.membership().successors();
+            String first = Seat.name(followers.getFirst().getId().toString());
+            Succession succession = leader.succession();
+            synchronized (cluster.get(first).recorder()) {
+                cluster.append(1, 1);
+                long entry =
+                        leader.membership().status().members().stream()
+                                .mapToLong(JournalStatus.Seen::committed)
+                                .max()
+                                .orElseThrow();
+
+                assertThat(SeveralMembers.await(() -> succession.firstThrough(followers, entry)))
+                        .isEqualTo(followers.getLast());
+                assertThat(succession.firstThrough(followers, entry + 1)).isEmpty();
+            }
         }
     }
 }
