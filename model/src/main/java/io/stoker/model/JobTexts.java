@@ -3,6 +3,7 @@ package io.stoker.model;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.UnaryOperator;
 
 /// The texts in which the jobs of a sweep differ, as one list: the name, the external id if there
@@ -16,8 +17,16 @@ public final class JobTexts {
     /// {@return the texts of a job, in a new list}
     public static List<String> of(JobSpec job) {
         List<String> texts = new ArrayList<>();
+        addTo(texts, job);
+        return texts;
+    }
+
+    /// Adds the texts of a job to a list.
+    public static void addTo(List<String> texts, JobSpec job) {
         texts.add(job.name());
-        job.externalId().ifPresent(texts::add);
+        if (job.externalId().isPresent()) {
+            texts.add(job.externalId().get());
+        }
         switch (job.workload()) {
             case Workload.Exec exec -> texts.addAll(exec.argv());
             case Workload.Script script -> {
@@ -28,7 +37,91 @@ public final class JobTexts {
         }
         Texts.addValues(job.environment(), texts);
         Texts.addValues(job.labels(), texts);
-        return texts;
+    }
+
+    /// {@return whether two jobs differ in their texts at most}
+    public static boolean alike(JobSpec job, JobSpec other) {
+        // As a pattern, so that a new part of jobs does not compile until it is compared here.
+        return other
+                        instanceof
+                        JobSpec(
+                                _,
+                                var kind,
+                                var realm,
+                                var queue,
+                                var user,
+                                var priority,
+                                var workers,
+                                var worker,
+                                var workload,
+                                var environment,
+                                var workingDirectory,
+                                var time,
+                                var retries,
+                                var stop,
+                                var held,
+                                var labels,
+                                var externalId,
+                                var roles,
+                                var topology,
+                                var elastic,
+                                var checkpoint,
+                                var preemption,
+                                var array,
+                                var dependencies,
+                                var task,
+                                var reservation,
+                                var launch,
+                                var failures,
+                                var inputs,
+                                var output,
+                                var logs,
+                                var results)
+                && kind == job.kind()
+                && realm == job.realm()
+                && Objects.equals(queue, job.queue())
+                && Objects.equals(user, job.user())
+                && priority == job.priority()
+                && workers == job.workers()
+                && Objects.equals(worker, job.worker())
+                && alike(workload, job.workload())
+                && Texts.sameNames(environment, job.environment())
+                && Objects.equals(workingDirectory, job.workingDirectory())
+                && Objects.equals(time, job.time())
+                && Objects.equals(retries, job.retries())
+                && Objects.equals(stop, job.stop())
+                && held == job.held()
+                && Texts.sameNames(labels, job.labels())
+                && externalId.isPresent() == job.externalId().isPresent()
+                && Objects.equals(roles, job.roles())
+                && Objects.equals(topology, job.topology())
+                && Objects.equals(elastic, job.elastic())
+                && Objects.equals(checkpoint, job.checkpoint())
+                && Objects.equals(preemption, job.preemption())
+                && Objects.equals(array, job.array())
+                && Objects.equals(dependencies, job.dependencies())
+                && Objects.equals(task, job.task())
+                && Objects.equals(reservation, job.reservation())
+                && Objects.equals(launch, job.launch())
+                && Objects.equals(failures, job.failures())
+                && Objects.equals(inputs, job.inputs())
+                && Objects.equals(output, job.output())
+                && Objects.equals(logs, job.logs())
+                && Objects.equals(results, job.results());
+    }
+
+    private static boolean alike(Workload workload, Workload other) {
+        return switch (workload) {
+            case Workload.Exec(var argv) ->
+                    other instanceof Workload.Exec exec && exec.argv().size() == argv.size();
+            case Workload.Script(_, var arguments) ->
+                    other instanceof Workload.Script script
+                            && script.arguments().size() == arguments.size();
+            case Workload.Builtin(var executor, var parameters) ->
+                    other instanceof Workload.Builtin builtin
+                            && builtin.executor().equals(executor)
+                            && Texts.sameNames(builtin.parameters(), parameters);
+        };
     }
 
     /// {@return the same job with other texts}

@@ -61,6 +61,17 @@ final class Texts extends AbstractMap<String, String> implements SortedMap<Strin
         }
     }
 
+    /// {@return whether two maps have the same names}
+    static boolean sameNames(SortedMap<String, String> map, SortedMap<String, String> other) {
+        String[] pairs = ((Texts) from(map)).pairs;
+        String[] others = ((Texts) from(other)).pairs;
+        boolean same = pairs.length == others.length;
+        for (int at = 0; same && at < pairs.length; at += 2) {
+            same = pairs[at].equals(others[at]);
+        }
+        return same;
+    }
+
     /// {@return the same names, each with what `change` makes of its value, asked in name order;
     /// the same map when it hands every value back}
     static SortedMap<String, String> map(

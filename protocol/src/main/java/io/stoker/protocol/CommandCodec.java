@@ -1,6 +1,8 @@
 package io.stoker.protocol;
 
+import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.UnsafeByteOperations;
 import io.stoker.model.Command;
 import io.stoker.model.FeatureLevel;
 import io.stoker.model.NodeSpec;
@@ -88,7 +90,7 @@ public final class CommandCodec {
         }
         BatchRecord batch;
         try {
-            batch = BatchRecord.parseFrom(bytes);
+            batch = parse(bytes);
         } catch (InvalidProtocolBufferException garbage) {
             throw new MalformedException(
                     "batch", "expected a journal entry, found " + reason(garbage), garbage);
@@ -112,6 +114,13 @@ public final class CommandCodec {
             }
         }
         return commands;
+    }
+
+    /// Texts point into the bytes until they become strings, which saves a copy of each.
+    private static BatchRecord parse(ByteBuffer bytes) throws InvalidProtocolBufferException {
+        CodedInputStream in = UnsafeByteOperations.unsafeWrap(bytes).newCodedInput();
+        in.enableAliasing(true);
+        return BatchRecord.parser().parseFrom(in);
     }
 
     /// {@return the command in the bytes of [#encode(Command)]}

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.stoker.model.Command;
 import io.stoker.model.JobTexts;
 import io.stoker.protocol.proto.SimilarJobsRecord;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
@@ -19,37 +20,32 @@ final class SimilarJobs {
         var record = SimilarJobsRecord.newBuilder();
         Command.SubmitJob last = first;
         List<String> before = JobTexts.of(first.spec());
+        List<String> texts = new ArrayList<>();
         for (int i = from;
-                i < commands.size() && commands.get(i) instanceof Command.SubmitJob next;
+                i < commands.size()
+                        && commands.get(i) instanceof Command.SubmitJob next
+                        && similar(last, next);
                 i++) {
-            List<String> texts = JobTexts.of(next.spec());
-            if (texts.size() != before.size() || !similar(last, next, texts)) {
-                break;
-            }
+            texts.clear();
+            JobTexts.addTo(texts, next.spec());
             int changes = 0;
             for (int place = 0; place < texts.size(); place++) {
-                if (!texts.get(place).equals(before.get(place))) {
-                    record.addPlaces(place).addTexts(ByteString.copyFromUtf8(texts.get(place)));
+                String text = texts.get(place);
+                if (!text.equals(before.set(place, text))) {
+                    record.addPlaces(place).addTexts(ByteString.copyFromUtf8(text));
                     changes++;
                 }
             }
             record.addLaterMillis(next.at() - last.at()).addChanges(changes);
             next.idempotencyKey().ifPresent(key -> record.addKeys(RecordCodec.encode(key)));
             last = next;
-            before = texts;
         }
         return record.build();
     }
 
-    /// Does what the reader will do, so no field of a job can be overlooked here, nor a later one.
-    private static boolean similar(
-            Command.SubmitJob last, Command.SubmitJob next, List<String> texts) {
-        try {
-            return last.idempotencyKey().isPresent() == next.idempotencyKey().isPresent()
-                    && JobTexts.with(last.spec(), texts).equals(next.spec());
-        } catch (IllegalArgumentException textsOfAnotherKind) {
-            return false;
-        }
+    private static boolean similar(Command.SubmitJob last, Command.SubmitJob next) {
+        return last.idempotencyKey().isPresent() == next.idempotencyKey().isPresent()
+                && JobTexts.alike(last.spec(), next.spec());
     }
 
     /// Adds the submissions that follow `first` to `commands`.

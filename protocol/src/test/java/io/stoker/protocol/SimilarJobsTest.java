@@ -9,12 +9,16 @@ import io.stoker.model.JobSpec;
 import io.stoker.model.JobTexts;
 import io.stoker.model.Workload;
 import io.stoker.protocol.proto.BatchRecord;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.RecordComponent;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -118,6 +122,37 @@ class SimilarJobsTest {
                     .as("seed " + seed)
                     .isEqualTo(batch);
         }
+    }
+
+    @Test
+    void aDifferenceInAnyOnePartOfAJobComesBack() throws Exception {
+        RecordComponent[] parts = JobSpec.class.getRecordComponents();
+        var constructor = JobSpec.class.getConstructors()[0];
+        Set<String> differed = new TreeSet<>();
+        for (int seed = 0; seed < 200; seed++) {
+            RandomCommands random = new RandomCommands(seed);
+            JobSpec job = random.job();
+            JobSpec other = random.job();
+            for (RecordComponent changed : parts) {
+                List<Object> values = new ArrayList<>();
+                for (RecordComponent part : parts) {
+                    values.add(part.getAccessor().invoke(part == changed ? other : job));
+                }
+                JobSpec mixed;
+                try {
+                    mixed = (JobSpec) constructor.newInstance(values.toArray());
+                } catch (InvocationTargetException partsThatDoNotFit) {
+                    continue;
+                }
+                List<Command> batch = List.of(submit(1, job), submit(2, mixed));
+
+                assertThat(CommandCodec.decode(CommandCodec.encode(batch))).isEqualTo(batch);
+                if (!mixed.equals(job)) {
+                    differed.add(changed.getName());
+                }
+            }
+        }
+        assertThat(parts).extracting(RecordComponent::getName).isSubsetOf(differed);
     }
 
     @Test
