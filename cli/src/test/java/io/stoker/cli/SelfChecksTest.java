@@ -3,6 +3,7 @@ package io.stoker.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -19,11 +20,16 @@ class SelfChecksTest {
     }
 
     @Test
-    void aTrialIsReplayedByItsSeed() {
+    void aTrialIsReplayedByItsSeedAndHasOneDigestInTwoJvms() throws Exception {
+        Process other =
+                new ProcessBuilder(LiveProcess.java(List.of("chaos", "--seed", "3")))
+                        .redirectError(ProcessBuilder.Redirect.DISCARD)
+                        .start();
         Shell.Ran ran = new Shell(folder).run("chaos", "--seed", "3");
 
         assertThat(ran.code()).isZero();
-        assertThat(ran.out()).contains("trial 3", "no violation");
+        assertThat(ran.out()).contains("trial 3", "no violation; state ");
+        assertThat(other.getInputStream()).hasContent(ran.out());
     }
 
     @Test

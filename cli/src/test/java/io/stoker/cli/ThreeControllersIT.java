@@ -8,6 +8,9 @@ import io.stoker.cli.config.SettingsLoader;
 import io.stoker.cli.wire.EventStream;
 import io.stoker.cli.wire.Json;
 import io.stoker.cli.wire.ServerClient;
+import io.stoker.model.FeatureLevel;
+import io.stoker.raft.Backup;
+import io.stoker.raft.JournalException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -120,7 +123,21 @@ class ThreeControllersIT {
                 .containsAll(acknowledged);
         client.post("/api/v1/jobs/" + job + "/cancel", new Json.Obj(Map.of()));
         assertChargedOnce(job);
+        assertNewestFeatureLevel();
         assertFollowerSaysItsAgeAndCanBeRemoved();
+    }
+
+    private void assertNewestFeatureLevel() throws JournalException {
+        Path file = folder.resolve("state.backup");
+        Shell.Ran ran = shell(leader()).run("backup", file.toString());
+        assertThat(ran.code()).as(ran.err()).isZero();
+        assertThat(Backup.read(file).featureLevel()).isEqualTo(FeatureLevel.NEWEST);
+    }
+
+    private Shell shell(LiveProcess asked) {
+        return new Shell(folder)
+                .set("STOKER_SERVER", asked.url())
+                .set("STOKER_TOKEN", client().token().orElseThrow());
     }
 
     private void assertWatcherKeepsUp() {
@@ -168,8 +185,7 @@ class ThreeControllersIT {
         read.setRequestProperty("Authorization", "Bearer " + token);
         assertThat(read.getHeaderField("Stoker-Age-Millis")).containsOnlyDigits();
 
-        Shell shell =
-                new Shell(folder).set("STOKER_SERVER", leader.url()).set("STOKER_TOKEN", token);
+        Shell shell = shell(leader);
         String name = "c" + (place + 1);
         assertThat(shell.run("controllers").out()).contains(name, "leader", "follower");
         Shell.Ran removed = shell.run("controllers", "remove", name);

@@ -63,6 +63,24 @@ class BackupTest {
     }
 
     @Test
+    void whoJoinsTheNewClusterGetsWhatWasRestored() throws Exception {
+        Backup.restore(Backup.read(file), directory.resolve("new"), NOW);
+        Replica first = new Replica();
+        Replica newcomer = new Replica();
+        try (RatisJournal leader = open("new", first)) {
+            JournalConfig second = JournalConfig.of(directory.resolve("other"), member("second"));
+            Admission admission = leader.membership().admit(second.self(), Optional.empty());
+            try (RatisJournal journal = RatisJournal.open(second.admitted(admission), newcomer)) {
+                journal.joined().get(60, TimeUnit.SECONDS);
+                submit(leader, 21);
+                SeveralMembers.await(
+                        () -> Optional.of(journal.lastIndex()).filter(last -> last == 21));
+            }
+        }
+        assertThat(newcomer.state().digest()).isEqualTo(first.state().digest());
+    }
+
+    @Test
     void membersOfTheOldClusterDoNotJoinTheNewOne() throws Exception {
         Backup.restore(Backup.read(file), directory.resolve("new"), NOW);
         try (RatisJournal journal = open("new", new Replica())) {

@@ -1,7 +1,6 @@
 package io.stoker.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.stoker.protocol.trust.Authority;
 import io.stoker.protocol.trust.Credentials;
@@ -16,11 +15,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /// Members that speak TLS with certificates of the cluster's own authority.
 @Timeout(180)
@@ -42,9 +40,10 @@ class GuardedMembersTest {
     private Credentials credentials(Path ca, String name) {
         try {
             var pair = Credentials.newKey();
+            Holder holder = name.equals("node") ? Holder.node(name) : Holder.controller(name);
             var issued =
                     Authority.open(ca, InstantSource.system())
-                            .issue(Holder.controller(name), pair.getPublic(), List.of());
+                            .issue(holder, pair.getPublic(), List.of());
             Path own = directory.resolve("keys").resolve(name);
             Credentials.keep(own, pair.getPrivate(), issued);
             return Credentials.open(own, ca, InstantSource.system(), this::refused);
@@ -57,8 +56,10 @@ class GuardedMembersTest {
         refusals.add(stranger.refusal());
     }
 
-    @Test
-    void agreeOverTlsAndDoNotListenToStrangers() throws Exception {
+    @ParameterizedTest
+    @CsvSource({"stranger, FOREIGN", "node, WRONG_KIND"})
+    void agreeOverTlsAndListenToControllersOfTheirClusterAlone(String name, Refusal why)
+            throws Exception {
         try (SeveralMembers cluster =
                 new SeveralMembers(directory.resolve("journals"), LIMITS, this::guarded)) {
             cluster.open(cluster.address("a"), Optional.empty());
@@ -67,13 +68,14 @@ class GuardedMembersTest {
             cluster.awaitJobs(50, "a", "b");
             assertThat(refusals).isEmpty();
 
-            JournalMember stranger = cluster.address("stranger");
+            JournalMember other = cluster.address(name);
             Admission admission =
-                    cluster.leader().journal().membership().admit(stranger, Optional.empty());
-            var outside = cluster.open(stranger, Optional.of(admission));
-            assertThatThrownBy(() -> outside.journal().joined().get(3, TimeUnit.SECONDS))
-                    .isInstanceOf(TimeoutException.class);
-            assertThat(refusals).contains(Refusal.FOREIGN);
+                    cluster.leader().journal().membership().admit(other, Optional.empty());
+            var outside = cluster.open(other, Optional.of(admission));
+            // The leader tries again and again.
+            SeveralMembers.await(() -> Optional.of(refusals.size()).filter(count -> count > 1));
+            assertThat(refusals).contains(why);
+            assertThat(outside.journal().joined()).isNotDone();
             assertThat(outside.recorder().jobs()).isEmpty();
         }
     }

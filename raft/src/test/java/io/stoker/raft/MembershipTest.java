@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.apache.ratis.RaftConfigKeys;
 import org.apache.ratis.client.RaftClient;
 import org.apache.ratis.conf.RaftProperties;
@@ -53,6 +54,21 @@ class MembershipTest {
                             cluster.get("a").who(), cluster.get("b").who(), cluster.get("c").who());
             assertThat(cluster.get("b").journal().membership().leader())
                     .contains(cluster.get("a").who());
+        }
+    }
+
+    @Test
+    void fiveGoOnWithoutTheirLeaderAndOneMore() throws Exception {
+        try (SeveralMembers cluster = SeveralMembers.three(directory, LIMITS)) {
+            cluster.join("d");
+            cluster.join("e");
+            cluster.append(1, 10);
+            assertThat(cluster.leader().journal().membership().status().tolerated()).isEqualTo(2);
+
+            Stream.of("a", "b").parallel().forEach(name -> cluster.get(name).journal().abandon());
+
+            cluster.append(11, 20);
+            cluster.awaitJobs(20, "c", "d", "e");
         }
     }
 

@@ -1,12 +1,14 @@
 package io.stoker.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.stoker.model.Command;
 import io.stoker.model.FeatureLevel;
 import io.stoker.protocol.CommandCodec;
 import io.stoker.protocol.proto.BatchRecord;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -90,6 +92,24 @@ class RollingUpgradeTest {
                 .hasMessageContaining(
                         "Start this controller with the version that the others have");
         assertThat(member.state().appliedIndex()).isEqualTo(1);
+    }
+
+    @Test
+    void whatALaterVersionLeftIsRefusedWithTheWayOut() throws Exception {
+        JournalConfig config = config("a");
+        Member later = new Member();
+        try (RatisJournal journal = RatisJournal.open(config, later, NEW)) {
+            journal.append(List.of(new Command.RaiseFeatureLevel(1, NEW)), new long[1]).get();
+            journal.snapshot().get();
+        }
+        Path backup =
+                Files.write(directory.resolve("backup"), Backup.encode(later.state().image()));
+
+        assertThatThrownBy(() -> RatisJournal.open(config, new Member()))
+                .hasMessageContaining("written by a newer version")
+                .hasMessageContaining("with the version that the others have");
+        assertThatThrownBy(() -> Backup.read(backup))
+                .hasMessageContaining("Restore it with the version that wrote it");
     }
 
     private static Optional<RatisJournal> leading(RatisJournal... journals) {

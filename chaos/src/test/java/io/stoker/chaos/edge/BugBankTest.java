@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -22,6 +23,21 @@ class BugBankTest {
                 List.of(PlantedBug.EXIT_COUNTS_TWICE, PlantedBug.ENDED_JOB_CANCELLED);
 
         assertThat(BugBank.run(bugs, 1, 1, () -> false)).allMatch(BugBank.Found::found);
+    }
+
+    @Test
+    @EnabledIfSystemProperty(named = "stoker.nightly", matches = "true")
+    void trialsFindEveryBug() {
+        int threads = Runtime.getRuntime().availableProcessors();
+
+        assertThat(
+                        BugBank.run(
+                                List.of(PlantedBug.values()),
+                                BugBank.MOST_SEEDS,
+                                threads,
+                                () -> false))
+                .hasSameSizeAs(PlantedBug.values())
+                .allMatch(BugBank.Found::found);
     }
 
     @Test
