@@ -38,19 +38,19 @@
     <argLine/>
 
     <helidon.version>4.5.0</helidon.version>
-    <grpc.version>1.78.0</grpc.version>
+    <grpc.version>1.85.1</grpc.version>
     <protobuf.version>4.33.1</protobuf.version>
     <ratis.version>3.3.0</ratis.version>
-    <jackson.version>2.20.1</jackson.version>
+    <jackson.version>2.21.9</jackson.version>
     <nimbus.version>10.10</nimbus.version>
     <prometheus.version>1.4.3</prometheus.version>
     <slf4j.version>2.0.17</slf4j.version>
-    <logback.version>1.5.21</logback.version>
+    <logback.version>1.6.8</logback.version>
     <picocli.version>4.7.7</picocli.version>
     <snakeyaml.version>3.0.1</snakeyaml.version>
     <fastcsv.version>4.4.0</fastcsv.version>
     <re2j.version>1.8</re2j.version>
-    <zstd.version>1.5.7-6</zstd.version>
+    <zstd.version>1.5.7-28</zstd.version>
     <kryo.version>5.7.1</kryo.version>
     <junit.version>6.1.3</junit.version>
     <assertj.version>3.27.7</assertj.version>
@@ -80,13 +80,15 @@
       <dependency><groupId>com.google.protobuf</groupId><artifactId>protobuf-java</artifactId><version>${protobuf.version}</version></dependency>
       <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-databind</artifactId><version>${jackson.version}</version></dependency>
       <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-core</artifactId><version>${jackson.version}</version></dependency>
-      <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-annotations</artifactId><version>2.20</version></dependency>
+      <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-annotations</artifactId><version>2.21</version></dependency>
       <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId><version>${slf4j.version}</version></dependency>
       <dependency><groupId>org.slf4j</groupId><artifactId>jul-to-slf4j</artifactId><version>${slf4j.version}</version></dependency>
       <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId><version>${logback.version}</version></dependency>
       <dependency><groupId>org.apache.ratis</groupId><artifactId>ratis-server</artifactId><version>${ratis.version}</version></dependency>
       <dependency><groupId>org.apache.ratis</groupId><artifactId>ratis-client</artifactId><version>${ratis.version}</version></dependency>
       <dependency><groupId>org.apache.ratis</groupId><artifactId>ratis-grpc</artifactId><version>${ratis.version}</version></dependency>
+      <!-- gRPC brings an older one, which has CVE-2026-102554. -->
+      <dependency><groupId>com.google.guava</groupId><artifactId>guava</artifactId><version>33.7.2-android</version></dependency>
       <!-- Two of the libraries above ask for different ones. -->
       <dependency><groupId>com.google.code.gson</groupId><artifactId>gson</artifactId><version>2.14.0</version></dependency>
       <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId><version>${picocli.version}</version></dependency>
@@ -249,6 +251,9 @@
                 <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.code=ALL-UNNAMED</arg>
                 <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.comp=ALL-UNNAMED</arg>
                 <arg>-J--sun-misc-unsafe-memory-access=allow</arg>
+                <!-- A compiler lives for seconds: the best code for it would come too late. -->
+                <arg>-J-XX:TieredStopAtLevel=1</arg>
+                <arg>-J-XX:+UseSerialGC</arg>
               </compilerArgs>
               <annotationProcessorPaths>
                 <path><groupId>com.google.errorprone</groupId><artifactId>error_prone_core</artifactId><version>${errorprone.version}</version></path>
@@ -260,7 +265,7 @@
                 <id>default-testCompile</id>
                 <configuration>
                   <proc>none</proc>
-                  <compilerArgs combine.self="override"><arg>-Xlint:all,-path,-processing,-serial,-classfile,-requires-automatic,-restricted,-missing-explicit-ctor,-exports</arg><arg>-Werror</arg></compilerArgs>
+                  <compilerArgs combine.self="override"><arg>-Xlint:all,-path,-processing,-serial,-classfile,-requires-automatic,-restricted,-missing-explicit-ctor,-exports</arg><arg>-Werror</arg><arg>-J-XX:TieredStopAtLevel=1</arg><arg>-J-XX:+UseSerialGC</arg></compilerArgs>
                   <annotationProcessorPaths combine.self="override"/>
                 </configuration>
               </execution>
