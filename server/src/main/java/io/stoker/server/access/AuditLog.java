@@ -34,6 +34,7 @@ public final class AuditLog implements AutoCloseable {
 
     private final AuditFiles files;
     private final ArrayBlockingQueue<AuditEntry> waiting = new ArrayBlockingQueue<>(MOST_WAITING);
+    private final Refusals refusals = new Refusals();
     private final Thread writer;
     private volatile boolean closed;
 
@@ -75,6 +76,19 @@ public final class AuditLog implements AutoCloseable {
         } catch (InterruptedException stopping) {
             Thread.currentThread().interrupt();
         }
+    }
+
+    /// Adds the entry of a request that came to nothing, or only counts it where its user has had
+    /// many ([Refusals]).
+    public void noteRefusal(AuditEntry entry) {
+        refusals.take(entry).forEach(this::note);
+    }
+
+    /// Adds the counts of refusals that are due.
+    ///
+    /// @param now epoch ms
+    public void noteCounts(long now) {
+        refusals.due(now).forEach(this::note);
     }
 
     /// {@return the newest lines, oldest first}
@@ -148,6 +162,7 @@ public final class AuditLog implements AutoCloseable {
 
     @Override
     public void close() {
+        refusals.end().forEach(this::note);
         closed = true;
         try {
             writer.join(5_000);

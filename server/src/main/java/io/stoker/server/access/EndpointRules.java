@@ -2,6 +2,7 @@ package io.stoker.server.access;
 
 import io.stoker.model.AccessRole;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
@@ -12,6 +13,7 @@ import java.util.Optional;
 public final class EndpointRules {
 
     /// Method, path, least role. `whole` keeps out who is bound to queues: the answer is about all.
+    /// `audited` gives a line in the audit log to a call that changes nothing.
     private static final String TABLE =
             """
             GET    /api/v1/cluster                  viewer
@@ -20,7 +22,7 @@ public final class EndpointRules {
             GET    /api/v1/policies                 viewer
             PUT    /api/v1/policies                 operator whole
             GET    /api/v1/state                    viewer whole
-            GET    /api/v1/backup                   admin whole
+            GET    /api/v1/backup                   admin whole audited
             GET    /api/v1/simulation               viewer
             PATCH  /api/v1/simulation               operator whole
             GET    /metrics                         viewer whole
@@ -116,7 +118,8 @@ public final class EndpointRules {
     ///
     /// @param least the least role
     /// @param whole whether it is closed to who is bound to queues
-    public record Rule(AccessRole least, boolean whole) {
+    /// @param audited whether it is written down even though it only reads
+    public record Rule(AccessRole least, boolean whole, boolean audited) {
 
         /// Passes when somebody may call.
         ///
@@ -140,7 +143,8 @@ public final class EndpointRules {
         for (String line : TABLE.lines().filter(text -> !text.isBlank()).toList()) {
             String[] words = line.split(" +");
             AccessRole least = AccessRole.named(words[2]).orElseThrow();
-            Rule rule = new Rule(least, words.length > 3 && words[3].equals("whole"));
+            List<String> marks = List.of(words).subList(3, words.length);
+            Rule rule = new Rule(least, marks.contains("whole"), marks.contains("audited"));
             if (rules.put(words[0] + " " + words[1], rule) != null) {
                 throw new IllegalStateException("two rules for " + words[0] + " " + words[1]);
             }
@@ -157,7 +161,7 @@ public final class EndpointRules {
 
     /// {@return the rule that holds for a call: where nobody made one, only administrators may}
     public Rule holding(String method, String template) {
-        return of(method, template).orElse(new Rule(AccessRole.ADMIN, true));
+        return of(method, template).orElse(new Rule(AccessRole.ADMIN, true, false));
     }
 
     /// {@return all calls that have a rule, as `METHOD path`}

@@ -18,8 +18,11 @@ import java.util.function.LongSupplier;
 /// too often, and what came of it is written down. Safe for any thread.
 final class Entrance {
 
-    /// Strangers that are written down in a second; the metrics count all.
-    private static final int MOST_STRANGERS = 10;
+    /// Of method and path, so many characters are written down.
+    private static final int MOST_CHARACTERS = 500;
+
+    /// Fewer of a refusal: anybody can cause one, and chooses its path.
+    private static final int MOST_REFUSED_CHARACTERS = 200;
 
     private static final Identity STRANGER =
             new Identity("", AccessRole.VIEWER, List.of(), "", 0, 0);
@@ -28,7 +31,6 @@ final class Entrance {
     private final Caller caller;
     private final EndpointRules rules = new EndpointRules();
     private final Allowances allowances;
-    private final Allowances strangers = new Allowances(MOST_STRANGERS);
     private final Optional<AuditLog> audit;
     private final HttpMetrics metrics;
     private final LongSupplier now;
@@ -55,12 +57,14 @@ final class Entrance {
     /// @param inside answers the request once it is known whose it is
     Reply enter(Request request, Route route, Function<Request, Reply> inside) {
         Identity who = STRANGER;
+        boolean audited = request.changes();
         Reply reply;
         try {
             if (route.access() == Route.Access.EVERYBODY) {
                 reply = inside.apply(request);
             } else {
                 EndpointRules.Rule rule = rules.holding(route.method(), route.template());
+                audited |= rule.audited();
                 // What only administrators read, such as a backup, holds keys to everything.
                 boolean weighty = request.changes() || rule.least() == AccessRole.ADMIN;
                 who = gate.identify(request, weighty);
@@ -74,8 +78,12 @@ final class Entrance {
         } catch (NotAllowedException no) {
             String why = String.valueOf(no.getMessage());
             reply = refused(Problem.of(ProblemCode.FORBIDDEN, why), request);
+        } catch (RuntimeException mistake) {
+            // It may have been carried out before that. Front answers.
+            note(who, request, audited, 500, "");
+            throw mistake;
         }
-        note(who, request, reply);
+        note(who, request, audited, reply.status(), reply.headers().getOrDefault("Location", ""));
         return reply instanceof Reply.Live live ? live.within(caller, who) : reply;
     }
 
@@ -108,24 +116,28 @@ final class Entrance {
         return reply;
     }
 
-    private void note(Identity who, Request request, Reply reply) {
-        boolean refused = reply.status() == 401 || reply.status() == 403;
-        if (audit.isEmpty() || !request.changes() && !refused) {
+    /// @param audited whether the call is written down whatever comes of it
+    private void note(Identity who, Request request, boolean audited, int status, String made) {
+        if (audit.isEmpty()) {
             return;
         }
+        AuditLog log = audit.get();
         long at = now.getAsLong();
-        if (reply.status() == 401 && strangers.take(who, 0, at) > 0) {
+        log.noteCounts(at);
+        if (!audited && status != 401 && status != 403) {
             return;
         }
+        // After 5xx a change may have been made, so each has its line; but not a stranger's.
+        boolean refusal = status >= 400 && (status < 500 || who.equals(STRANGER));
         String what = request.method() + " " + request.path();
-        audit.get()
-                .note(
-                        new AuditEntry(
-                                at,
-                                who.user(),
-                                who.tokenId(),
-                                what.substring(0, Math.min(what.length(), 500)),
-                                reply.status(),
-                                reply.headers().getOrDefault("Location", "")));
+        int length = Math.min(what.length(), refusal ? MOST_REFUSED_CHARACTERS : MOST_CHARACTERS);
+        var entry =
+                new AuditEntry(
+                        at, who.user(), who.tokenId(), what.substring(0, length), status, made);
+        if (refusal) {
+            log.noteRefusal(entry);
+        } else {
+            log.note(entry);
+        }
     }
 }

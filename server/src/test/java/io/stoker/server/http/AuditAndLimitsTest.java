@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.stoker.model.AccessRole;
+import io.stoker.model.Realm;
 import io.stoker.server.access.AccessConfig;
 import io.stoker.server.access.AuditFiles;
 import io.stoker.server.http.TestServer.Got;
@@ -12,9 +13,12 @@ import java.io.IOException;
 import java.io.InputStreamReader;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -47,6 +51,85 @@ class AuditAndLimitsTest {
         }
         assertThat(new AuditFiles(folder).verify().damage()).isEmpty();
         assertThat(new AuditFiles(folder).verify().lines()).isEqualTo(4);
+    }
+
+    /// {@return the lines of a log that is closed}
+    private List<JsonNode> written() throws IOException {
+        try (Stream<Path> files = Files.list(folder)) {
+            List<JsonNode> lines = new ArrayList<>();
+            for (String line : Files.readAllLines(files.findAny().orElseThrow())) {
+                lines.add(Json.read(line));
+            }
+            return lines;
+        }
+    }
+
+    @Test
+    void nobodyFillsTheLogWithRefusalsAndAllAreCounted() throws IOException {
+        try (Door door = new Door(AccessConfig.TOKENS.withAudit(folder).withRequestsPerSecond(1))) {
+            String ada = door.let("ada", AccessRole.VIEWER);
+            String ben = door.let("ben", AccessRole.SUBMITTER);
+            for (int request = 0; request < 40; request++) {
+                door.server.post("/api/v1/sessions", "{");
+                door.get(ada, "/api/v1/audit");
+                door.post(ben, "/api/v1/jobs", "{");
+            }
+            door.submit(door.let("cy", AccessRole.SUBMITTER), "{\"run\":\"true\"}");
+        }
+
+        List<JsonNode> lines = written();
+        for (String who : List.of("", "ada", "ben")) {
+            List<String> his =
+                    lines.stream()
+                            .filter(line -> line.get("who").asText().equals(who))
+                            .map(line -> line.get("what").asText())
+                            .toList();
+            assertThat(his).as("lines of '%s'", who).hasSizeLessThan(40);
+            assertThat(his.stream().mapToInt(AuditAndLimitsTest::requests).sum()).isEqualTo(40);
+        }
+        assertThat(lines).anyMatch(line -> line.get("made").asText().equals("/api/v1/jobs/1"));
+        assertThat(new AuditFiles(folder).verify().damage()).isEmpty();
+    }
+
+    /// {@return how many requests a line stands for}
+    private static int requests(String what) {
+        return what.contains("left out") ? Integer.parseInt(what.split(" ")[0]) : 1;
+    }
+
+    @Test
+    void writesDownWhoTookABackup() throws IOException {
+        try (Door door = new Door(AccessConfig.TOKENS.withAudit(folder))) {
+            door.get(door.let("root", AccessRole.ADMIN), "/api/v1/backup");
+        }
+
+        assertThat(written())
+                .extracting(AuditAndLimitsTest::said)
+                .containsExactly("root GET /api/v1/backup 200");
+    }
+
+    @Test
+    void writesDownAChangeThatEndsInAMistakeOfOurs() throws IOException {
+        FaultInjector broken =
+                _ -> {
+                    throw new IllegalStateException("planted");
+                };
+        try (Door door = new Door(AccessConfig.TOKENS.withAudit(folder), Optional.of(broken))) {
+            door.server.cluster.join("sim-1", Realm.SIMULATED, 8);
+            String fault = "{\"kind\":\"NODE_DOWN\",\"node\":\"sim-1\"}";
+            Got got = door.post(door.let("root", AccessRole.ADMIN), "/api/v1/faults", fault);
+
+            assertThat(got.status()).isEqualTo(500);
+        }
+
+        assertThat(written())
+                .extracting(AuditAndLimitsTest::said)
+                .containsExactly("root POST /api/v1/faults 500");
+    }
+
+    private static String said(JsonNode line) {
+        return "%s %s %s"
+                .formatted(
+                        line.get("who").asText(), line.get("what").asText(), line.get("outcome"));
     }
 
     private static JsonNode entries(Door door, String token) {

@@ -21,9 +21,11 @@ final class Door implements AutoCloseable {
     }
 
     Door(AccessConfig access) {
-        server =
-                new TestServer(
-                        HttpConfig.loopback(0, "1.2.3").withAccess(access), Optional.empty());
+        this(access, Optional.empty());
+    }
+
+    Door(AccessConfig access, Optional<FaultInjector> injector) {
+        server = new TestServer(HttpConfig.loopback(0, "1.2.3").withAccess(access), injector);
     }
 
     /// {@return a token that never ends}
