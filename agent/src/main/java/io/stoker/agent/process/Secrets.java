@@ -24,6 +24,13 @@ record Secrets(Path folder) {
             throws IOException, Program.NotRunnable {
         List<String> named =
                 variables.keySet().stream().filter(key -> key.startsWith(JobSpec.SECRET)).toList();
+        if (!named.isEmpty() && user.contains(":")) {
+            // His host can make a token in his name at any time.
+            throw new Program.NotRunnable(
+                    126,
+                    "secrets: %s is a guest, and guests have none; ask an administrator of the cluster for a token in a name of your own"
+                            .formatted(user));
+        }
         for (String key : named) {
             String name = variables.remove(key);
             Path file = folder.resolve(user).resolve(name);

@@ -50,4 +50,12 @@ class SecretsTest {
                     .hasMessageContaining("administrator");
         }
     }
+
+    @Test
+    void aGuestHasNone() throws Exception {
+        Files.move(folder.resolve("ada"), folder.resolve("tess:ada"));
+
+        assertThatThrownBy(() -> secrets.settle(named("hf"), "tess:ada"))
+                .hasMessageContaining("guests have none");
+    }
 }

@@ -155,7 +155,7 @@ public enum Setting {
             "requestRate",
             "100",
             Kind.COUNT,
-            "requests a second that one user may make on average; ten times as many at once, and administrators any"),
+            "requests a second that one user may make on average; ten times as many at once, and administrators of the whole cluster any"),
     OIDC_ISSUER(
             "oidc.issuer",
             "",

@@ -7,7 +7,7 @@ import java.util.Optional;
 ///
 /// @param open whether everybody who reaches the port may do everything, without a token
 /// @param requestsPerSecond what one user may ask on average; bursts may be ten times as large, and
-///   administrators ask as they like
+///   administrators of the whole cluster ask as they like
 /// @param audit directory of the audit log; absent for none
 /// @param issuer whose tokens count beside the cluster's own; absent for nobody's
 public record AccessConfig(

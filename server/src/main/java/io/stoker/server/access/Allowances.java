@@ -1,6 +1,5 @@
 package io.stoker.server.access;
 
-import io.stoker.model.AccessRole;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
@@ -33,7 +32,7 @@ public final class Allowances {
     /// @param now epoch ms
     /// @return 0 when it was covered, else seconds after which it will be
     public int take(Identity who, int bytes, long now) {
-        if (who.role() == AccessRole.ADMIN) {
+        if (who.unlimited()) {
             return 0;
         }
         // What is larger than a bucket empties a full one; else it would never be covered.

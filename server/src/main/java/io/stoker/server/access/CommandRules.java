@@ -12,6 +12,7 @@ import io.stoker.model.Workflow;
 import io.stoker.server.shell.Views;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 
 /// Says which wishes are granted to whom. Every command has a rule here, or the compiler complains;
 /// what agents and the controller itself report is never taken from a caller.
@@ -45,7 +46,9 @@ final class CommandRules {
             case Command.AskCheckpoint c -> job(who, c.jobId());
             case Command.PutSchedule c -> {
                 schedule(who, c.schedule().name());
-                submit(who, c.schedule().job());
+                if (!onlyPauses(c.schedule())) {
+                    submit(who, c.schedule().job());
+                }
             }
             case Command.DeleteSchedule c -> schedule(who, c.name());
             case Command.PutQueue c -> queue(who, c.queue());
@@ -112,7 +115,8 @@ final class CommandRules {
                 spec.user().equals(NOBODY) && !who.user().isEmpty()
                         ? spec.withUser(who.user())
                         : spec;
-        if (who.jobId() == 0 && who.everywhere()) {
+        // Who is bound gets here with another's job only by pausing its schedule.
+        if (who.jobId() == 0 && (who.everywhere() || !own.user().equals(who.user()))) {
             return own;
         }
         var labels = new TreeMap<>(own.labels());
@@ -150,7 +154,7 @@ final class CommandRules {
                             .formatted(name(who), String.join(", ", who.queues()), spec.queue()));
         }
         boolean own = spec.user().equals(NOBODY) || spec.user().equals(who.user());
-        if (!own && who.role() != AccessRole.ADMIN) {
+        if (!own && !who.unlimited()) {
             throw new NotAllowedException(
                     "user: %s submits as nobody else, found %s; leave it out"
                             .formatted(name(who), spec.user()));
@@ -204,6 +208,14 @@ final class CommandRules {
         }
     }
 
+    /// Who pauses a schedule or lets it go on chooses nothing of what runs in its user's name.
+    private boolean onlyPauses(ScheduleSpec schedule) {
+        return views.schedules().stream()
+                .anyMatch(one ->
+                        one.spec().paused() != schedule.paused()
+                                && one.spec().withPaused(schedule.paused()).equals(schedule));
+    }
+
     /// An operator of one queue pauses it and lets it go on; its share is not his to change.
     private void queue(Identity who, QueueSpec queue) {
         require(who, AccessRole.OPERATOR, "change queues");
@@ -255,7 +267,19 @@ final class CommandRules {
                         "role: %s, who is bound to queues, makes no administrators"
                                 .formatted(name(who)));
             }
+            if (!who.everywhere() && !isSelfOrGuest(who, token.user())) {
+                throw new NotAllowedException(
+                        "user: %1$s, who is bound to queues, makes tokens for %1$s and for guests named %1$s:NAME, found %2$s"
+                                .formatted(name(who), token.user()));
+            }
         }
+    }
+
+    /// A name opens its user's secrets, and nobody here knows which names are in use: those of an
+    /// identity provider stand in no list. So guests bear their host's name and a colon, which
+    /// neither an identity provider's names nor the owners of secrets can have.
+    private static boolean isSelfOrGuest(Identity who, String user) {
+        return user.matches(Pattern.quote(who.user()) + "(:[A-Za-z0-9._@-]+)?");
     }
 
     /// Everybody revokes tokens of his own that may no more than the one he shows; so a lost one of

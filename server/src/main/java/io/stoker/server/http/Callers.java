@@ -1,11 +1,10 @@
 package io.stoker.server.http;
 
-import io.stoker.model.AccessRole;
 import io.stoker.server.access.Identity;
 import java.util.Optional;
 
-/// Names who asks. Administrators may speak for others, as the `stoker` command does for the user
-/// who types; everybody else is who his token says.
+/// Names who asks. Administrators of the whole cluster may speak for others, as the `stoker`
+/// command does for the user who types; everybody else is who his token says.
 final class Callers {
 
     private Callers() {}
@@ -23,7 +22,7 @@ final class Callers {
     private static String named(Request request, Optional<String> claimed, String nobody) {
         Identity who = request.caller();
         String own = who.user().isEmpty() ? nobody : who.user();
-        return who.role() == AccessRole.ADMIN
+        return who.unlimited()
                 ? claimed.filter(name -> name.matches("[A-Za-z0-9._@-]{1,64}")).orElse(own)
                 : own;
     }

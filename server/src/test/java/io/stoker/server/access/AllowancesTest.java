@@ -49,4 +49,12 @@ class AllowancesTest {
             assertThat(allowances.take(user("root", AccessRole.ADMIN), 1 << 20, 0)).isZero();
         }
     }
+
+    @Test
+    void anAdministratorOfAQueueIsLimitedLikeEverybody() {
+        Identity tess = new Identity("tess", AccessRole.ADMIN, List.of("research"), "", 0, 0);
+
+        assertThat(allowances.take(tess, 1 << 20, 0)).isZero();
+        assertThat(allowances.take(tess, 1 << 20, 0)).isPositive();
+    }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.stoker.model.AccessRole;
 import io.stoker.model.Realm;
+import io.stoker.server.access.Identity;
 import io.stoker.server.http.TestServer.Got;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -67,6 +68,37 @@ class JobAccessTest {
                                 .at("/spec/user")
                                 .asText())
                 .isEqualTo("cy");
+    }
+
+    @Test
+    void anAdministratorOfAQueueSubmitsAsNobodyElse() {
+        String tess = door.let("tess", AccessRole.ADMIN, "research");
+        String job = "{\"name\":\"a\",\"run\":\"env\",\"queue\":\"research\"%s}";
+        String asAda = ",\"user\":\"ada\"";
+
+        assertThat(door.post(tess, "/api/v1/jobs", job.formatted(asAda)).status()).isEqualTo(403);
+        String daily = job.formatted(asAda + ",\"schedule\":\"@daily\"");
+        assertThat(door.send(tess, "PUT", "/api/v1/schedules/a", daily).status()).isEqualTo(403);
+        Got named = door.post(tess, "/api/v1/jobs?user=ada", job.formatted(""));
+        assertThat(named.json().at("/spec/user").asText()).isEqualTo("tess");
+    }
+
+    @Test
+    void anAdministratorOfAQueuePausesASchedulePutThereAndDoesNotRewriteIt() {
+        String tess = door.let("tess", AccessRole.ADMIN, "research");
+        String path = "/api/v1/schedules/a";
+        String daily =
+                """
+                {"name":"a","run":"%s","queue":"research","user":"ada","schedule":"@daily"}
+                """;
+        door.send(ada, "PUT", path, daily.formatted("train"));
+
+        assertThat(door.post(tess, path + "/pause", "").status()).isEqualTo(200);
+        assertThat(door.post(tess, path + "/resume", "").status()).isEqualTo(200);
+        assertThat(door.send(tess, "PUT", path, daily.formatted("env")).status()).isEqualTo(403);
+        assertThat(door.server.cluster.controller().views().schedules())
+                .singleElement()
+                .matches(one -> !one.spec().job().labels().containsKey(Identity.BOUND));
     }
 
     @Test

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.stoker.model.AccessRole;
 import io.stoker.server.access.TokenText;
 import io.stoker.server.http.TestServer.Got;
+import java.util.List;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -94,8 +95,25 @@ class TokenAccessTest {
         assertThat(create(door.let("root", AccessRole.ADMIN), "chief", "")).isEqualTo(422);
     }
 
+    @Test
+    void anAdministratorOfAQueueMakesTokensForHimselfAndHisGuestsAlone() {
+        String tess = door.let("tess", AccessRole.ADMIN, "research");
+        String wish = "{\"user\":\"%s\",\"queues\":[\"research\"]}";
+
+        for (String other : List.of("ada", "tessa", "tom:ada", "tess:", "tess:../ada")) {
+            Got no = door.post(tess, "/api/v1/tokens", wish.formatted(other));
+            assertThat(no.status()).as(other).isEqualTo(403);
+            assertThat(no.body()).contains("tess:NAME");
+        }
+        for (String own : List.of("tess", "tess:ada")) {
+            Got made = door.post(tess, "/api/v1/tokens", wish.formatted(own));
+            JsonNode who = door.get(made.json().get("secret").asText(), "/api/v1/identity").json();
+            assertThat(who.get("user").asText()).isEqualTo(own);
+        }
+    }
+
     private int create(String by, String role, String queues) {
-        String wish = "{\"user\":\"x\",\"role\":\"%s\",\"queues\":[%s]}".formatted(role, queues);
-        return door.post(by, "/api/v1/tokens", wish).status();
+        String wish = "{\"user\":\"tess:x\",\"role\":\"%s\",\"queues\":[%s]}";
+        return door.post(by, "/api/v1/tokens", wish.formatted(role, queues)).status();
     }
 }
