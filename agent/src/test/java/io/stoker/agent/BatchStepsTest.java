@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.grpc.ManagedChannel;
 import io.stoker.model.JobSpec;
 import io.stoker.model.LaunchRules;
+import io.stoker.protocol.proto.FromAgent;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -40,11 +41,17 @@ class BatchStepsTest {
     }
 
     private void start(String script, long gpus) {
+        start(1, script, gpus);
+    }
+
+    private void start(long job, String script, long gpus) {
         JobSpec spec =
                 AgentProcessTest.script(script)
                         .withLaunch(new LaunchRules(LaunchRules.Launcher.BATCH, 1));
         controller.start(
-                FakeController.order(1, 1, 0, spec, List.of("localhost"), gpus, 20_001).build());
+                FakeController.order(
+                                job, 1, 0, spec, List.of("localhost"), gpus, 20_000 + (int) job)
+                        .build());
     }
 
     private List<String> linesAtItsEnd() {
@@ -124,5 +131,26 @@ class BatchStepsTest {
         start("#!/bin/bash\necho ${BASH_VERSION:+bash} $(basename $0)\n");
 
         assertThat(linesAtItsEnd()).containsExactly("bash script");
+    }
+
+    @Test
+    void whatOneJobLeavesAmongItsCommandsHoldsUpNoOther() {
+        start(
+                2,
+                """
+                cd "$STOKER_ASKS"
+                mkdir x1 99999999999999999999 empty pipe
+                for one in empty pipe; do : > $one/environment; pwd > $one/directory; done
+                : > empty/words; mv empty 1
+                mkfifo pipe/words; mv pipe 2
+                echo littered; sleep 1000
+                """,
+                0);
+        Processes.await(() -> controller.log(2, 1, 0).contains("littered"));
+
+        start("srun echo step; squeue");
+
+        controller.await("the question of squeue", FromAgent::hasSlurmAsk);
+        assertThat(controller.log(1, 1, 0)).contains("step");
     }
 }

@@ -1,13 +1,16 @@
 package io.stoker.agent.slurm;
 
+import io.stoker.agent.slurm.CommandLine.Misuse;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.BasicFileAttributes;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -22,12 +25,18 @@ import java.util.TreeMap;
 /// @param directory where the script is
 record Ask(Path folder, List<String> words, SortedMap<String, String> environment, Path directory) {
 
+    /// More than Linux lets a program be started with.
+    private static final int MOST_BYTES = 8 << 20;
+
     Ask {
         words = List.copyOf(words);
         environment = Collections.unmodifiableSortedMap(new TreeMap<>(environment));
     }
 
-    static Ask read(Path folder) throws IOException {
+    /// {@return the command that was written down there}
+    ///
+    /// @throws Misuse when no command wrote that
+    static Ask read(Path folder) throws IOException, Misuse {
         SortedMap<String, String> environment = new TreeMap<>();
         for (String one : parts(folder.resolve("environment"))) {
             int equals = one.indexOf('=');
@@ -35,16 +44,41 @@ record Ask(Path folder, List<String> words, SortedMap<String, String> environmen
                 environment.put(one.substring(0, equals), one.substring(equals + 1));
             }
         }
-        String directory = Files.readString(folder.resolve("directory")).stripTrailing();
-        return new Ask(
-                folder,
-                parts(folder.resolve("words")),
-                environment,
-                Path.of("/").resolve(directory));
+        List<String> words = parts(folder.resolve("words"));
+        if (words.isEmpty()) {
+            throw new Misuse("words: expected the name of a command, found nothing");
+        }
+        String directory = text(folder.resolve("directory")).stripTrailing();
+        try {
+            return new Ask(folder, words, environment, Path.of("/").resolve(directory));
+        } catch (InvalidPathException noPath) {
+            throw new Misuse("directory: expected a path: " + noPath.getReason());
+        }
     }
 
-    private static List<String> parts(Path file) throws IOException {
-        String text = new String(Files.readAllBytes(file), StandardCharsets.UTF_8);
+    /// Ends the command of a folder that cannot be read or carried out, so that it is not looked at
+    /// again.
+    static void refuse(Path folder, String errors) throws IOException {
+        try {
+            new Ask(folder, List.of(), new TreeMap<>(), folder).end(1, "", errors);
+        } catch (IOException nobodyWaits) {
+            Files.writeString(folder.resolve("ended"), "1\n");
+        }
+    }
+
+    /// Reading a pipe would hold up the commands of all jobs.
+    private static String text(Path file) throws IOException, Misuse {
+        BasicFileAttributes found = Files.readAttributes(file, BasicFileAttributes.class);
+        if (!found.isRegularFile() || found.size() > MOST_BYTES) {
+            throw new Misuse(
+                    "%s: expected a plain file of at most %d bytes"
+                            .formatted(file.getFileName(), MOST_BYTES));
+        }
+        return new String(Files.readAllBytes(file), StandardCharsets.UTF_8);
+    }
+
+    private static List<String> parts(Path file) throws IOException, Misuse {
+        String text = text(file);
         List<String> parts = new ArrayList<>();
         int from = 0;
         for (int end = text.indexOf('\0'); end >= 0; end = text.indexOf('\0', from)) {

@@ -9,6 +9,7 @@ import io.stoker.protocol.proto.SlurmAnswer;
 import io.stoker.protocol.proto.SlurmAsk;
 import io.stoker.protocol.proto.StepStanding;
 import java.io.IOException;
+import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -24,6 +25,7 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -32,6 +34,7 @@ import org.slf4j.LoggerFactory;
 public final class SlurmDesk implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(SlurmDesk.class);
     private static final long LOOK_EVERY_MILLIS = 50;
+    private static final Pattern PID = Pattern.compile("[1-9][0-9]{0,8}");
 
     private record Asked(WorkerKey script, long pid) {}
 
@@ -100,15 +103,12 @@ public final class SlurmDesk implements AutoCloseable {
     private void pass(long now) {
         workers.asking()
                 .forEach((script, folder) -> {
-                    try (DirectoryStream<Path> asks = Files.newDirectoryStream(folder, "*[0-9]")) {
+                    try (DirectoryStream<Path> asks =
+                            Files.newDirectoryStream(folder, SlurmDesk::isOfAProcess)) {
                         for (Path ask : asks) {
-                            try {
-                                pass(now, script, ask);
-                            } catch (RuntimeException violation) {
-                                giveUp(script, ask, violation);
-                            }
+                            passAlone(now, script, ask);
                         }
-                    } catch (IOException gone) {
+                    } catch (IOException | DirectoryIteratorException gone) {
                         // The worker has just ended, or its disk is full; the next look tells.
                         LOG.debug("{}: {}", script, gone.toString());
                     }
@@ -122,8 +122,33 @@ public final class SlurmDesk implements AutoCloseable {
         hosted.entrySet().removeIf(entry -> report(entry.getKey(), entry.getValue()));
     }
 
-    private void pass(long now, WorkerKey script, Path folder) throws IOException {
+    /// A script can put there what it likes.
+    private static boolean isOfAProcess(Path folder) {
+        return PID.matcher(folder.getFileName().toString()).matches();
+    }
+
+    /// Whatever goes wrong with one command, neither its script nor others shall wait for it.
+    private void passAlone(long now, WorkerKey script, Path folder) {
         Asked asked = new Asked(script, Long.parseLong(folder.getFileName().toString()));
+        try {
+            try {
+                pass(now, asked, folder);
+            } catch (Misuse unreadable) {
+                Ask.refuse(folder, "stoker: error: %s%n".formatted(unreadable.getMessage()));
+            } catch (RuntimeException violation) {
+                LOG.error("{}: a command could not be carried out", script, violation);
+                runs.remove(asked);
+                Ask.refuse(
+                        folder,
+                        "stoker: error: a mistake of Stoker's own; the agent's log tells more\n");
+            }
+        } catch (IOException gone) {
+            // The command has just ended, or the disk is full; the next look tells.
+            LOG.debug("{}: {}", script, gone.toString());
+        }
+    }
+
+    private void pass(long now, Asked asked, Path folder) throws IOException, Misuse {
         StepRun run = runs.get(asked);
         if (run == null) {
             if (!Ask.ended(folder) && !controller.knows(folder)) {
@@ -134,19 +159,6 @@ public final class SlurmDesk implements AutoCloseable {
         if (run.pass(now)) {
             runs.remove(asked);
         }
-    }
-
-    /// Ends a command that met a mistake of ours: neither its script nor others shall wait for it.
-    private void giveUp(WorkerKey script, Path folder, RuntimeException violation)
-            throws IOException {
-        LOG.error("{}: a command could not be carried out", script, violation);
-        runs.remove(new Asked(script, Long.parseLong(folder.getFileName().toString())));
-        Ask ask = Ask.read(folder);
-        ask.end(
-                1,
-                "",
-                "%s: error: a mistake of Stoker's own; the agent's log tells more%n"
-                        .formatted(ask.words().getFirst()));
     }
 
     private void answer(Asked asked, Ask ask) throws IOException {
