@@ -2,6 +2,7 @@ package io.stoker.agent.checkpoints;
 
 import io.stoker.agent.store.Origin;
 import java.io.IOException;
+import java.nio.charset.CharacterCodingException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -47,12 +48,22 @@ final class SavedQueue {
         return left;
     }
 
+    /// A damaged file costs its checkpoint, and must not keep the agent from starting.
     private static Optional<Saved> read(Path file) throws IOException {
-        String text = Files.readString(file);
-        String[] words = text.lines().findFirst().orElse("").split(" ");
-        if (words.length != 6 || !text.endsWith("\n")) {
+        try {
+            return Optional.of(parse(Files.readString(file)));
+        } catch (CharacterCodingException | IllegalArgumentException damaged) {
+            LOG.warn("{} is damaged, and its checkpoint is not kept: {}", file, damaged.toString());
             Files.delete(file);
             return Optional.empty();
+        }
+    }
+
+    private static Saved parse(String text) {
+        int end = text.indexOf('\n');
+        String[] words = text.substring(0, Math.max(end, 0)).split(" ");
+        if (words.length != 6 || !text.endsWith("\n") || end == text.length() - 1) {
+            throw new IllegalArgumentException("expected a line of six numbers, and a path");
         }
         Origin origin =
                 new Origin(
@@ -62,8 +73,7 @@ final class SavedQueue {
                         Long.parseLong(words[3]),
                         Integer.parseInt(words[4]),
                         Integer.parseInt(words[5]));
-        String path = text.substring(text.indexOf('\n') + 1, text.length() - 1);
-        return Optional.of(new Saved(origin, Path.of(path)));
+        return new Saved(origin, Path.of(text.substring(end + 1, text.length() - 1)));
     }
 
     /// Adds a checkpoint.

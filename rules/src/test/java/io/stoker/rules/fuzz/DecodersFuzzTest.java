@@ -79,7 +79,7 @@ import org.junit.jupiter.api.io.TempDir;
 class DecodersFuzzTest {
 
     /// More by hand: `-Dstoker.fuzz=1000000`, and other seeds with `-Dstoker.fuzz.seed=7`.
-    private static final int INPUTS = Integer.getInteger("stoker.fuzz", 1_000);
+    static final int INPUTS = Integer.getInteger("stoker.fuzz", 1_000);
 
     private static final long SEED = Long.getLong("stoker.fuzz.seed", 1);
     private static final JobFile.Defaults DEFAULTS =
@@ -93,7 +93,7 @@ class DecodersFuzzTest {
         return Files.isDirectory(folder.resolve("examples")) ? folder : folder.resolveSibling("");
     }
 
-    private static void holds(List<byte[]> honest, int inputs, Trial... trials) {
+    static void holds(List<byte[]> honest, int inputs, Trial... trials) {
         List<String> wrong = new ArrayList<>();
         for (Trial trial : trials) {
             wrong.addAll(trial.run(SEED, inputs, honest));
@@ -101,7 +101,7 @@ class DecodersFuzzTest {
         assertThat(wrong).isEmpty();
     }
 
-    private static List<byte[]> files(String below, String ending) {
+    static List<byte[]> files(String below, String ending) {
         try (Stream<Path> files = Files.list(REPOSITORY.resolve(below))) {
             return files.filter(file -> file.toString().endsWith(ending))
                     .sorted()
@@ -481,7 +481,7 @@ class DecodersFuzzTest {
                         UntrustedException.class));
     }
 
-    private static List<byte[]> texts(String... honest) {
+    static List<byte[]> texts(String... honest) {
         return Stream.of(honest).map(text -> text.getBytes(UTF_8)).toList();
     }
 
@@ -518,6 +518,10 @@ class DecodersFuzzTest {
                 INPUTS,
                 Trial.text("query", QueryReaders::query),
                 Trial.text("ranks", QueryReaders::ranks));
+        holds(
+                texts("at:2", "id:120", "YXQ6Mg", "at:2147483647"),
+                INPUTS,
+                Trial.text("cursor of a list", QueryReaders::cursor));
         holds(
                 texts(
                         "HTTP/1.1 100 Continue\r\n\r\nHTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\n{}",

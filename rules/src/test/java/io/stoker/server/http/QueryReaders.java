@@ -1,5 +1,10 @@
 package io.stoker.server.http;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.net.URLEncoder;
+import java.util.ArrayList;
+import java.util.Base64;
 import java.util.List;
 
 /// Lets the fuzz test reach readers that are not public.
@@ -23,5 +28,25 @@ public final class QueryReaders {
 
     public static Object ranks(String text) {
         return RankSet.read(text).map(ranks -> ranks.has(3));
+    }
+
+    /// Reads where a list goes on, from a token as it is and from one that holds this text.
+    public static Object cursor(String text) {
+        String wrapped = Base64.getUrlEncoder().encodeToString(text.getBytes(UTF_8));
+        List<Object> read = new ArrayList<>();
+        for (String token : List.of(text, wrapped)) {
+            try {
+                Listing listing =
+                        Listing.of(
+                                Request.Query.parse("continue=" + URLEncoder.encode(token, UTF_8)));
+                read.add(
+                        text.startsWith("id")
+                                ? listing.afterId(0)
+                                : listing.page("List", 1, List.of(1, 2, 3), _ -> Json.object()));
+            } catch (ProblemException refused) {
+                read.add(refused.problem());
+            }
+        }
+        return read;
     }
 }

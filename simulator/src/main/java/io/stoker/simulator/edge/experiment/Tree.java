@@ -95,7 +95,7 @@ sealed interface Tree {
         try {
             return new Compose(settings)
                     .composeString(text)
-                    .map(node -> convert(source, node))
+                    .map(node -> convert(source, node, new Room(text.length())))
                     .orElseGet(() -> new Scalar(new Place(source, 1, 1), ""));
         } catch (MarkedYamlEngineException malformed) {
             Place place =
@@ -115,34 +115,57 @@ sealed interface Tree {
         }
     }
 
-    private static Tree convert(String source, Node node) {
+    /// How many more values a document may have. Aliases of aliases double it with each line.
+    final class Room {
+        private static final int MOST_BY_ALIASES = 100_000;
+
+        private long left;
+
+        private Room(int characters) {
+            left = (long) characters + MOST_BY_ALIASES;
+        }
+
+        private void take(Place place) {
+            if (--left < 0) {
+                throw new ExperimentException(
+                        place,
+                        "expected aliases to add at most %d values, found more; write fewer"
+                                .formatted(MOST_BY_ALIASES));
+            }
+        }
+    }
+
+    private static Tree convert(String source, Node node, Room room) {
         Place place =
                 node.getStartMark()
                         .map(mark -> place(source, mark))
                         .orElse(new Place(source, 0, 0));
+        room.take(place);
         return switch (node) {
             case ScalarNode scalar -> new Scalar(place, scalar.getValue());
             case SequenceNode list ->
                     new Items(
                             place,
-                            list.getValue().stream().map(item -> convert(source, item)).toList());
-            case MappingNode mapping -> section(source, place, mapping);
+                            list.getValue().stream()
+                                    .map(item -> convert(source, item, room))
+                                    .toList());
+            case MappingNode mapping -> section(source, place, mapping, room);
             default -> throw new ExperimentException(place, "aliases are not used in experiments");
         };
     }
 
-    private static Section section(String source, Place place, MappingNode mapping) {
+    private static Section section(String source, Place place, MappingNode mapping, Room room) {
         Map<String, Tree> values = new LinkedHashMap<>();
         Map<String, Place> keys = new LinkedHashMap<>();
         for (NodeTuple entry : mapping.getValue()) {
-            if (!(convert(source, entry.getKeyNode()) instanceof Scalar key)) {
+            if (!(convert(source, entry.getKeyNode(), room) instanceof Scalar key)) {
                 throw new ExperimentException(place, "expected a text as a key");
             }
             if (values.containsKey(key.text())) {
                 throw new ExperimentException(
                         key.place(), "key \"%s\" stands here twice".formatted(key.text()));
             }
-            values.put(key.text(), convert(source, entry.getValueNode()));
+            values.put(key.text(), convert(source, entry.getValueNode(), room));
             keys.put(key.text(), key.place());
         }
         return new Section(place, values, keys);
