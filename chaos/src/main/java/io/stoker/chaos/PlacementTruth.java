@@ -26,8 +26,7 @@ final class PlacementTruth {
     private final TreeMap<Long, Event.JobSubmitted> submitted = new TreeMap<>();
     private final Map<WorkerKey, Share> held = new TreeMap<>();
 
-    /// For a quota, a gang that was told to stop has given back already. So has one that a plan
-    /// meant to stop: the rest of that plan counts on it, even where that part is refused.
+    /// For a quota, a gang that was told to stop has given back already.
     private final Map<WorkerKey, Share> staying = new TreeMap<>();
 
     void follow(Event event) {
@@ -97,7 +96,6 @@ final class PlacementTruth {
     void planned(Plan plan, ClusterState state) {
         Map<Long, Integer> highest = new TreeMap<>();
         for (Eviction one : plan.evictions()) {
-            staying.keySet().removeIf(key -> key.epoch() == one.epoch());
             int most = highest.computeIfAbsent(one.forJobId(), job -> priority(job, state));
             int own = priority(one.jobId(), state);
             require(

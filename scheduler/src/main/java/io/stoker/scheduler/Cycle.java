@@ -52,15 +52,16 @@ final class Cycle {
         this.promised = state.promised();
         this.free = state.free();
         this.view = new WindowView(state.windows(), state.free());
-        this.gate = new QueueGate(state.running(), now);
+        boolean preempts = !policy.preemption().equals("off");
+        this.gate = new QueueGate(state.running(), now, preempts);
         this.policy = policy;
         this.now = now;
         this.mostPlacements = mostPlacements;
         this.placer = Placer.of(state, policy);
         this.preemption =
-                policy.preemption().equals("off")
-                        ? Optional.empty()
-                        : Optional.of(new Preemption(state, policy, placer, gate, now));
+                preempts
+                        ? Optional.of(new Preemption(state, policy, placer, gate, now))
+                        : Optional.empty();
         this.sizes = new StartSizes(placer, gate, policy.elastic());
         ElasticGangs elastic = state.running().elastic();
         this.shrink = new ElasticShrink(free, elastic, placer, sizes, now);

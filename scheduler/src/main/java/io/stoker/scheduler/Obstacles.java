@@ -36,7 +36,7 @@ public final class Obstacles {
     /// {@return what keeps the job from starting, limits first; empty when nothing but its turn
     /// does}
     public List<PendingReason> of(PendingJob job) {
-        QueueGate gate = new QueueGate(state.running(), now);
+        QueueGate gate = new QueueGate(state.running(), now, false);
         Placer placer =
                 new Placer(
                         free,

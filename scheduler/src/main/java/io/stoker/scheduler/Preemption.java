@@ -21,7 +21,8 @@ import java.util.TreeMap;
 /// others are about to leave can be enough; then the place is kept and nobody is stopped.
 ///
 /// Whoever is stopped is looked for again in its turn, and moves on to another place in the same
-/// plan if there is one. So planning again stops nobody.
+/// plan if there is one. So planning again stops nobody, except for a job that needed the quota of
+/// another who is stopped ([QueueGate]).
 ///
 /// A job for which nothing was found is not searched for again before something that runs, or the
 /// job, has changed, or a gang has run for its minimum time. One cycle takes [#MOST_STEPS] steps at
@@ -78,7 +79,7 @@ final class Preemption {
         this.placer = placer;
         this.now = now;
         Order order = state.pending().orderInQueues();
-        this.rivalry = Rivalry.of(policy, state, gate.quotas().map(ReclaimRule::new), now);
+        this.rivalry = Rivalry.of(policy, state, gate.reclaims(), now);
         this.vain = new VainSearches(rivalry);
         this.allSeeAll = state.windows().isEmpty();
         this.displaced =
@@ -111,7 +112,7 @@ final class Preemption {
         }
         if (search(job, 0) instanceof EvictionSearch.Result.Found found) {
             take(job, leadOf.getOrDefault(job.jobId(), job.jobId()), found);
-            gate.placed(job);
+            gate.placedAgain(gang, job);
         }
     }
 

@@ -17,6 +17,9 @@ import java.util.TreeMap;
 /// Worked example: a queue may hold 8 GPUs and holds 5. Jobs of 4 GPUs wait for the limit; a job of
 /// 2 starts, after which 7 are held and jobs of 2 wait too.
 ///
+/// A gang that this cycle stops has given nothing back to others: each part of a plan may be
+/// refused alone, and what is left must keep the quotas too. The next cycle gives its share away.
+///
 /// One gate serves one cycle.
 final class QueueGate {
 
@@ -37,7 +40,12 @@ final class QueueGate {
     private final Map<String, Placed> byQueue = new TreeMap<>();
     private final Map<User, Placed> byUser = new TreeMap<>();
     private final Map<Long, Integer> byArray = new TreeMap<>();
+
+    /// The most that queues use after the plan, whichever of its parts are refused.
     private final Optional<QuotaTree> quotas;
+
+    /// What they use if none is: it says who may be stopped, never who may start.
+    private final Optional<QuotaTree> asPlanned;
 
     private final RunningJobs running;
     private final long now;
@@ -45,19 +53,26 @@ final class QueueGate {
     private boolean committedKnown;
 
     /// @param now the time of the cycle
-    QueueGate(RunningJobs running, long now) {
+    /// @param preempts whether the cycle may stop gangs
+    QueueGate(RunningJobs running, long now, boolean preempts) {
         this.running = running;
         this.tenants = running.tenants();
         this.now = now;
-        this.quotas = tenants.anyQuota() ? Optional.of(QuotaTree.of(tenants)) : Optional.empty();
-        // Whoever was told to stop has given back already: what it leaves may be taken, once.
-        quotas.ifPresent(tree -> running.stopping().forEach(new ReclaimRule(tree)::stopped));
+        this.quotas = tenants.anyQuota() ? Optional.of(tree(running)) : Optional.empty();
+        this.asPlanned =
+                preempts && quotas.isPresent() ? Optional.of(tree(running)) : Optional.empty();
     }
 
-    /// {@return who may take what by quota, with what this cycle placed; empty when no queue has
-    /// one}
-    Optional<QuotaTree> quotas() {
-        return quotas;
+    private static QuotaTree tree(RunningJobs running) {
+        QuotaTree tree = QuotaTree.of(running.tenants());
+        // Whoever was told to stop has given back already: what it leaves may be taken, once.
+        running.stopping().forEach(new ReclaimRule(tree)::stopped);
+        return tree;
+    }
+
+    /// {@return who gives back what, with what this cycle placed; empty when no queue has a quota}
+    Optional<ReclaimRule> reclaims() {
+        return asPlanned.map(ReclaimRule::new);
     }
 
     /// {@return why the job may not start now; empty when it may. A refusal concerns all jobs of
@@ -173,7 +188,7 @@ final class QueueGate {
             QueueSpec queue = tenants.spec(gang.job().spec().queue());
             long end = gang.expectedEndAt();
             if (queue.hasBudget() && end != RunningGang.UNKNOWN_END && end > now) {
-                long held = gang.held().stream().mapToLong(Allocation::gpuMilli).sum();
+                long held = gpuMilli(gang);
                 committed.merge(queue.name(), untilWindowEnds(queue, held, end - now), Long::sum);
             }
         }
@@ -260,19 +275,33 @@ final class QueueGate {
     /// {@return whether a running job could not start again elsewhere once it is stopped; what it
     /// holds counts until it is gone}
     boolean refusesAgain(RunningGang gang) {
+        // It alone may count on its share: its new place stands and falls with its stop.
+        quotas.ifPresent(tree -> new ReclaimRule(tree).stopped(gang));
         take(gang, -1);
         boolean refuses = refuses(gang.job()).isPresent();
         take(gang, 1);
+        quotas.ifPresent(tree -> new ReclaimRule(tree).spared(gang));
         return refuses;
     }
 
     private void take(RunningGang gang, int sign) {
         JobSpec spec = gang.job().spec();
         // An elastic gang may hold less than it starts again with.
-        long held = gang.held().stream().mapToLong(Allocation::gpuMilli).sum();
+        long held = gpuMilli(gang);
         spec.task().ifPresent(task -> byArray.merge(task.arrayId(), sign, Integer::sum));
-        // The quotas got it back when it was stopped, see [Rivalry#stopped].
         countHeld(spec, sign, sign * Math.min(held, spec.totalGpuMilli()));
+    }
+
+    private static long gpuMilli(RunningGang gang) {
+        return gang.held().stream().mapToLong(Allocation::gpuMilli).sum();
+    }
+
+    /// The cycle gave a gang that it stops another place, as this job. The gang ends up on one of
+    /// the two, so the larger counts for quotas.
+    void placedAgain(RunningGang gang, PendingJob job) {
+        placed(job);
+        long twice = Math.min(gpuMilli(gang), job.spec().totalGpuMilli());
+        quotas.ifPresent(tree -> tree.take(job.spec().queue(), -twice));
     }
 
     /// The cycle gave the job a place.
@@ -295,6 +324,7 @@ final class QueueGate {
 
     private void count(JobSpec spec, int jobs, long gpuMilli) {
         quotas.ifPresent(tree -> tree.take(spec.queue(), gpuMilli));
+        asPlanned.ifPresent(tree -> tree.take(spec.queue(), gpuMilli));
         countHeld(spec, jobs, gpuMilli);
     }
 

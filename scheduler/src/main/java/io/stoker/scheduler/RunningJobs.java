@@ -93,6 +93,7 @@ public final class RunningJobs {
         if (place < 0) {
             rank(gang, -1);
             stopping.add(-1 - place, gang);
+            tenants.stopping();
         }
         earlyEnds += gang.expectedEndAt() > at ? 1 : 0;
         gang.endingAt = at;

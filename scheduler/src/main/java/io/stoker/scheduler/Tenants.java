@@ -213,6 +213,13 @@ public final class Tenants {
         job.task().ifPresent(task -> tasksOf.merge(task.arrayId(), 1, Integer::sum));
     }
 
+    /// A gang was told to stop: for quotas, though not for limits, it has given back already.
+    void stopping() {
+        if (anyQuota()) {
+            version++;
+        }
+    }
+
     /// A gang of this job gave back the last it held.
     void ended(JobSpec job) {
         Tenant tenant = tenant(job.queue());
