@@ -3,6 +3,10 @@
   <modelVersion>4.0.0</modelVersion>
   <parent><groupId>io.stoker</groupId><artifactId>stoker-parent</artifactId><version>0.1.0-SNAPSHOT</version></parent>
   <artifactId>stoker-raft</artifactId>
+  <properties>
+    <!-- These tests mostly wait: for elections, and up to a second for each journal that closes. -->
+    <forkCount>3</forkCount>
+  </properties>
   <dependencies>
     <dependency><groupId>io.stoker</groupId><artifactId>stoker-model</artifactId></dependency>
     <dependency><groupId>io.stoker</groupId><artifactId>stoker-protocol</artifactId></dependency>
