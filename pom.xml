@@ -36,6 +36,8 @@
     <!-- What every JVM of the project (tests, tools, services) gets on JDK 25. -->
     <jdk.flags>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</jdk.flags>
     <argLine/>
+    <!-- Most tests are over before the optimising compiler would pay. Modules whose tests compute for long say 4. -->
+    <test.jit.level>1</test.jit.level>
 
     <helidon.version>4.5.0</helidon.version>
     <grpc.version>1.85.1</grpc.version>
@@ -175,7 +177,7 @@
       <plugin>
         <artifactId>maven-surefire-plugin</artifactId><version>3.5.4</version>
         <configuration>
-          <argLine>@{argLine} ${jdk.flags} -XX:+EnableDynamicAgentLoading -XX:+UseSerialGC -Xmx1g</argLine>
+          <argLine>@{argLine} ${jdk.flags} -XX:+EnableDynamicAgentLoading -XX:+UseSerialGC -XX:TieredStopAtLevel=${test.jit.level} -Xmx1g</argLine>
           <useModulePath>false</useModulePath>
           <trimStackTrace>true</trimStackTrace>
         </configuration>
@@ -183,7 +185,7 @@
       <plugin>
         <artifactId>maven-failsafe-plugin</artifactId><version>3.5.4</version>
         <configuration>
-          <argLine>@{argLine} ${jdk.flags} -XX:+EnableDynamicAgentLoading -Xmx1g</argLine>
+          <argLine>@{argLine} ${jdk.flags} -XX:+EnableDynamicAgentLoading -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Xmx1g</argLine>
           <useModulePath>false</useModulePath>
         </configuration>
         <executions><execution><goals><goal>integration-test</goal><goal>verify</goal></goals></execution></executions>

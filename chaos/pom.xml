@@ -3,6 +3,9 @@
   <modelVersion>4.0.0</modelVersion>
   <parent><groupId>io.stoker</groupId><artifactId>stoker-parent</artifactId><version>0.1.0-SNAPSHOT</version></parent>
   <artifactId>stoker-chaos</artifactId>
+  <properties>
+    <test.jit.level>4</test.jit.level>
+  </properties>
   <dependencies>
     <dependency><groupId>io.stoker</groupId><artifactId>stoker-control</artifactId></dependency>
     <dependency><groupId>io.stoker</groupId><artifactId>stoker-agent</artifactId></dependency>

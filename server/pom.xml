@@ -3,6 +3,10 @@
   <modelVersion>4.0.0</modelVersion>
   <parent><groupId>io.stoker</groupId><artifactId>stoker-parent</artifactId><version>0.1.0-SNAPSHOT</version></parent>
   <artifactId>stoker-server</artifactId>
+  <properties>
+    <!-- These tests mostly wait for sockets and heartbeats. -->
+    <forkCount>2</forkCount>
+  </properties>
   <dependencies>
     <dependency><groupId>io.stoker</groupId><artifactId>stoker-control</artifactId></dependency>
     <dependency><groupId>io.stoker</groupId><artifactId>stoker-protocol</artifactId></dependency>
