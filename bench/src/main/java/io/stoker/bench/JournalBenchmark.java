@@ -33,8 +33,7 @@ import java.util.concurrent.CompletableFuture;
 ///
 /// Every command submits another job. With `jobs=sweep` they differ in their names and a label,
 /// with `jobs=mixed` neighbours have other users too, so that each is written whole. The label is
-/// as long as makes 256 bytes a command on disk either way. Few commands of more `bytes` show what
-/// the log itself can do, for they cost next to nothing to encode.
+/// as long as makes 256 bytes a command on disk either way.
 final class JournalBenchmark implements Benchmark {
 
     private static final int COMMAND_BYTES = 256;
@@ -56,7 +55,6 @@ final class JournalBenchmark implements Benchmark {
         SortedMap<String, String> defaults = new TreeMap<>();
         defaults.put("batch", "1,16,256,1000");
         defaults.put("jobs", "sweep");
-        defaults.put("bytes", Integer.toString(COMMAND_BYTES));
         defaults.put("warmUp", "200000");
         defaults.put("commands", "200000");
         defaults.put("entries", "2000");
@@ -88,13 +86,9 @@ final class JournalBenchmark implements Benchmark {
                             List.of(new Command.RaiseFeatureLevel(0, FeatureLevel.NEWEST)),
                             new long[1])
                     .join();
-            append(
-                    journal,
-                    submissions(16, users, COMMAND_BYTES),
-                    parameters.whole("warmUp") / 16,
-                    32);
+            append(journal, submissions(16, users), parameters.whole("warmUp") / 16, 32);
             for (int batch : parameters.wholes("batch")) {
-                List<Command> entry = submissions(batch, users, parameters.whole("bytes"));
+                List<Command> entry = submissions(batch, users);
                 int entries =
                         Math.max(
                                 1,
@@ -232,12 +226,12 @@ final class JournalBenchmark implements Benchmark {
         }
     }
 
-    private static List<Command> submissions(int count, int users, int bytes) {
-        int bare = CommandCodec.encode(padded(count, users, 0)).length / count;
-        return padded(count, users, Math.max(0, bytes - bare));
+    private static List<Command> submissions(int count, int users) {
+        int bare = CommandCodec.encode(submissions(count, users, 0)).length / count;
+        return submissions(count, users, COMMAND_BYTES - bare);
     }
 
-    private static List<Command> padded(int count, int users, int padding) {
+    private static List<Command> submissions(int count, int users, int padding) {
         List<Command> commands = new ArrayList<>();
         for (int i = 0; i < count; i++) {
             JobSpec job =
