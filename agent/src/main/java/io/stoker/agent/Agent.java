@@ -222,7 +222,11 @@ public final class Agent implements AutoCloseable {
         if (config.leaseMillis() > 0 && guard.isEmpty()) {
             guard =
                     Optional.of(
-                            LeaseGuard.begin(directory.path(), () -> leaseEndsAt - now(), timer));
+                            LeaseGuard.begin(
+                                    directory.path(),
+                                    () -> leaseEndsAt - now(),
+                                    timer,
+                                    cgroups.guardPrefix()));
         }
     }
 

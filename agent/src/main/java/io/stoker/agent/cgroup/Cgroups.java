@@ -20,6 +20,9 @@ public sealed interface Cgroups permits Version1, Version2, Cgroups.None {
     /// Time between two tries.
     long PAUSE_NANOS = 20_000_000;
 
+    /// Name of the lease guard's group, beside the workers' groups.
+    String GUARD_GROUP = "guard";
+
     /// {@return what holds on this host}
     Isolation isolation();
 
@@ -34,6 +37,25 @@ public sealed interface Cgroups permits Version1, Version2, Cgroups.None {
 
     /// {@return the groups that hold all workers' groups}
     List<Path> parents();
+
+    /// {@return the groups that take the lease guard out of the agent's service, made or not}
+    List<Path> guardGroups();
+
+    /// {@return the words that start a command in the [#guardGroups]} systemd ends every process in
+    /// a unit's group with the unit, and the guard must live as long as any worker. The command
+    /// joins before it forks, so none of its children stays behind. Where joining is not allowed,
+    /// workers cannot leave the unit either and end with the guard.
+    default List<String> guardPrefix() {
+        String join =
+                """
+                while [ "$1" != -- ]; do mkdir -p "$1" && echo $$ > "$1/cgroup.procs"; shift; done
+                shift; exec "$@"
+                """;
+        List<String> words = new ArrayList<>(List.of("/bin/sh", "-c", join, "stoker-join"));
+        guardGroups().forEach(group -> words.add(group.toString()));
+        words.add("--");
+        return words;
+    }
 
     /// Removes every group without a process in it, and the workers' parents where none is left.
     default void removeParents() {
@@ -99,8 +121,8 @@ public sealed interface Cgroups permits Version1, Version2, Cgroups.None {
                     Set.of(),
                     "CPU and memory limits of jobs are not enforced on this host: "
                             + why
-                            + "; run the agent as root or in a delegated group"
-                            + " (systemd: Delegate=yes)");
+                            + "; run the agent as root, or in a delegated group"
+                            + " (systemd: Delegate=yes), where workers end with the unit");
         }
 
         @Override
@@ -115,6 +137,11 @@ public sealed interface Cgroups permits Version1, Version2, Cgroups.None {
 
         @Override
         public List<Path> parents() {
+            return List.of();
+        }
+
+        @Override
+        public List<Path> guardGroups() {
             return List.of();
         }
     }

@@ -12,12 +12,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /// Control groups of version 1: a tree for each controller. Workers' groups stand below the agent's
 /// own group where that can be seen, so that a limit on the agent's group still holds for them.
 ///
 /// @param groups for each kind of limit, the group that holds all workers' groups
-record Version1(Map<Held, Path> groups) implements Cgroups {
+/// @param tracking the same group in the trees by which systemd knows a unit's processes:
+///   `systemd`, and `unified` on a hybrid host
+record Version1(Map<Held, Path> groups, List<Path> tracking) implements Cgroups {
     private static final long PERIOD_MICROS = 100_000;
 
     Version1 {
@@ -30,7 +33,13 @@ record Version1(Map<Held, Path> groups) implements Cgroups {
             parent(places, controller(held), tried).ifPresent(parent -> groups.put(held, parent));
         }
         boolean useful = groups.containsKey(Held.MEMORY) || groups.containsKey(Held.CPU);
-        return useful ? Optional.of(new Version1(groups)) : Optional.empty();
+        List<Path> tracking =
+                Stream.of("systemd", "unified")
+                        .map(places.mount()::resolve)
+                        .filter(tree -> Files.isWritable(tree.resolve("cgroup.procs")))
+                        .map(tree -> tree.resolve(places.parent()))
+                        .toList();
+        return useful ? Optional.of(new Version1(groups, tracking)) : Optional.empty();
     }
 
     private static String controller(Held held) {
@@ -141,6 +150,11 @@ record Version1(Map<Held, Path> groups) implements Cgroups {
 
     @Override
     public List<Path> parents() {
-        return List.copyOf(groups.values());
+        return Stream.concat(groups.values().stream(), tracking.stream()).toList();
+    }
+
+    @Override
+    public List<Path> guardGroups() {
+        return parents().stream().map(parent -> parent.resolve(GUARD_GROUP)).toList();
     }
 }

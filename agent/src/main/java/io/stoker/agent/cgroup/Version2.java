@@ -178,4 +178,9 @@ record Version2(Path mount, Path parent, List<String> controllers) implements Cg
     public List<Path> parents() {
         return List.of(parent);
     }
+
+    @Override
+    public List<Path> guardGroups() {
+        return List.of(parent.resolve(GUARD_GROUP));
+    }
 }

@@ -11,6 +11,7 @@ import java.util.OptionalLong;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -67,9 +68,11 @@ public final class LeaseGuard {
     private final Path data;
     private final LongSupplier leftMillis;
     private final ProcessStat self;
+    private final List<String> prefix;
     private Optional<Process> guard = Optional.empty();
 
-    private LeaseGuard(Path data, LongSupplier leftMillis, ProcessStat self) {
+    private LeaseGuard(Path data, LongSupplier leftMillis, ProcessStat self, List<String> prefix) {
+        this.prefix = prefix;
         this.data = data;
         this.leftMillis = leftMillis;
         this.self = self;
@@ -80,13 +83,17 @@ public final class LeaseGuard {
     /// @param data the agent's data directory
     /// @param leftMillis time until its workers must be gone, as of now
     /// @param timer runs short tasks
+    /// @param prefix words before the guard's command, which take it out of the agent's service
     /// @throws IllegalStateException where there is no `/proc`
     public static LeaseGuard begin(
-            Path data, LongSupplier leftMillis, ScheduledExecutorService timer) {
+            Path data,
+            LongSupplier leftMillis,
+            ScheduledExecutorService timer,
+            List<String> prefix) {
         ProcessStat self =
                 ProcessStat.of(ProcessHandle.current().pid())
                         .orElseThrow(() -> new IllegalStateException("this host has no /proc"));
-        LeaseGuard guard = new LeaseGuard(data, leftMillis, self);
+        LeaseGuard guard = new LeaseGuard(data, leftMillis, self, prefix);
         timer.scheduleWithFixedDelay(guard::renew, 0, RENEW_MILLIS, TimeUnit.MILLISECONDS);
         return guard;
     }
@@ -118,7 +125,12 @@ public final class LeaseGuard {
 
     /// No workers are left: there is nothing to guard.
     public synchronized void end() {
-        guard.ifPresent(Process::destroy);
+        guard.ifPresent(shell -> {
+            // Its `sleep` too, which would keep the guard's control group from being removed.
+            List<ProcessHandle> children = shell.children().toList();
+            shell.destroy();
+            children.forEach(ProcessHandle::destroy);
+        });
     }
 
     private synchronized void renew() {
@@ -152,6 +164,7 @@ public final class LeaseGuard {
                                 data.toString(),
                                 Long.toString(self.pid()),
                                 Long.toString(self.startTicks())));
+        shell.command(Stream.concat(prefix.stream(), shell.command().stream()).toList());
         shell.environment().keySet().removeIf(name -> !name.equals("PATH"));
         return shell.redirectInput(Redirect.from(Path.of("/dev/null").toFile()))
                 .redirectOutput(Redirect.DISCARD)

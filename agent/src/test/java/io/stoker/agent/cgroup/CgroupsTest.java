@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -65,6 +66,37 @@ class CgroupsTest {
         assertThat(text("stoker/7.1.0/memory.swap.max")).isEqualTo("0");
         assertThat(text("stoker/7.1.0/cpu.max")).isEqualTo("150000 100000");
         assertThat(cell.joins()).containsExactly(mount.resolve("stoker/7.1.0/cgroup.procs"));
+    }
+
+    @Test
+    void startsTheGuardBesideTheWorkersOfVersion2() throws Exception {
+        version2();
+
+        long pid = startGuard();
+
+        assertThat(text("stoker/guard/cgroup.procs")).isEqualTo(pid + "\n");
+    }
+
+    @Test
+    void takesTheGuardOutOfBothTreesOfSystemdOnAHybridHost() throws Exception {
+        version1();
+        file("systemd/cgroup.procs", "");
+        file("unified/cgroup.procs", "");
+
+        long pid = startGuard();
+
+        for (String tree : List.of("systemd", "unified", "memory/outer", "cpu")) {
+            assertThat(text(tree + "/stoker/guard/cgroup.procs")).isEqualTo(pid + "\n");
+        }
+    }
+
+    /// {@return the process id that the command itself saw}
+    private long startGuard() throws IOException, InterruptedException {
+        List<String> command = new ArrayList<>(choose().guardPrefix());
+        command.addAll(List.of("/bin/sh", "-c", "echo $$"));
+        Process guard = new ProcessBuilder(command).start();
+        assertThat(guard.waitFor()).isZero();
+        return Long.parseLong(guard.inputReader().readLine());
     }
 
     @Test
