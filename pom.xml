@@ -40,6 +40,9 @@
     <test.jit.level>1</test.jit.level>
 
     <helidon.version>4.5.0</helidon.version>
+    <vertx.version>5.2.5</vertx.version>
+    <!-- One Netty for HTTP and gRPC. It has frequent advisories: raise it often. -->
+    <netty.version>4.2.22.Final</netty.version>
     <grpc.version>1.85.1</grpc.version>
     <protobuf.version>4.33.1</protobuf.version>
     <ratis.version>3.3.0</ratis.version>
@@ -78,6 +81,8 @@
       <dependency><groupId>io.stoker</groupId><artifactId>stoker-chaos</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.stoker</groupId><artifactId>stoker-cli</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.stoker</groupId><artifactId>stoker-bench</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.netty</groupId><artifactId>netty-bom</artifactId><version>${netty.version}</version><type>pom</type><scope>import</scope></dependency>
+      <dependency><groupId>io.vertx</groupId><artifactId>vertx-core</artifactId><version>${vertx.version}</version></dependency>
       <dependency><groupId>io.grpc</groupId><artifactId>grpc-bom</artifactId><version>${grpc.version}</version><type>pom</type><scope>import</scope></dependency>
       <dependency><groupId>com.google.protobuf</groupId><artifactId>protobuf-java</artifactId><version>${protobuf.version}</version></dependency>
       <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-databind</artifactId><version>${jackson.version}</version></dependency>
@@ -104,7 +109,6 @@
       <dependency><groupId>io.prometheus</groupId><artifactId>prometheus-metrics-exposition-formats</artifactId><version>${prometheus.version}</version></dependency>
       <dependency><groupId>io.prometheus</groupId><artifactId>prometheus-metrics-instrumentation-jvm</artifactId><version>${prometheus.version}</version></dependency>
       <dependency><groupId>io.helidon.webserver</groupId><artifactId>helidon-webserver</artifactId><version>${helidon.version}</version></dependency>
-      <dependency><groupId>io.helidon.webserver</groupId><artifactId>helidon-webserver-sse</artifactId><version>${helidon.version}</version></dependency>
       <dependency><groupId>org.webjars.npm</groupId><artifactId>lit</artifactId><version>3.3.2</version></dependency>
       <!-- The dashboard's import map names these versions. -->
       <dependency><groupId>org.webjars.npm</groupId><artifactId>lit-html</artifactId><version>3.3.2</version></dependency>

@@ -1,6 +1,6 @@
 package io.stoker.agent;
 
-import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
+import io.grpc.netty.NettyChannelBuilder;
 import java.nio.file.Path;
 
 /// An agent in a process of its own, so that a test can kill it.

@@ -1,7 +1,7 @@
 package io.stoker.bench;
 
 import io.grpc.ManagedChannel;
-import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
+import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.StreamObserver;
 import io.stoker.model.NodeSpec;
 import io.stoker.protocol.WordsCodec;

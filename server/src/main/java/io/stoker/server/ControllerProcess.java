@@ -5,7 +5,7 @@ import io.grpc.Server;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallExecutorSupplier;
 import io.grpc.inprocess.InProcessServerBuilder;
-import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
+import io.grpc.netty.NettyServerBuilder;
 import io.stoker.model.NodeState;
 import io.stoker.protocol.proto.AgentsGrpc;
 import io.stoker.raft.AgreedClock;

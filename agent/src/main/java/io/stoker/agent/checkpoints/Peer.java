@@ -3,7 +3,7 @@ package io.stoker.agent.checkpoints;
 import com.google.protobuf.ByteString;
 import io.grpc.ManagedChannel;
 import io.grpc.StatusRuntimeException;
-import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
+import io.grpc.netty.NettyChannelBuilder;
 import io.stoker.agent.store.CheckpointSource;
 import io.stoker.agent.store.ContentId;
 import io.stoker.agent.trust.PeerSecret;

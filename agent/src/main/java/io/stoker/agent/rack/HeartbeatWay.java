@@ -1,7 +1,7 @@
 package io.stoker.agent.rack;
 
 import io.grpc.ManagedChannel;
-import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
+import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.StreamObserver;
 import io.stoker.agent.trust.PeerSecret;
 import io.stoker.protocol.proto.AggregatorsGrpc;

@@ -5,7 +5,7 @@ import io.grpc.Channel;
 import io.grpc.ManagedChannel;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
-import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
+import io.grpc.netty.NettyChannelBuilder;
 import io.stoker.protocol.proto.JoinRequest;
 import io.stoker.protocol.proto.KeyProof;
 import io.stoker.protocol.proto.MembersGrpc;

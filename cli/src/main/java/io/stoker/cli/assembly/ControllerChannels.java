@@ -2,7 +2,7 @@ package io.stoker.cli.assembly;
 
 import io.grpc.Channel;
 import io.grpc.ManagedChannel;
-import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
+import io.grpc.netty.NettyChannelBuilder;
 import io.stoker.agent.ControllerLines;
 import io.stoker.agent.trust.SecureLines;
 import io.stoker.cli.config.Address;
