@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.grpc.ManagedChannel;
 import io.stoker.model.JobSpec;
 import io.stoker.model.LaunchRules;
+import io.stoker.protocol.net.FreePorts;
 import io.stoker.protocol.proto.FromAgent;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -49,8 +50,7 @@ class BatchStepsTest {
                 AgentProcessTest.script(script)
                         .withLaunch(new LaunchRules(LaunchRules.Launcher.BATCH, 1));
         controller.start(
-                FakeController.order(
-                                job, 1, 0, spec, List.of("localhost"), gpus, 20_000 + (int) job)
+                FakeController.order(job, 1, 0, spec, List.of("localhost"), gpus, FreePorts.next())
                         .build());
     }
 

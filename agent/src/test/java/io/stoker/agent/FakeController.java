@@ -11,6 +11,7 @@ import io.stoker.model.Allocation;
 import io.stoker.model.Cause;
 import io.stoker.model.JobSpec;
 import io.stoker.protocol.WordsCodec;
+import io.stoker.protocol.net.FreePorts;
 import io.stoker.protocol.proto.AgentsGrpc;
 import io.stoker.protocol.proto.FromAgent;
 import io.stoker.protocol.proto.HeartbeatSeen;
@@ -69,7 +70,7 @@ final class FakeController extends AgentsGrpc.AgentsImplBase implements AutoClos
     /// @return the port
     int listenOnLoopback() throws IOException {
         Server tcp =
-                NettyServerBuilder.forAddress(new InetSocketAddress("127.0.0.1", 0))
+                NettyServerBuilder.forAddress(new InetSocketAddress("127.0.0.1", FreePorts.next()))
                         .addService(this)
                         .build()
                         .start();

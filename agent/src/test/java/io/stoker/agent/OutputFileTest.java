@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.grpc.ManagedChannel;
 import io.stoker.model.JobSpec;
 import io.stoker.model.OutputRules;
+import io.stoker.protocol.net.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -45,7 +46,8 @@ class OutputFileTest {
                         .withWorkingDirectory(directory.toString())
                         .withOutput(output);
         controller.start(
-                FakeController.order(job, 1, 0, spec, List.of("localhost"), 1, 20_001).build());
+                FakeController.order(job, 1, 0, spec, List.of("localhost"), 1, FreePorts.next())
+                        .build());
         return controller.awaitExited(job, 1, 0).getCode();
     }
 
@@ -80,7 +82,8 @@ class OutputFileTest {
                         .withWorkingDirectory(directory.toString())
                         .withOutput(new OutputRules("small.out", false));
         controller.start(
-                FakeController.order(7, 1, 0, spec, List.of("localhost"), 1, 20_001).build());
+                FakeController.order(7, 1, 0, spec, List.of("localhost"), 1, FreePorts.next())
+                        .build());
         controller.awaitExited(7, 1, 0);
 
         assertThat(directory.resolve("small.out")).hasContent("one\ntwo\n");

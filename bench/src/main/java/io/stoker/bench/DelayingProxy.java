@@ -1,5 +1,6 @@
 package io.stoker.bench;
 
+import io.stoker.protocol.net.FreePorts;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -29,7 +30,7 @@ final class DelayingProxy implements AutoCloseable {
 
     /// Listens on a free port of `own`.
     DelayingProxy(InetAddress own, InetSocketAddress target, Duration delay) throws IOException {
-        this.port = new ServerSocket(0, 0, own);
+        this.port = new ServerSocket(FreePorts.next(), 0, own);
         this.target = target;
         this.delay = delay;
         Thread.startVirtualThread(this::accept);

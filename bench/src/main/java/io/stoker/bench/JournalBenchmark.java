@@ -5,6 +5,7 @@ import io.stoker.model.FeatureLevel;
 import io.stoker.model.JobSpec;
 import io.stoker.model.StateImage;
 import io.stoker.protocol.CommandCodec;
+import io.stoker.protocol.net.FreePorts;
 import io.stoker.raft.JournalConfig;
 import io.stoker.raft.JournalException;
 import io.stoker.raft.JournalListener;
@@ -195,11 +196,7 @@ final class JournalBenchmark implements Benchmark {
                 JournalConfig config =
                         JournalConfig.of(
                                         folder.resolve(name),
-                                        new JournalMember(
-                                                name,
-                                                "127.0.0.1:" + LiveCluster.freePort(),
-                                                "",
-                                                ""))
+                                        new JournalMember(name, FreePorts.nextAddress(), "", ""))
                                 .withLimits(
                                         new JournalConfig.Limits(
                                                 Long.MAX_VALUE, Long.MAX_VALUE, 32 << 20));

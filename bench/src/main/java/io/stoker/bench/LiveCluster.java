@@ -4,11 +4,10 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.stoker.cli.recovery.ProcessWords;
 import io.stoker.model.StateImage;
+import io.stoker.protocol.net.FreePorts;
 import io.stoker.raft.Backup;
 import io.stoker.raft.JournalException;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -66,8 +65,8 @@ final class LiveCluster implements AutoCloseable {
 
     private static LiveCluster start(String stoker, int slots, Path folder)
             throws IOException, InterruptedException {
-        int http = freePort();
-        int agents = freePort();
+        int http = FreePorts.next();
+        int agents = FreePorts.next();
         List<String> command =
                 List.of(
                         stoker,
@@ -75,7 +74,7 @@ final class LiveCluster implements AutoCloseable {
                         "--http",
                         "127.0.0.1:" + http,
                         "--raft",
-                        "127.0.0.1:" + freePort(),
+                        FreePorts.nextAddress(),
                         "--agents",
                         "127.0.0.1:" + agents,
                         "--data-dir",
@@ -215,12 +214,6 @@ final class LiveCluster implements AutoCloseable {
             } while (!next.isEmpty());
         }
         return all;
-    }
-
-    static int freePort() throws IOException {
-        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return socket.getLocalPort();
-        }
     }
 
     @Override

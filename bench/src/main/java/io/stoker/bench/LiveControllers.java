@@ -1,10 +1,8 @@
 package io.stoker.bench;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.stoker.protocol.net.FreePorts;
 import java.io.IOException;
-import java.net.BindException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -13,7 +11,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
-import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -30,13 +27,10 @@ final class LiveControllers implements AutoCloseable {
     private static final int ANSWER_MILLIS = 4_000;
     private static final int PATIENT_MILLIS = 60_000;
     private static final String LOOPBACK = "127.0.0.1";
-    private static final int LOWEST_PORT = 10_000;
-    private static final int PORTS = 20_000;
 
     private final Path folder = Files.createTempDirectory("stoker-bench-");
     private final Optional<PretendMachines> machines;
     private final String stoker;
-    private final SplittableRandom random = new SplittableRandom(System.nanoTime());
     private final List<One> all = new ArrayList<>();
     private final List<LoopDisk> disks = new ArrayList<>();
 
@@ -99,11 +93,11 @@ final class LiveControllers implements AutoCloseable {
     }
 
     private One onLoopback(int number, List<String> command) throws IOException {
-        int http = freePort();
-        int agents = freePort();
+        int http = FreePorts.next();
+        int agents = FreePorts.next();
         command.addAll(List.of("--insecure-loopback", "--http", LOOPBACK + ":" + http));
         command.addAll(List.of("--agents", LOOPBACK + ":" + agents));
-        command.addAll(List.of("--raft", LOOPBACK + ":" + freePort()));
+        command.addAll(List.of("--raft", LOOPBACK + ":" + FreePorts.next()));
         if (number > 0) {
             command.addAll(List.of("--join", url(0)));
         }
@@ -150,19 +144,6 @@ final class LiveControllers implements AutoCloseable {
                 .redirectOutput(
                         ProcessBuilder.Redirect.appendTo(folder.resolve("out.txt").toFile()))
                 .start();
-    }
-
-    /// {@return a port that no outgoing connection is given meanwhile, as it may happen to those
-    /// that the system chooses}
-    private int freePort() throws IOException {
-        while (true) {
-            int port = LOWEST_PORT + random.nextInt(PORTS);
-            try (ServerSocket _ = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
-                return port;
-            } catch (BindException taken) {
-                // another one, then
-            }
-        }
     }
 
     int count() {

@@ -4,6 +4,7 @@ import io.stoker.cli.assembly.ShellLink;
 import io.stoker.control.Outcome;
 import io.stoker.model.Command;
 import io.stoker.model.Event;
+import io.stoker.protocol.net.FreePorts;
 import io.stoker.raft.JournalConfig;
 import io.stoker.raft.JournalException;
 import io.stoker.server.ControllerProcess;
@@ -43,8 +44,8 @@ final class LiveRun {
         var config =
                 new ControllerProcess.Config(
                         JournalConfig.single(
-                                folder.resolve("journal"), "127.0.0.1", LiveCluster.freePort()),
-                        new InetSocketAddress("127.0.0.1", 0),
+                                folder.resolve("journal"), "127.0.0.1", FreePorts.next()),
+                        new InetSocketAddress("127.0.0.1", FreePorts.next()),
                         ShellConfig.DEFAULT,
                         HEARTBEAT_MILLIS);
         try (ControllerProcess controller = ControllerProcess.start(config)) {

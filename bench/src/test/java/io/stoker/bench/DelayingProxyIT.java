@@ -2,6 +2,7 @@ package io.stoker.bench;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.stoker.protocol.net.FreePorts;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
@@ -17,7 +18,7 @@ class DelayingProxyIT {
     @Test
     void bytesPassBothWaysInOrderAndAnEndComesAfterThem() throws Exception {
         InetAddress here = InetAddress.getLoopbackAddress();
-        try (var port = new ServerSocket(0, 1, here);
+        try (var port = new ServerSocket(FreePorts.next(), 1, here);
                 var proxy =
                         new DelayingProxy(
                                 here,

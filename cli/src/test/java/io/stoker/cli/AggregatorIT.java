@@ -8,6 +8,7 @@ import io.stoker.cli.assembly.ClusterProcess;
 import io.stoker.cli.config.Setting;
 import io.stoker.cli.config.Settings;
 import io.stoker.cli.config.SettingsLoader;
+import io.stoker.protocol.net.FreePorts;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
@@ -41,9 +42,9 @@ class AggregatorIT {
         Path data = folder.resolve("controller");
         Settings settings =
                 SettingsLoader.builtIn(TwoNodes.session(folder))
-                        .with(Setting.HTTP, "127.0.0.1:0", "test")
-                        .with(Setting.RAFT, "127.0.0.1:0", "test")
-                        .with(Setting.AGENTS, "127.0.0.1:0", "test")
+                        .with(Setting.HTTP, FreePorts.nextAddress(), "test")
+                        .with(Setting.RAFT, FreePorts.nextAddress(), "test")
+                        .with(Setting.AGENTS, FreePorts.nextAddress(), "test")
                         .with(Setting.INSECURE_LOOPBACK, "true", "test")
                         .with(Setting.DATA_DIR, data.toString(), "test")
                         .with(Setting.GPUS, "1", "test")

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.stoker.cli.wire.Json;
 import io.stoker.cli.wire.JsonReader;
+import io.stoker.protocol.net.FreePorts;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -203,15 +204,13 @@ class ElasticTrainingIT {
     private static Map<String, String> asIfAlone() throws IOException {
         Path gang = Files.writeString(folder.resolve("gang"), "{\"member\":0,\"members\":[0]}");
         Path notice = Files.writeString(folder.resolve("notice"), "{\"action\":\"continue\"}");
-        try (var free = new java.net.ServerSocket(0)) {
-            return Map.of(
-                    "STOKER_GANG_FILE", gang.toString(),
-                    "STOKER_NOTICE_FILE", notice.toString(),
-                    "STOKER_NOTIFY", folder.resolve("notify").toString(),
-                    "STOKER_CHECKPOINT_DIR", folder.toString(),
-                    "STOKER_RESUME_FROM", "",
-                    "MASTER_ADDR", "127.0.0.1",
-                    "MASTER_PORT", Integer.toString(free.getLocalPort()));
-        }
+        return Map.of(
+                "STOKER_GANG_FILE", gang.toString(),
+                "STOKER_NOTICE_FILE", notice.toString(),
+                "STOKER_NOTIFY", folder.resolve("notify").toString(),
+                "STOKER_CHECKPOINT_DIR", folder.toString(),
+                "STOKER_RESUME_FROM", "",
+                "MASTER_ADDR", "127.0.0.1",
+                "MASTER_PORT", Integer.toString(FreePorts.next()));
     }
 }

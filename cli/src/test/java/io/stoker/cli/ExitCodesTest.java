@@ -2,6 +2,7 @@ package io.stoker.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.stoker.protocol.net.FreePorts;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -51,10 +52,7 @@ class ExitCodesTest {
 
     @Test
     void saysHowToStartControllerWhenNoneAnswers() throws IOException {
-        int port;
-        try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            port = free.getLocalPort();
-        }
+        int port = FreePorts.next();
 
         Shell.Ran ran = shell.run("jobs", "--server", "http://127.0.0.1:" + port);
 
@@ -67,7 +65,8 @@ class ExitCodesTest {
 
     @Test
     void saysWhenSomethingElseAnswers() throws Exception {
-        try (ServerSocket other = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+        try (ServerSocket other =
+                new ServerSocket(FreePorts.next(), 1, InetAddress.getLoopbackAddress())) {
             Thread smtp =
                     Thread.ofPlatform()
                             .start(() -> {

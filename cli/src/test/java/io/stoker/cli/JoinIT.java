@@ -23,6 +23,7 @@ import io.stoker.cli.wire.JsonReader;
 import io.stoker.cli.wire.ServerClient;
 import io.stoker.model.NodeSpec;
 import io.stoker.protocol.WordsCodec;
+import io.stoker.protocol.net.FreePorts;
 import io.stoker.protocol.proto.AgentsGrpc;
 import io.stoker.protocol.proto.FromAgent;
 import io.stoker.protocol.proto.MembersGrpc;
@@ -75,9 +76,9 @@ class JoinIT {
         data = folder.resolve("c1");
         common =
                 SettingsLoader.builtIn(TwoNodes.session(folder))
-                        .with(Setting.HTTP, "127.0.0.1:0", "test")
-                        .with(Setting.RAFT, "127.0.0.1:0", "test")
-                        .with(Setting.AGENTS, "127.0.0.1:0", "test")
+                        .with(Setting.HTTP, FreePorts.nextAddress(), "test")
+                        .with(Setting.RAFT, FreePorts.nextAddress(), "test")
+                        .with(Setting.AGENTS, FreePorts.nextAddress(), "test")
                         .with(Setting.GPUS, "2", "test")
                         .with(Setting.HEARTBEAT, "200ms", "test");
         cluster =

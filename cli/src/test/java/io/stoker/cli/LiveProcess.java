@@ -1,10 +1,10 @@
 package io.stoker.cli;
 
+import io.stoker.protocol.net.FreePorts;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -34,14 +34,10 @@ final class LiveProcess implements AutoCloseable {
 
     /// Starts a verb and waits until it says where it is.
     static LiveProcess start(String verb, Path folder, String... more) throws Exception {
-        int http = freePort();
+        int http = FreePorts.next();
         List<String> words = new ArrayList<>(List.of(verb, "--http", "127.0.0.1:" + http));
         words.addAll(
-                List.of(
-                        "--raft",
-                        "127.0.0.1:" + freePort(),
-                        "--agents",
-                        "127.0.0.1:" + freePort()));
+                List.of("--raft", FreePorts.nextAddress(), "--agents", FreePorts.nextAddress()));
         words.addAll(List.of(more));
         LiveProcess live = new LiveProcess(java(words), folder, http);
         live.awaitLine("Stoker is up at ");
@@ -51,7 +47,9 @@ final class LiveProcess implements AutoCloseable {
 
     /// {@return a command line that runs `stoker` with these words}
     static List<String> java(List<String> words) {
-        List<String> command = new ArrayList<>();
+        // A build that runs in the background or under nohup ignores INT or HUP, and a child
+        // inherits that.
+        List<String> command = new ArrayList<>(List.of("env", "--default-signal"));
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         command.addAll(
                 List.of(
@@ -157,12 +155,6 @@ final class LiveProcess implements AutoCloseable {
     private void awaitPort() throws IOException {
         try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), httpPort)) {
             socket.getOutputStream().flush();
-        }
-    }
-
-    static int freePort() throws IOException {
-        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return socket.getLocalPort();
         }
     }
 

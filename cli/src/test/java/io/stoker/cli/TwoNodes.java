@@ -6,6 +6,7 @@ import io.stoker.cli.assembly.ClusterProcess;
 import io.stoker.cli.config.Setting;
 import io.stoker.cli.config.Settings;
 import io.stoker.cli.config.SettingsLoader;
+import io.stoker.protocol.net.FreePorts;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.PrintStream;
@@ -51,9 +52,9 @@ final class TwoNodes implements AutoCloseable {
 
     private static TwoNodes start(Path folder, int firstGpus, Settings settings) {
         Settings common =
-                settings.with(Setting.HTTP, "127.0.0.1:0", "test")
-                        .with(Setting.RAFT, "127.0.0.1:0", "test")
-                        .with(Setting.AGENTS, "127.0.0.1:0", "test")
+                settings.with(Setting.HTTP, FreePorts.nextAddress(), "test")
+                        .with(Setting.RAFT, FreePorts.nextAddress(), "test")
+                        .with(Setting.AGENTS, FreePorts.nextAddress(), "test")
                         .with(Setting.INSECURE_LOOPBACK, "true", "test")
                         .with(Setting.GPUS, "2", "test");
         Path data = folder.resolve("n1");

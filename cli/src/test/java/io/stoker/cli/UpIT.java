@@ -2,6 +2,7 @@ package io.stoker.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.stoker.protocol.net.FreePorts;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
@@ -227,16 +228,17 @@ class UpIT {
 
     @Test
     void saysWhichSettingMovesTakenPort() throws Exception {
-        try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+        try (ServerSocket taken =
+                new ServerSocket(FreePorts.next(), 1, InetAddress.getLoopbackAddress())) {
             String said =
                     output(
                             "up",
                             "--http",
                             "127.0.0.1:" + taken.getLocalPort(),
                             "--raft",
-                            "127.0.0.1:0",
+                            FreePorts.nextAddress(),
                             "--agents",
-                            "127.0.0.1:0",
+                            FreePorts.nextAddress(),
                             "--data-dir",
                             folder.resolve("data").toString());
 

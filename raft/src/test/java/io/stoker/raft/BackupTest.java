@@ -7,6 +7,7 @@ import io.stoker.control.StateDigest;
 import io.stoker.model.Command;
 import io.stoker.model.JobSpec;
 import io.stoker.model.StateImage;
+import io.stoker.protocol.net.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -149,6 +150,6 @@ class BackupTest {
     }
 
     private static JournalMember member(String name) throws IOException {
-        return new JournalMember(name, "127.0.0.1:" + RatisJournalTest.freePort(), "", "");
+        return new JournalMember(name, FreePorts.nextAddress(), "", "");
     }
 }

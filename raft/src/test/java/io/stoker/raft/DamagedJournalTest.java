@@ -1,7 +1,6 @@
 package io.stoker.raft;
 
 import static io.stoker.raft.RatisJournalTest.append;
-import static io.stoker.raft.RatisJournalTest.freePort;
 import static io.stoker.raft.RatisJournalTest.numbers;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -9,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
+import io.stoker.protocol.net.FreePorts;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -341,7 +341,7 @@ class DamagedJournalTest {
     }
 
     private JournalConfig config() throws Exception {
-        return JournalConfig.single(directory, "127.0.0.1", freePort()).withLimits(SMALL);
+        return JournalConfig.single(directory, "127.0.0.1", FreePorts.next()).withLimits(SMALL);
     }
 
     private Path group() throws Exception {

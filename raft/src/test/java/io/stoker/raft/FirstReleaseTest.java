@@ -3,6 +3,7 @@ package io.stoker.raft;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.stoker.model.Command;
+import io.stoker.protocol.net.FreePorts;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -77,7 +78,6 @@ class FirstReleaseTest {
 
     private static JournalConfig config(Path directory, String name) throws IOException {
         return JournalConfig.of(
-                directory,
-                new JournalMember(name, "127.0.0.1:" + RatisJournalTest.freePort(), "", ""));
+                directory, new JournalMember(name, FreePorts.nextAddress(), "", ""));
     }
 }

@@ -5,6 +5,7 @@ import io.stoker.model.JobSpec;
 import io.stoker.model.StateImage;
 import io.stoker.model.Workload;
 import io.stoker.protocol.CommandCodec;
+import io.stoker.protocol.net.FreePorts;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.ByteBuffer;
@@ -51,9 +52,7 @@ public final class JournalBench {
         RatisJournal journal =
                 RatisJournal.open(
                         JournalConfig.single(
-                                directory.resolve("journal"),
-                                "127.0.0.1",
-                                RatisJournalTest.freePort()),
+                                directory.resolve("journal"), "127.0.0.1", FreePorts.next()),
                         new Sink());
         System.out.printf(
                 "open, first in this JVM: %d ms%n", (System.nanoTime() - start) / 1_000_000);
@@ -72,9 +71,7 @@ public final class JournalBench {
         journal =
                 RatisJournal.open(
                         JournalConfig.single(
-                                directory.resolve("journal"),
-                                "127.0.0.1",
-                                RatisJournalTest.freePort()),
+                                directory.resolve("journal"), "127.0.0.1", FreePorts.next()),
                         sink);
         System.out.printf(
                 "open again, %d commands replayed: %d ms%n",

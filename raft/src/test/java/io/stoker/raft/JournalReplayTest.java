@@ -1,12 +1,12 @@
 package io.stoker.raft;
 
-import static io.stoker.raft.RatisJournalTest.freePort;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.stoker.model.Command;
 import io.stoker.model.JobSpec;
 import io.stoker.model.QueueSpec;
+import io.stoker.protocol.net.FreePorts;
 import io.stoker.protocol.proto.BatchRecord;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -176,7 +176,7 @@ class JournalReplayTest {
     }
 
     private JournalConfig config(int segmentBytes) throws IOException {
-        return JournalConfig.single(data.resolve("journal"), "127.0.0.1", freePort())
+        return JournalConfig.single(data.resolve("journal"), "127.0.0.1", FreePorts.next())
                 .withLimits(new JournalConfig.Limits(1_000_000, 1 << 30, segmentBytes));
     }
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.stoker.model.Command;
 import io.stoker.model.Draws;
+import io.stoker.protocol.net.FreePorts;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -89,8 +90,7 @@ class KilledJournalTest {
     }
 
     private static JournalConfig config(Path directory) throws IOException {
-        return JournalConfig.single(
-                        directory.resolve("raft"), "127.0.0.1", RatisJournalTest.freePort())
+        return JournalConfig.single(directory.resolve("raft"), "127.0.0.1", FreePorts.next())
                 .withLimits(SMALL);
     }
 

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.stoker.model.Command;
 import io.stoker.model.JobSpec;
 import io.stoker.model.StateImage;
+import io.stoker.protocol.net.FreePorts;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -153,7 +154,8 @@ class RatisJournalTest {
 
     @Test
     void saysWhichSettingMovesATakenPort() throws Exception {
-        try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+        try (ServerSocket taken =
+                new ServerSocket(FreePorts.next(), 1, InetAddress.getLoopbackAddress())) {
             JournalConfig config =
                     JournalConfig.single(
                             directory.resolve("raft"), "127.0.0.1", taken.getLocalPort());
@@ -169,7 +171,8 @@ class RatisJournalTest {
     @Test
     void saysThatItsDirectoryCannotBeWritten() throws IOException {
         Path file = Files.writeString(directory.resolve("file"), "not a directory");
-        JournalConfig config = JournalConfig.single(file.resolve("raft"), "127.0.0.1", freePort());
+        JournalConfig config =
+                JournalConfig.single(file.resolve("raft"), "127.0.0.1", FreePorts.next());
         assertThatThrownBy(() -> RatisJournal.open(config, new Recorder()))
                 .isInstanceOf(JournalException.class)
                 .hasMessageContaining("cannot be written")
@@ -275,7 +278,7 @@ class RatisJournalTest {
     }
 
     private JournalConfig config() throws IOException {
-        return JournalConfig.single(directory.resolve("raft"), "127.0.0.1", freePort());
+        return JournalConfig.single(directory.resolve("raft"), "127.0.0.1", FreePorts.next());
     }
 
     private static JournalListener keeping(List<Command> kept) {
@@ -303,12 +306,6 @@ class RatisJournalTest {
 
     static List<Long> numbers(long from, long to) {
         return LongStream.rangeClosed(from, to).boxed().toList();
-    }
-
-    static int freePort() throws IOException {
-        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return socket.getLocalPort();
-        }
     }
 
     /// Does what another listener does, but for what a test overrides.

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.stoker.model.Command;
 import io.stoker.model.FeatureLevel;
 import io.stoker.protocol.CommandCodec;
+import io.stoker.protocol.net.FreePorts;
 import io.stoker.protocol.proto.BatchRecord;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -118,7 +119,6 @@ class RollingUpgradeTest {
 
     private JournalConfig config(String name) throws IOException {
         return JournalConfig.of(
-                directory.resolve(name),
-                new JournalMember(name, "127.0.0.1:" + RatisJournalTest.freePort(), "", ""));
+                directory.resolve(name), new JournalMember(name, FreePorts.nextAddress(), "", ""));
     }
 }

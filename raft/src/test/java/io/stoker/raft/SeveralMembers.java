@@ -2,6 +2,7 @@ package io.stoker.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.stoker.protocol.net.FreePorts;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -54,10 +55,7 @@ final class SeveralMembers implements AutoCloseable {
 
     JournalMember address(String name) throws IOException {
         return new JournalMember(
-                name,
-                "127.0.0.1:" + RatisJournalTest.freePort(),
-                name + ".example:8000",
-                name + ".example:8002");
+                name, FreePorts.nextAddress(), name + ".example:8000", name + ".example:8002");
     }
 
     Member open(JournalMember who, Optional<Admission> admission) throws JournalException {

@@ -16,6 +16,7 @@ import io.stoker.model.PolicySpec;
 import io.stoker.model.Realm;
 import io.stoker.model.SigningKey;
 import io.stoker.protocol.WordsCodec;
+import io.stoker.protocol.net.FreePorts;
 import io.stoker.protocol.proto.AgentsGrpc;
 import io.stoker.protocol.proto.Bundle;
 import io.stoker.protocol.proto.CheckpointsKept;
@@ -61,7 +62,7 @@ class AgentsPortIT {
 
     @BeforeEach
     void start() throws Exception {
-        try (var free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+        try (var free = new ServerSocket(FreePorts.next(), 1, InetAddress.getLoopbackAddress())) {
             raft = free.getLocalPort();
         }
         open();
@@ -72,7 +73,7 @@ class AgentsPortIT {
                 ControllerProcess.start(
                         new ControllerProcess.Config(
                                 JournalConfig.single(directory, "127.0.0.1", raft),
-                                new InetSocketAddress("127.0.0.1", 0),
+                                new InetSocketAddress("127.0.0.1", FreePorts.next()),
                                 ShellConfig.DEFAULT,
                                 1_000,
                                 2,

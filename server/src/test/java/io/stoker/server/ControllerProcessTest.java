@@ -10,6 +10,7 @@ import io.stoker.model.JobState;
 import io.stoker.model.NodeSpec;
 import io.stoker.model.Realm;
 import io.stoker.model.WorkerExit;
+import io.stoker.protocol.net.FreePorts;
 import io.stoker.raft.JournalConfig;
 import io.stoker.server.shell.ShellConfig;
 import java.io.IOException;
@@ -32,7 +33,7 @@ class ControllerProcessTest {
     void forgetsNothingAcrossARestart() throws Exception {
         long id;
         String digestBefore;
-        int raftPort = freePort();
+        int raftPort = FreePorts.next();
         try (var controller = start(raftPort)) {
             ask(controller, at -> new Command.RegisterNode(at, node("n1"), "boot-1", List.of()));
             id =
@@ -67,7 +68,7 @@ class ControllerProcessTest {
 
     @Test
     void startsFromASnapshotAsFromTheWholeJournal() throws Exception {
-        int raftPort = freePort();
+        int raftPort = FreePorts.next();
         try (var controller = start(raftPort)) {
             for (int i = 0; i < 50; i++) {
                 ask(
@@ -89,10 +90,10 @@ class ControllerProcessTest {
 
     @Test
     void saysWhichSettingMovesAPortThatIsTaken() throws Exception {
-        try (var taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+        try (var taken = new ServerSocket(FreePorts.next(), 1, InetAddress.getLoopbackAddress())) {
             var config =
                     new ControllerProcess.Config(
-                            JournalConfig.single(directory, "127.0.0.1", freePort()),
+                            JournalConfig.single(directory, "127.0.0.1", FreePorts.next()),
                             new InetSocketAddress("127.0.0.1", taken.getLocalPort()),
                             ShellConfig.DEFAULT,
                             1_000);
@@ -107,7 +108,7 @@ class ControllerProcessTest {
         return ControllerProcess.start(
                 new ControllerProcess.Config(
                         JournalConfig.single(directory, "127.0.0.1", raftPort),
-                        new InetSocketAddress("127.0.0.1", 0),
+                        new InetSocketAddress("127.0.0.1", FreePorts.next()),
                         ShellConfig.DEFAULT,
                         1_000));
     }
@@ -122,11 +123,5 @@ class ControllerProcessTest {
 
     private static NodeSpec node(String name) {
         return NodeSpec.simulated(name, 1, "H100").withRealm(Realm.REAL);
-    }
-
-    private static int freePort() throws IOException {
-        try (var socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return socket.getLocalPort();
-        }
     }
 }

@@ -7,6 +7,7 @@ import io.stoker.model.Allocation;
 import io.stoker.model.JobSpec;
 import io.stoker.model.LaunchRules;
 import io.stoker.model.Order;
+import io.stoker.protocol.net.FreePorts;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.util.List;
@@ -27,15 +28,9 @@ class MasterPortTest {
 
     private static final JobSpec PLAIN = JobSpec.named("x");
 
-    /// A port in the gangs' range that something else listens on, on loopback only.
+    /// A port that something else listens on, on loopback only.
     private static ServerSocket taken() throws Exception {
-        for (int port = 31_000; ; port++) {
-            try {
-                return new ServerSocket(port, 1, InetAddress.getLoopbackAddress());
-            } catch (java.net.BindException next) {
-                assertThat(port).as("a port to take").isLessThan(32_000);
-            }
-        }
+        return new ServerSocket(FreePorts.next(), 1, InetAddress.getLoopbackAddress());
     }
 
     @Test

@@ -5,9 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.stoker.model.Cause;
 import io.stoker.model.WorkerExit;
-import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
+import io.stoker.protocol.net.FreePorts;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -130,7 +128,7 @@ class ExecutorsTest {
 
     @Test
     void trainsAGangThatSharesItsGradients() throws Exception {
-        int port = freePort();
+        int port = FreePorts.next();
         List<FakeWork> gang = new ArrayList<>();
         List<Running> running = new ArrayList<>();
         for (int rank = 0; rank < 4; rank++) {
@@ -156,7 +154,7 @@ class ExecutorsTest {
 
     @Test
     void blamesTheNetworkWhenARankIsLost() throws Exception {
-        int port = freePort();
+        int port = FreePorts.next();
         FakeWork lost = new FakeWork("iterations", "1000000000").inGang(1, 2, port);
         Running first =
                 new DdpExecutor()
@@ -168,11 +166,5 @@ class ExecutorsTest {
 
         assertThat(second.exit().get(30, TimeUnit.SECONDS).cause()).isEqualTo(Cause.CANCELLED);
         assertThat(first.exit().get(30, TimeUnit.SECONDS).cause()).isEqualTo(Cause.NETWORK);
-    }
-
-    private static int freePort() throws IOException {
-        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return socket.getLocalPort();
-        }
     }
 }

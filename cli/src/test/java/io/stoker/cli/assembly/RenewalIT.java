@@ -7,6 +7,7 @@ import io.grpc.Server;
 import io.grpc.netty.NettyChannelBuilder;
 import io.stoker.agent.trust.SecureLines;
 import io.stoker.cli.Shell;
+import io.stoker.protocol.net.FreePorts;
 import io.stoker.protocol.trust.Authority;
 import io.stoker.protocol.trust.Credentials;
 import io.stoker.protocol.trust.Holder;
@@ -54,7 +55,10 @@ class RenewalIT {
                 pair.getPrivate(),
                 past.issue(Holder.node("n1"), pair.getPublic(), List.of()));
         Credentials.keepTrust(folder, List.of(past.certificate().getEncoded()), past.revocations());
-        Server port = door.open(new InetSocketAddress("127.0.0.1", 0), _ -> false).build().start();
+        Server port =
+                door.open(new InetSocketAddress("127.0.0.1", FreePorts.next()), _ -> false)
+                        .build()
+                        .start();
         NodeKeys keys = NodeKeys.in(data).orElseThrow();
         Credentials own = keys.credentials();
         ManagedChannel channel =

@@ -2,9 +2,8 @@ package io.stoker.cli.dashboard;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.stoker.protocol.net.FreePorts;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -31,7 +30,7 @@ final class DemoProcess implements AutoCloseable {
     }
 
     static DemoProcess start(Path folder) throws IOException, InterruptedException {
-        List<Integer> ports = freePorts();
+        List<Integer> ports = List.of(FreePorts.next(), FreePorts.next(), FreePorts.next());
         String address = "http://127.0.0.1:" + ports.get(0);
         ProcessBuilder builder =
                 new ProcessBuilder(
@@ -120,15 +119,6 @@ final class DemoProcess implements AutoCloseable {
         throw new IOException(
                 "the demo was not ready within %s: %s"
                         .formatted(READY_WITHIN, Files.readString(log)));
-    }
-
-    private static List<Integer> freePorts() throws IOException {
-        InetAddress loopback = InetAddress.getLoopbackAddress();
-        try (ServerSocket first = new ServerSocket(0, 1, loopback);
-                ServerSocket second = new ServerSocket(0, 1, loopback);
-                ServerSocket third = new ServerSocket(0, 1, loopback)) {
-            return List.of(first.getLocalPort(), second.getLocalPort(), third.getLocalPort());
-        }
     }
 
     @Override

@@ -15,6 +15,7 @@ import io.stoker.cli.assembly.ClusterProcess;
 import io.stoker.cli.config.Setting;
 import io.stoker.cli.config.Settings;
 import io.stoker.cli.config.SettingsLoader;
+import io.stoker.protocol.net.FreePorts;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.PrintStream;
@@ -52,7 +53,7 @@ class SignInBrowserIT {
                         folder);
         Settings settings = SettingsLoader.builtIn(session);
         for (Setting port : List.of(Setting.HTTP, Setting.RAFT, Setting.AGENTS)) {
-            settings = settings.with(port, "127.0.0.1:0", "test");
+            settings = settings.with(port, FreePorts.nextAddress(), "test");
         }
         return ClusterProcess.start(
                 new ClusterPlan(settings, folder.resolve("data"), false, Optional.empty()));

@@ -20,6 +20,7 @@ import com.nimbusds.jwt.PlainJWT;
 import com.nimbusds.jwt.SignedJWT;
 import com.sun.net.httpserver.HttpServer;
 import io.stoker.model.AccessRole;
+import io.stoker.protocol.net.FreePorts;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -56,7 +57,10 @@ class IssuerTokensTest {
 
     @BeforeEach
     void start() throws IOException {
-        issuer = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        issuer =
+                HttpServer.create(
+                        new InetSocketAddress(InetAddress.getLoopbackAddress(), FreePorts.next()),
+                        0);
         url = "http://127.0.0.1:" + issuer.getAddress().getPort();
         serve("/.well-known/openid-configuration", "{\"jwks_uri\":\"" + url + "/keys\"}");
         issuer.createContext(

@@ -4,6 +4,7 @@ import io.stoker.control.Outcome;
 import io.stoker.model.AccessRole;
 import io.stoker.model.AccessToken;
 import io.stoker.model.Command;
+import io.stoker.protocol.net.FreePorts;
 import io.stoker.server.access.AccessConfig;
 import io.stoker.server.access.TokenText;
 import java.util.List;
@@ -25,7 +26,10 @@ final class Door implements AutoCloseable {
     }
 
     Door(AccessConfig access, Optional<FaultInjector> injector) {
-        server = new TestServer(HttpConfig.loopback(0, "1.2.3").withAccess(access), injector);
+        server =
+                new TestServer(
+                        HttpConfig.loopback(FreePorts.next(), "1.2.3").withAccess(access),
+                        injector);
     }
 
     /// {@return a token that never ends}

@@ -15,6 +15,7 @@ import com.nimbusds.jose.jwk.gen.ECKeyGenerator;
 import com.nimbusds.jwt.JWTClaimsSet;
 import com.nimbusds.jwt.SignedJWT;
 import com.sun.net.httpserver.HttpServer;
+import io.stoker.protocol.net.FreePorts;
 import io.stoker.server.access.AccessConfig;
 import io.stoker.server.access.IssuerConfig;
 import java.net.InetAddress;
@@ -32,7 +33,9 @@ class IssuerAccessTest {
     void letsInWhomTheIssuerSignedForAndNobodyElse() throws Exception {
         ECKey own = key();
         HttpServer issuer =
-                HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+                HttpServer.create(
+                        new InetSocketAddress(InetAddress.getLoopbackAddress(), FreePorts.next()),
+                        0);
         String url = "http://127.0.0.1:" + issuer.getAddress().getPort();
         serve(issuer, "/.well-known/openid-configuration", "{\"jwks_uri\":\"" + url + "/keys\"}");
         serve(issuer, "/keys", new JWKSet(own).toString());

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.stoker.model.Realm;
+import io.stoker.protocol.net.FreePorts;
 import io.stoker.server.http.TestServer.Got;
 import io.stoker.server.shell.WorkerUse;
 import java.util.ArrayList;
@@ -26,7 +27,9 @@ class JobActionsTest {
                     injected.add(injection);
                     return Optional.empty();
                 };
-        server = new TestServer(HttpConfig.loopback(0, "1.2.3"), Optional.of(injector));
+        server =
+                new TestServer(
+                        HttpConfig.loopback(FreePorts.next(), "1.2.3"), Optional.of(injector));
         server.cluster.join("n00", Realm.REAL, 2);
     }
 

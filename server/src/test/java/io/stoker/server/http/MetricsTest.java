@@ -5,11 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.stoker.model.Realm;
+import io.stoker.protocol.net.FreePorts;
 import io.stoker.server.http.TestServer.Got;
 import io.stoker.server.shell.Views;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.net.ServerSocket;
 import java.net.URI;
 import java.net.URLEncoder;
 import java.net.http.HttpClient;
@@ -179,7 +179,7 @@ class MetricsTest {
                     static_configs: [{targets: ["127.0.0.1:%d"]}]
                 """
                         .formatted(server.port()));
-        int port = freePort();
+        int port = FreePorts.next();
         Process prometheus =
                 new ProcessBuilder(
                                 "prometheus",
@@ -237,12 +237,6 @@ class MetricsTest {
             }
         }
         return "never scraped";
-    }
-
-    private static int freePort() throws IOException {
-        try (ServerSocket socket = new ServerSocket(0)) {
-            return socket.getLocalPort();
-        }
     }
 
     private static boolean onPath(String program) {

@@ -2,6 +2,7 @@ package io.stoker.server.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.stoker.protocol.net.FreePorts;
 import io.stoker.raft.Admission;
 import io.stoker.raft.JournalException;
 import io.stoker.raft.JournalMember;
@@ -32,7 +33,7 @@ class RelayTest {
 
     @BeforeEach
     void follow() throws IOException {
-        leader = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
+        leader = new ServerSocket(FreePorts.next(), 1, InetAddress.getLoopbackAddress());
         leader.setSoTimeout(20_000);
         server.cluster.among(new LedFrom(leader.getLocalPort(), false), false);
     }

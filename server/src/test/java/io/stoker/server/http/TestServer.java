@@ -2,6 +2,7 @@ package io.stoker.server.http;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import io.stoker.protocol.net.FreePorts;
 import io.stoker.server.metrics.Metrics;
 import java.io.IOException;
 import java.net.URI;
@@ -22,7 +23,7 @@ final class TestServer implements AutoCloseable {
     private final HttpClient client = HttpClient.newHttpClient();
 
     TestServer() {
-        this(HttpConfig.loopback(0, "1.2.3"), Optional.empty());
+        this(HttpConfig.loopback(FreePorts.next(), "1.2.3"), Optional.empty());
     }
 
     TestServer(HttpConfig config, Optional<FaultInjector> injector) {

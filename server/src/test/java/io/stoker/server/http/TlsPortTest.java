@@ -3,6 +3,7 @@ package io.stoker.server.http;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.stoker.protocol.net.FreePorts;
 import io.stoker.protocol.trust.Authority;
 import io.stoker.server.trust.Doorkeeper;
 import java.io.IOException;
@@ -35,7 +36,7 @@ class TlsPortTest {
         SSLContext tls = door.credentials().context(Optional.empty());
         server =
                 new TestServer(
-                        HttpConfig.loopback(0, "1.2.3").withTls(Optional.of(tls)),
+                        HttpConfig.loopback(FreePorts.next(), "1.2.3").withTls(Optional.of(tls)),
                         Optional.empty());
     }
 

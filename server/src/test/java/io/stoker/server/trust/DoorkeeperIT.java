@@ -15,6 +15,7 @@ import io.grpc.netty.GrpcSslContexts;
 import io.grpc.netty.NettyChannelBuilder;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
+import io.stoker.protocol.net.FreePorts;
 import io.stoker.protocol.proto.JoinRequest;
 import io.stoker.protocol.proto.KeyProof;
 import io.stoker.protocol.proto.MembersGrpc;
@@ -94,7 +95,9 @@ class DoorkeeperIT {
         Doorkeeper door = new Doorkeeper(folder.resolve(name), name, List.of(), pace);
         opened.add(door);
         Server server =
-                door.open(new InetSocketAddress("127.0.0.1", 0), _ -> false).build().start();
+                door.open(new InetSocketAddress("127.0.0.1", FreePorts.next()), _ -> false)
+                        .build()
+                        .start();
         opened.add(server::shutdownNow);
         return new Port(door, Authority.open(ca(name), InstantSource.system()), server.getPort());
     }
