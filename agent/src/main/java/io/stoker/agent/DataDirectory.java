@@ -60,7 +60,8 @@ final class DataDirectory implements AutoCloseable {
     }
 
     private static String incarnation(Path file) throws IOException {
-        if (Files.exists(file)) {
+        // A first start on a full disk leaves an empty file.
+        if (Files.exists(file) && Files.size(file) > 0) {
             return Files.readString(file).strip();
         }
         String fresh = UUID.randomUUID().toString();

@@ -1,5 +1,6 @@
 package io.stoker.cli;
 
+import io.stoker.cli.launcher.LauncherVerb;
 import io.stoker.cli.verb.AgentVerb;
 import io.stoker.cli.verb.AuditVerb;
 import io.stoker.cli.verb.BackupVerb;
@@ -107,6 +108,8 @@ public final class Verbs {
                 new CompatVerb(),
                 new ConfigVerb(),
                 new DoctorVerb(),
+                LauncherVerb.PACKAGE,
+                LauncherVerb.OPTIMIZE,
                 new BenchVerb(),
                 new CompletionVerb(Verbs::all),
                 new VersionVerb(),

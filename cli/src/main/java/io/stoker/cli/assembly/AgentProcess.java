@@ -32,7 +32,7 @@ public final class AgentProcess implements AutoCloseable {
     public static AgentProcess start(Settings given, Optional<String> join) {
         Path data = given.dataDirectory();
         DataDirectory.require(data);
-        join.ifPresent(word -> NodeKeys.join(data, word, LocalNode.name(given)));
+        join.ifPresent(word -> join(given, word));
         try {
             Optional<NodeKeys> keys = NodeKeys.in(data);
             Settings settings = keys.map(own -> own.settings(given)).orElse(given);
@@ -57,6 +57,13 @@ public final class AgentProcess implements AutoCloseable {
         } catch (IOException | UncheckedIOException refused) {
             throw new CliFailure(ExitCode.FAILURE, DataDirectory.message(refused));
         }
+    }
+
+    /// Gets this machine's certificate with a token of `stoker certs join`.
+    ///
+    /// @throws CliFailure when the token is refused
+    public static void join(Settings settings, String token) {
+        NodeKeys.join(settings.dataDirectory(), token, LocalNode.name(settings));
     }
 
     private static void requireJoined(

@@ -15,6 +15,7 @@ import io.stoker.model.PolicySpec;
 import io.stoker.raft.JournalConfig;
 import io.stoker.raft.JournalException;
 import io.stoker.raft.JournalMember;
+import io.stoker.scheduler.Policies;
 import io.stoker.server.ControllerProcess;
 import io.stoker.server.access.AccessConfig;
 import io.stoker.server.http.FaultInjector;
@@ -25,11 +26,13 @@ import io.stoker.server.shell.LiveShell;
 import io.stoker.server.shell.ShellConfig;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.URI;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 
 /// A running controller with its faces, and where the plan asks for them this machine's agent and a
 /// simulated fleet. Parts are closed in the reverse order of their start.
@@ -79,9 +82,10 @@ public final class ClusterProcess implements AutoCloseable {
         HttpConfig config =
                 new HttpConfig(wanted.host(), wanted.port(), access, Version.NUMBER)
                         .withTls(guard.tls(Setting.HTTP))
-                        .callingOthers(guard.toOthers());
+                        .callingOthers(guard.toOthers())
+                        .withPublicUrl(settings.publicUrl());
         this.faces = parts.keep(HttpFaces.start(config, shell, injector, metrics));
-        this.http = PortGuard.told(new Address(wanted.host(), faces.port()));
+        this.http = PortGuard.advertised(settings, new Address(wanted.host(), faces.port()));
         guard.tell(agentsPort, http.port());
         if (plan.localAgent()) {
             LocalNode node =
@@ -91,14 +95,14 @@ public final class ClusterProcess implements AutoCloseable {
                                     plan.data().resolve("agent"),
                                     url(),
                                     ControllerChannels.beside(
-                                            PortGuard.told(agents),
+                                            PortGuard.advertised(settings, agents),
                                             InProcessChannelBuilder.forName(
                                                             controller.inProcessName())
                                                     .directExecutor()
                                                     .build(),
                                             guard.credentials(Setting.AGENTS)),
                                     new LocalNode.Place(
-                                            PortGuard.told(agents).host(),
+                                            PortGuard.bindable(settings, agents).host(),
                                             guard.credentials(Setting.AGENTS)),
                                     plan.demo().isPresent()));
             node.awaitRegistered(REGISTRATION_MILLIS);
@@ -116,6 +120,7 @@ public final class ClusterProcess implements AutoCloseable {
     /// @throws CliFailure when a part cannot start; the message says what to do
     public static ClusterProcess start(ClusterPlan plan) {
         plan.requireGuarded();
+        requirePriorities(plan.settings());
         DataDirectory.require(plan.data());
         Parts parts = new Parts();
         try {
@@ -149,7 +154,8 @@ public final class ClusterProcess implements AutoCloseable {
     /// {@return the dashboard's address for who started this: where a token is needed, a link that
     /// signs him in, once and within five minutes}
     public String dashboard() {
-        return url() + (token().isPresent() ? faces.signInPath() : "/");
+        return plan.settings().publicUrl().map(URI::toString).orElse(url())
+                + (token().isPresent() ? faces.signInPath() : "/");
     }
 
     /// {@return where the API listens}
@@ -215,9 +221,9 @@ public final class ClusterProcess implements AutoCloseable {
         try {
             return new JournalMember(
                     name,
-                    PortGuard.told(raft).toString(),
-                    PortGuard.told(http).toString(),
-                    PortGuard.told(agents).toString());
+                    PortGuard.bindable(plan.settings(), raft).toString(),
+                    PortGuard.advertised(plan.settings(), http).toString(),
+                    PortGuard.advertised(plan.settings(), agents).toString());
         } catch (IllegalArgumentException refused) {
             throw CliFailure.usage("--name: " + refused.getMessage());
         }
@@ -227,17 +233,35 @@ public final class ClusterProcess implements AutoCloseable {
         return BrainConfig.DEFAULT.withSuspectAfterMillis(settings.millis(Setting.SUSPECT));
     }
 
+    /// The controller would refuse this policy, and the cluster would run on the built-in one.
+    private static void requirePriorities(Settings settings) {
+        String order = settings.text(Setting.POLICY_ORDER);
+        if (settings.text(Setting.POLICY_PREEMPTION).equals("priority")
+                && !Policies.knowsPriorities(order)) {
+            throw CliFailure.usage(
+                    "policy.preemption (%s): expected off or order, because the order %s has no priorities, found priority"
+                            .formatted(settings.value(Setting.POLICY_PREEMPTION).origin(), order));
+        }
+    }
+
     /// A new cluster takes the policies of the settings; later they are changed over the API.
     private void choosePolicies(Settings settings) {
         boolean asked =
-                !settings.builtIn(Setting.POLICY_ORDER) || !settings.builtIn(Setting.POLICY_PLACE);
+                !Stream.of(
+                                Setting.POLICY_ORDER,
+                                Setting.POLICY_PLACE,
+                                Setting.POLICY_BACKFILL,
+                                Setting.POLICY_PREEMPTION)
+                        .allMatch(settings::builtIn);
         if (!asked || plan.join().isPresent() || shell.journalStats().appliedIndex() > 0) {
             return;
         }
         PolicySpec policy =
                 PolicySpec.DEFAULT
                         .withOrder(settings.text(Setting.POLICY_ORDER))
-                        .withPlace(settings.text(Setting.POLICY_PLACE));
+                        .withPlace(settings.text(Setting.POLICY_PLACE))
+                        .withBackfill(settings.text(Setting.POLICY_BACKFILL))
+                        .withPreemption(settings.text(Setting.POLICY_PREEMPTION));
         shell.propose(at -> new Command.SetPolicy(at, policy, "settings"));
     }
 

@@ -3,29 +3,53 @@ package io.stoker.cli.assembly;
 import io.stoker.cli.CliFailure;
 import io.stoker.cli.ExitCode;
 import java.io.IOException;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.FileSystemException;
 import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.SimpleFileVisitor;
 import java.nio.file.attribute.BasicFileAttributes;
+import java.util.Objects;
 import java.util.Optional;
 
 /// A process's directory.
-final class DataDirectory {
+public final class DataDirectory {
+    /// One block: a full disk still takes an empty file.
+    private static final int PROBE_BYTES = 4_096;
+
     private DataDirectory() {}
 
     /// Makes the directory and looks whether it can be written.
-    static void require(Path directory) {
+    public static void require(Path directory) {
         try {
             Files.createDirectories(directory);
-            Files.delete(Files.createTempFile(directory, "probe", ""));
+            Path probe = Files.createTempFile(directory, "probe", "");
+            try {
+                Files.write(probe, new byte[PROBE_BYTES]);
+            } finally {
+                Files.delete(probe);
+            }
         } catch (IOException refused) {
             throw new CliFailure(
                     ExitCode.FAILURE,
                     ("data directory %s cannot be written (%s).%n"
-                                    + "  Choose another with --data-dir DIR or STOKER_DATA_DIR, or change its owner.")
-                            .formatted(directory, refused.getClass().getSimpleName()));
+                                    + "  Free space on its disk, make it writable for user %s,"
+                                    + " or choose another with --data-dir DIR or STOKER_DATA_DIR.")
+                            .formatted(
+                                    directory, reason(refused), System.getProperty("user.name")));
         }
+    }
+
+    private static String reason(IOException refused) {
+        return switch (refused) {
+            case AccessDeniedException _ -> "Permission denied";
+            case FileAlreadyExistsException _ -> "Not a directory";
+            case FileSystemException other ->
+                    Objects.requireNonNullElse(other.getReason(), other.getClass().getSimpleName());
+            default -> message(refused);
+        };
     }
 
     /// Deletes a directory with all that lies in it; what cannot be deleted stays.

@@ -9,8 +9,8 @@ import java.util.Optional;
 /// Where other machines reach a cluster, in a file: a controller leaves it for `stoker certs join`,
 /// a node keeps it from when it joined.
 ///
-/// @param agents where agents connect, `HOST:PORT`
-/// @param api the API's URL, empty when only its own machine reaches it
+/// @param agents where agents connect, `HOST:PORT`; empty when that port speaks no TLS
+/// @param api the API's URL, empty when the nodes cannot reach it
 /// @param controllers whether other controllers reach this one
 public record Faces(String agents, String api, boolean controllers) {
 

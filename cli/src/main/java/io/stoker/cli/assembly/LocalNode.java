@@ -2,6 +2,7 @@ package io.stoker.cli.assembly;
 
 import io.stoker.agent.Agent;
 import io.stoker.agent.AgentConfig;
+import io.stoker.cli.CliFailure;
 import io.stoker.cli.Version;
 import io.stoker.cli.config.Setting;
 import io.stoker.cli.config.Settings;
@@ -10,6 +11,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.file.Path;
 import java.util.Optional;
+import java.util.ServiceConfigurationError;
 
 /// This machine as a node: its agent and the channel it speaks over.
 final class LocalNode implements AutoCloseable {
@@ -47,7 +49,7 @@ final class LocalNode implements AutoCloseable {
             boolean stopsWorkers) {
         String address = settings.text(Setting.NODE_ADDRESS);
         AgentConfig config =
-                AgentConfig.of(name(settings), data)
+                withExecutors(name(settings), data)
                         .withAddress(address.isEmpty() ? place.address() : address)
                         .withCredentials(place.credentials())
                         .withVirtualGpus(
@@ -67,6 +69,16 @@ final class LocalNode implements AutoCloseable {
                         .withApi(api)
                         .withVersion(Version.NUMBER);
         return new LocalNode(Agent.start(config, controllers), controllers, stopsWorkers);
+    }
+
+    private static AgentConfig withExecutors(String name, Path data) {
+        try {
+            return AgentConfig.of(name, data);
+        } catch (ServiceConfigurationError | LinkageError broken) {
+            throw CliFailure.usage(
+                    "a plug-in cannot be loaded (%s).%n  Build it against this version of Stoker, or remove its jar from the plug-in folder."
+                            .formatted(broken));
+        }
     }
 
     /// {@return what this machine is called, as a node and as a controller}

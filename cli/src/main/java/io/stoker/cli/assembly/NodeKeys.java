@@ -5,14 +5,20 @@ import io.stoker.agent.trust.Joining;
 import io.stoker.cli.CliFailure;
 import io.stoker.cli.ExitCode;
 import io.stoker.cli.config.Address;
+import io.stoker.cli.config.SecretFile;
 import io.stoker.cli.config.Setting;
 import io.stoker.cli.config.Settings;
 import io.stoker.cli.config.SettingsLoader;
+import io.stoker.protocol.trust.Authority;
 import io.stoker.protocol.trust.Credentials;
 import io.stoker.protocol.trust.Holder;
 import io.stoker.protocol.trust.JoinToken;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.MessageDigest;
+import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
@@ -62,7 +68,8 @@ final class NodeKeys implements AutoCloseable {
         return data.resolve("keys").resolve("node");
     }
 
-    /// Joins a cluster.
+    /// Joins a cluster, unless this token was used here before: a service starts again with the
+    /// same command line.
     ///
     /// @param word the token as it was typed
     /// @param name that this node wants to have
@@ -78,12 +85,38 @@ final class NodeKeys implements AutoCloseable {
             throw CliFailure.usage(
                     "--join: the token is for a controller: use `stoker controller --join`, or make one with `stoker certs join`");
         }
+        Path directory = directory(data);
+        Path used = directory.resolve("joined-with");
         try {
-            Path directory = directory(data);
+            if (Credentials.areIn(directory)
+                    && SecretFile.read(used).equals(Optional.of(token.word()))) {
+                return;
+            }
             Joining.join(token, name, List.of(), new Joining.Places(directory, directory));
             new Faces(token.agents(), token.api(), false).write(directory);
+            SecretFile.write(used, token.word());
         } catch (IOException refused) {
-            throw new CliFailure(ExitCode.NOT_ALLOWED, "--join: " + DataDirectory.message(refused));
+            // Version 0.1.0 kept no record of the token.
+            if (Files.exists(used) || !isMember(directory, token)) {
+                throw new CliFailure(
+                        ExitCode.NOT_ALLOWED, "--join: " + DataDirectory.message(refused));
+            }
+            LOG.warn("--join: {}; this node keeps the certificate it has", refused.getMessage());
+        }
+    }
+
+    private static boolean isMember(Path directory, JoinToken token) {
+        try {
+            Credentials own =
+                    Credentials.open(directory, directory, InstantSource.system(), _ -> {});
+            for (X509Certificate authority : own.trust().authorities()) {
+                if (MessageDigest.isEqual(Authority.fingerprint(authority), token.authority())) {
+                    return true;
+                }
+            }
+            return false;
+        } catch (IOException | GeneralSecurityException noCertificate) {
+            return false;
         }
     }
 
@@ -120,10 +153,10 @@ final class NodeKeys implements AutoCloseable {
         return elsewhere ? settings : settings.with(Setting.SERVER, faces.api(), JOINED);
     }
 
-    /// {@return whether the way to the controller speaks TLS. On this machine it may be a port that
-    /// speaks plainly, unless `tls: on` says that a tunnel begins there}
+    /// {@return whether the way to the controller speaks TLS} A node that has joined uses its
+    /// certificate, unless `tls: off` names a plain port on this machine.
     boolean guards(Settings settings) {
-        return settings.text(Setting.TLS).equals("on")
+        return !settings.text(Setting.TLS).equals("off")
                 || settings.value(Setting.AGENTS).origin().equals(JOINED)
                 || !settings.addresses(Setting.AGENTS).stream().allMatch(Address::loopback);
     }

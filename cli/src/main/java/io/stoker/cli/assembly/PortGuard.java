@@ -4,6 +4,7 @@ import io.stoker.cli.CliFailure;
 import io.stoker.cli.config.Address;
 import io.stoker.cli.config.Setting;
 import io.stoker.cli.config.Settings;
+import io.stoker.protocol.trust.Authority;
 import io.stoker.protocol.trust.Credentials;
 import io.stoker.protocol.trust.Holder;
 import io.stoker.server.trust.Doorkeeper;
@@ -14,6 +15,7 @@ import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.NetworkInterface;
 import java.net.SocketException;
+import java.net.URI;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.util.Collections;
@@ -78,6 +80,51 @@ final class PortGuard implements AutoCloseable {
                                     settings.address(Setting.HTTP),
                                     settings.value(Setting.HTTP).origin()));
         }
+        if (settings.publicUrl().isPresent() && settings.truth(Setting.INSECURE_LOOPBACK)) {
+            throw CliFailure.usage(
+                    ("insecureLoopback (%s): whoever reaches the proxy at %s (%s) could run programs here"
+                                    + " without a token.%n  Leave insecureLoopback or publicUrl out.")
+                            .formatted(
+                                    settings.value(Setting.INSECURE_LOOPBACK).origin(),
+                                    settings.text(Setting.PUBLIC_URL),
+                                    settings.value(Setting.PUBLIC_URL).origin()));
+        }
+        if (!settings.text(Setting.ADVERTISE).isEmpty()
+                && PORTS.stream().noneMatch(port -> advertises(settings, settings.address(port)))) {
+            throw CliFailure.usage(
+                    ("advertise (%s): nobody could reach %s, because every port listens on this machine"
+                                    + " alone.%n  Add --listen 0.0.0.0, or an address of this machine.")
+                            .formatted(
+                                    settings.value(Setting.ADVERTISE).origin(),
+                                    settings.text(Setting.ADVERTISE)));
+        }
+    }
+
+    /// A port on loopback is not reached under a name that other machines use.
+    private static boolean advertises(Settings settings, Address bound) {
+        String host = settings.text(Setting.ADVERTISE);
+        return !host.isEmpty() && (!bound.loopback() || new Address(host, 0).loopback());
+    }
+
+    /// {@return the address that others are given for a port}
+    static Address advertised(Settings settings, Address bound) throws IOException {
+        return advertises(settings, bound)
+                ? new Address(settings.text(Setting.ADVERTISE), bound.port())
+                : told(bound);
+    }
+
+    /// {@return the same for a port that is also bound at the address that others are given} Behind
+    /// address translation the advertised address is not one of this machine's.
+    static Address bindable(Settings settings, Address bound) throws IOException {
+        if (advertises(settings, bound)
+                && InetAddress.getByName(bound.host()).isAnyLocalAddress()) {
+            Address advertised = advertised(settings, bound);
+            InetAddress host = advertised.socketAddress().getAddress();
+            if (addresses().anyMatch(own -> own.equals(host))) {
+                return advertised;
+            }
+        }
+        return told(bound);
     }
 
     /// {@return the guard of a controller's ports}
@@ -137,15 +184,23 @@ final class PortGuard implements AutoCloseable {
 
     /// Leaves word for `stoker certs join`, which is another process.
     void tell(int agentsPort, int httpPort) throws IOException {
-        if (door.isPresent()) {
-            Address agents = told(new Address(settings.address(Setting.AGENTS).host(), agentsPort));
-            Address http = told(new Address(settings.address(Setting.HTTP).host(), httpPort));
-            new Faces(
-                            agents.loopback() ? "" : agents.toString(),
-                            http.loopback() ? "" : "https://" + http,
-                            !settings.address(Setting.RAFT).loopback())
-                    .write(Doorkeeper.authorityIn(data));
+        if (!Authority.isIn(Doorkeeper.authorityIn(data))) {
+            return;
         }
+        Address agents = new Address(settings.address(Setting.AGENTS).host(), agentsPort);
+        Address http = new Address(settings.address(Setting.HTTP).host(), httpPort);
+        String api =
+                (guards(settings, Setting.HTTP) ? "https://" : "http://")
+                        + advertised(settings, http);
+        // An API on loopback serves the nodes of this machine; others need the proxy.
+        boolean reached = !http.loopback() || agents.loopback();
+        new Faces(
+                        guards(settings, Setting.AGENTS)
+                                ? advertised(settings, agents).toString()
+                                : "",
+                        reached ? api : settings.publicUrl().map(URI::toString).orElse(""),
+                        !http.loopback() && !settings.address(Setting.RAFT).loopback())
+                .write(Doorkeeper.authorityIn(data));
     }
 
     @Override
@@ -157,6 +212,11 @@ final class PortGuard implements AutoCloseable {
     static List<String> hosts(Settings settings) throws IOException {
         SortedSet<String> hosts = new TreeSet<>(List.of("localhost", "127.0.0.1"));
         PORTS.forEach(port -> hosts.add(settings.address(port).host()));
+        hosts.add(settings.text(Setting.ADVERTISE));
+        Stream.of(settings.text(Setting.CERTIFICATE_NAMES).split(","))
+                .map(String::strip)
+                .forEach(hosts::add);
+        hosts.remove("");
         hosts.remove("0.0.0.0");
         hosts.remove("::");
         hosts.add(InetAddress.getLocalHost().getHostName());
@@ -166,7 +226,7 @@ final class PortGuard implements AutoCloseable {
 
     /// {@return the address as other machines use it: one of this machine's where it stands for
     /// all}
-    static Address told(Address address) throws IOException {
+    private static Address told(Address address) throws IOException {
         if (!InetAddress.getByName(address.host()).isAnyLocalAddress()) {
             return address;
         }

@@ -33,6 +33,21 @@ public enum Setting {
             "127.0.0.1",
             Kind.TEXT,
             "address of this machine where http, raft and agents listen, unless they are set themselves"),
+    ADVERTISE(
+            "advertise",
+            "",
+            Kind.HOST,
+            "name or address of this controller in join lines and for other controllers; default where it listens, or for 0.0.0.0 this machine's first address"),
+    CERTIFICATE_NAMES(
+            "certificateNames",
+            "",
+            Kind.HOSTS,
+            "further names and addresses in this controller's certificate, with commas between; at most 32"),
+    PUBLIC_URL(
+            "publicUrl",
+            "",
+            Kind.URL,
+            "where browsers reach the API and the dashboard through a reverse proxy, such as https://stoker.example.org; default none"),
     TLS(
             "tls",
             "auto",
@@ -193,6 +208,16 @@ public enum Setting {
             "so many nodes of one block send their heartbeats through one of them; above 128, none do"),
     POLICY_ORDER("policy.order", "priority", Kind.ORDER, "who goes next, in a new cluster"),
     POLICY_PLACE("policy.place", "best-fit", Kind.PLACE, "where jobs go, in a new cluster"),
+    POLICY_BACKFILL(
+            "policy.backfill",
+            "none",
+            Kind.BACKFILL,
+            "which jobs may pass a waiting one, in a new cluster: none, easy or conservative"),
+    POLICY_PREEMPTION(
+            "policy.preemption",
+            "off",
+            Kind.PREEMPTION,
+            "which running jobs a waiting one may evict, in a new cluster: off, priority or order"),
     LOG_LEVEL("log.level", "info", Kind.LEVEL, "least severe message that is logged"),
     LOG_FORMAT("log.format", "text", Kind.LOG_FORMAT, "text or json"),
     LOG_FILE("log.file", "", Kind.TEXT, "log file; default in the data directory");
@@ -226,7 +251,12 @@ public enum Setting {
         RATE,
         SIZE,
         SHARING,
-        TLS
+        TLS,
+        HOST,
+        HOSTS,
+        URL,
+        BACKFILL,
+        PREEMPTION
     }
 
     /// {@return its name in a file, such as `log.level`}

@@ -4,11 +4,22 @@ import io.stoker.cli.output.Spans;
 import io.stoker.cli.output.Suggestion;
 import io.stoker.scheduler.Policies;
 import io.stoker.server.jobfile.Quantities;
+import java.net.Inet6Address;
+import java.net.URI;
+import java.net.URISyntaxException;
+import java.util.Arrays;
 import java.util.List;
 import java.util.OptionalLong;
+import java.util.regex.Pattern;
 
 /// Says whether a text is a value of a setting.
 final class SettingCheck {
+    private static final int MAX_HOSTS = 32;
+    private static final int MAX_HOST_LENGTH = 253;
+    private static final int MAX_PORT = 65_535;
+    private static final Pattern HOST_NAME =
+            Pattern.compile("[A-Za-z0-9][A-Za-z0-9-]*(\\.[A-Za-z0-9][A-Za-z0-9-]*)*");
+
     private SettingCheck() {}
 
     /// Checks one value.
@@ -32,7 +43,56 @@ final class SettingCheck {
             case SIZE -> quantity(Quantities.memoryMib(value), "a size such as 2TiB", value);
             case TLS -> oneOf(value, List.of("auto", "on", "off"));
             case SHARING -> oneOf(value, List.of("none", "memory"));
+            case HOST -> host(value);
+            case HOSTS -> hosts(value);
+            case URL -> url(value);
+            case BACKFILL -> oneOf(value, Policies.backfillNames());
+            case PREEMPTION -> oneOf(value, Policies.preemptionNames());
         }
+    }
+
+    private static void host(String value) {
+        boolean name = value.length() <= MAX_HOST_LENGTH && HOST_NAME.matcher(value).matches();
+        if (!(name || isIpv6(value)) || List.of("0.0.0.0", "::").contains(value)) {
+            throw new IllegalArgumentException(
+                    "expected a host name or an address without a port, such as head.example.org or 10.0.0.1, found "
+                            + value);
+        }
+    }
+
+    private static boolean isIpv6(String value) {
+        try {
+            Inet6Address.ofLiteral(value);
+            return value.matches("[0-9A-Fa-f:.]+");
+        } catch (IllegalArgumentException notAnAddress) {
+            return false;
+        }
+    }
+
+    private static void hosts(String value) {
+        String[] hosts = value.split(",", -1);
+        if (hosts.length > MAX_HOSTS) {
+            throw new IllegalArgumentException(
+                    "expected at most %d names, found %d".formatted(MAX_HOSTS, hosts.length));
+        }
+        Arrays.stream(hosts).map(String::strip).forEach(SettingCheck::host);
+    }
+
+    /// The dashboard's links begin at the root, so a proxy cannot serve it below a path.
+    private static void url(String value) {
+        try {
+            URI url = new URI(value);
+            if (value.matches("https?://[^/?#@]{1,260}/?")
+                    && url.getHost() != null
+                    && url.getPort() <= MAX_PORT) {
+                return;
+            }
+        } catch (URISyntaxException notAUrl) {
+            // answered below
+        }
+        throw new IllegalArgumentException(
+                "expected a URL without a path, such as https://stoker.example.org, found "
+                        + value);
     }
 
     private static void text(String value) {

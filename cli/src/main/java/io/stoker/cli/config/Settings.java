@@ -157,6 +157,13 @@ public final class Settings {
         return Integer.parseInt(text(Setting.REQUEST_RATE));
     }
 
+    /// {@return the address of a reverse proxy before the API, without a final slash}
+    public Optional<URI> publicUrl() {
+        return Optional.of(text(Setting.PUBLIC_URL).replaceAll("/$", ""))
+                .filter(url -> !url.isEmpty())
+                .map(URI::create);
+    }
+
     /// {@return where the process keeps its files}
     public Path dataDirectory() {
         return Path.of(text(Setting.DATA_DIR));

@@ -58,6 +58,10 @@ public final class SettingsLoader {
             case SPAN -> "TIME";
             case TEXT -> setting == Setting.DATA_DIR ? "DIR" : "TEXT";
             case TRUTH, PROFILE, ORDER, PLACE, LEVEL, LOG_FORMAT, SHARING, TLS -> "NAME";
+            case BACKFILL, PREEMPTION -> "NAME";
+            case HOST -> "HOST";
+            case HOSTS -> "HOST,...";
+            case URL -> "URL";
             case RATE -> "RATE";
             case SIZE -> "SIZE";
         };
@@ -91,6 +95,7 @@ public final class SettingsLoader {
                                 Setting.HTTP,
                                 Setting.DATA_DIR,
                                 Setting.CA,
+                                Setting.PUBLIC_URL,
                                 Setting.TLS));
         // Inside a job, whose worker is told where its controller is.
         Optional<String> api = variable(session, "STOKER_API");
@@ -161,9 +166,12 @@ public final class SettingsLoader {
         Settings.Value server = found.get(Setting.SERVER);
         Settings.Value http = found.get(Setting.HTTP);
         if (server != null && server.text().isEmpty() && http != null) {
+            // No certificate names the wildcard address.
+            boolean wildcard = List.of("0.0.0.0", "::").contains(Address.parse(http.text()).host());
+            String address = wildcard ? at("127.0.0.1", http.text()) : http.text();
             found.put(
                     Setting.SERVER,
-                    new Settings.Value(scheme(found, http) + http.text(), http.origin()));
+                    new Settings.Value(scheme(found, http) + address, http.origin()));
         }
     }
 

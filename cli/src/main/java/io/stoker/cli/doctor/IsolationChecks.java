@@ -4,8 +4,12 @@ import io.stoker.agent.cgroup.Isolation;
 import io.stoker.agent.cgroup.Isolation.Held;
 import io.stoker.agent.container.Engine;
 import io.stoker.cli.Session;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /// Says what this machine keeps jobs from doing to it and to each other, and what it cannot.
 final class IsolationChecks {
@@ -44,7 +48,29 @@ final class IsolationChecks {
                             "name another user with --job-user, or run the agent as one"));
         }
         checks.add(containers());
+        lockedMemory(Path.of("/proc/self/limits")).ifPresent(checks::add);
         return checks;
+    }
+
+    /// Workers inherit the agent's limit, and RDMA registers its buffers as locked memory.
+    static Optional<Check> lockedMemory(Path limits) {
+        String row = "Max locked memory";
+        try {
+            return Files.readAllLines(limits).stream()
+                    .filter(line -> line.startsWith(row))
+                    .map(line -> line.substring(row.length()).strip().split(" +")[0])
+                    .findFirst()
+                    .map(soft ->
+                            soft.equals("unlimited")
+                                    ? Check.ok("memlock", "locked memory is unlimited")
+                                    : Check.note(
+                                            "memlock",
+                                            "jobs of an agent started here may lock %d KiB; NCCL over InfiniBand needs more"
+                                                    .formatted(Long.parseLong(soft) / 1_024),
+                                            "run `ulimit -l unlimited` first; the unit stoker-agent.service sets LimitMEMLOCK=infinity"));
+        } catch (IOException notLinux) {
+            return Optional.empty();
+        }
     }
 
     private static Check missing(Held held) {

@@ -1,6 +1,8 @@
 package io.stoker.cli.verb;
 
 import io.stoker.cli.Arguments;
+import io.stoker.cli.CliFailure;
+import io.stoker.cli.ExitCode;
 import io.stoker.cli.Options;
 import io.stoker.cli.Session;
 import io.stoker.cli.Verb;
@@ -45,6 +47,8 @@ public final class AgentVerb implements Verb {
                 "TOKEN",
                 "Join a cluster first, with what `stoker certs join` printed on a controller. Once is enough.",
                 "--join");
+        Options.flag(
+                spec, "Exit after joining, so that a service can run the agent.", "--join-only");
         SettingsLoader.declare(
                 spec,
                 Setting.AGENTS,
@@ -83,10 +87,24 @@ public final class AgentVerb implements Verb {
                 Setting.LOG_FILE);
     }
 
+    private static int joinOnly(Settings settings, Arguments arguments, Session session) {
+        String token =
+                arguments
+                        .text("--join")
+                        .orElseThrow(() ->
+                                CliFailure.usage("--join-only: expected --join TOKEN beside it"));
+        AgentProcess.join(settings, token);
+        session.out().println("joined; the certificate is in " + settings.dataDirectory());
+        return ExitCode.OK;
+    }
+
     @Override
     public int run(Arguments arguments, Session session) {
         Settings settings = SettingsLoader.load(arguments, session);
         ProcessLog.start(settings, "agent", session);
+        if (arguments.has("--join-only")) {
+            return joinOnly(settings, arguments, session);
+        }
         AgentProcess agent = AgentProcess.start(settings, arguments.text("--join"));
         session.out().println(agent.offers());
         session.out().println("  controller  " + agent.controller());

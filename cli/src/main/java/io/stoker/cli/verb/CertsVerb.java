@@ -9,6 +9,7 @@ import io.stoker.cli.Options;
 import io.stoker.cli.Session;
 import io.stoker.cli.Verb;
 import io.stoker.cli.assembly.Faces;
+import io.stoker.cli.config.Address;
 import io.stoker.cli.config.Setting;
 import io.stoker.cli.config.Settings;
 import io.stoker.cli.config.SettingsLoader;
@@ -22,6 +23,7 @@ import io.stoker.protocol.trust.Trust;
 import io.stoker.protocol.trust.UntrustedException;
 import io.stoker.server.trust.Doorkeeper;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.cert.X509Certificate;
@@ -176,6 +178,9 @@ public final class CertsVerb implements Verb {
                                         + " 10.0.0.1`, or name its directory with --data-dir.")
                                 .formatted(data));
             }
+            if (word != Word.LIST && word != Word.EXPORT_CA) {
+                requireOwner(directory);
+            }
             Authority authority = Authority.open(directory, InstantSource.system());
             switch (word) {
                 case JOIN -> join(arguments, session, data, authority);
@@ -214,11 +219,11 @@ public final class CertsVerb implements Verb {
                 Arguments arguments, Session session, Path data, Authority authority)
                 throws IOException {
             Faces faces = Faces.read(Doorkeeper.authorityIn(data)).orElse(Faces.NONE);
-            String agents = arguments.text("--address").orElse(faces.agents());
-            if (agents.isEmpty()) {
+            if (faces.agents().isEmpty()) {
                 throw CliFailure.usage(
-                        "--address: expected where new machines reach this controller, such as 10.0.0.1:8002; its agents' port listens on this machine alone");
+                        "no machine can join: this controller's agents' port speaks no TLS. Start it with `--listen ADDRESS`, such as --listen 10.0.0.1, or with `--tls on`, and try again");
             }
+            String agents = arguments.text("--address").map(Part::address).orElse(faces.agents());
             Duration valid = valid(arguments);
             Holder.Kind kind = kind(arguments);
             if (kind == Holder.Kind.CONTROLLER && (!faces.controllers() || faces.api().isEmpty())) {
@@ -247,8 +252,32 @@ public final class CertsVerb implements Verb {
                                                 kind == Holder.Kind.NODE ? "agent" : "controller",
                                                 word,
                                                 name.map(one -> " --name " + one).orElse("")));
+                if (kind == Holder.Kind.NODE) {
+                    session.out().flush();
+                    session.say(
+                            "For the systemd service, add `--config /etc/stoker/agent.yaml --join-only`, then start stoker-agent.");
+                }
             } catch (GeneralSecurityException never) {
                 throw new IOException(never);
+            }
+        }
+
+        private static String address(String text) {
+            try {
+                return Address.parse(text).toString();
+            } catch (IllegalArgumentException wrong) {
+                throw CliFailure.usage("--address: " + wrong.getMessage());
+            }
+        }
+
+        /// Files of the authority are private to who wrote them.
+        private static void requireOwner(Path directory) throws IOException {
+            String owner = Files.getOwner(directory).getName();
+            if (!owner.equals("root") && System.getProperty("user.name", "").equals("root")) {
+                throw new CliFailure(
+                        ExitCode.NOT_ALLOWED,
+                        "%s belongs to user %s, who could not read what root writes there.%n  Run the command as that user: sudo -u %s stoker certs ..."
+                                .formatted(directory, owner, owner));
             }
         }
 

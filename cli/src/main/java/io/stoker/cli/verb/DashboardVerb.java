@@ -6,13 +6,16 @@ import io.stoker.cli.Options;
 import io.stoker.cli.Session;
 import io.stoker.cli.Verb;
 import io.stoker.cli.config.SecretFile;
+import io.stoker.cli.config.SettingsLoader;
 import io.stoker.cli.config.TokenFiles;
 import io.stoker.cli.wire.Json;
 import io.stoker.cli.wire.ServerClient;
 import java.io.IOException;
+import java.net.URI;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import picocli.CommandLine.Model.CommandSpec;
 
 /// `stoker dashboard`: opens the dashboard, signed in.
@@ -53,7 +56,11 @@ public final class DashboardVerb implements Verb {
                         : client.post("/api/v1/sessions/links", new Json.Obj(Map.of()))
                                 .at("path")
                                 .text();
-        String link = client.server().toString().replaceAll("/+$", "") + path;
+        Optional<URI> proxy =
+                arguments.has("--server")
+                        ? Optional.empty()
+                        : SettingsLoader.loadForClient(arguments, session).publicUrl();
+        String link = proxy.orElse(client.server()).toString().replaceAll("/+$", "") + path;
         session.out().println(link);
         session.out().flush();
         boolean display =

@@ -1,6 +1,7 @@
 package io.stoker.cli.verb;
 
 import io.stoker.cli.Session;
+import io.stoker.cli.assembly.DataDirectory;
 import io.stoker.cli.config.Setting;
 import io.stoker.cli.config.Settings;
 import io.stoker.cli.logging.Logging;
@@ -12,6 +13,8 @@ final class ProcessLog {
 
     /// {@return the file the process logs to from now on}
     static Path start(Settings settings, String process, Session session) {
+        // First, because the logging library reports an unusable directory with stack traces.
+        DataDirectory.require(settings.dataDirectory());
         String named = settings.text(Setting.LOG_FILE);
         Path file =
                 named.isEmpty()

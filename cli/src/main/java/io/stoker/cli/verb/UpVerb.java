@@ -84,6 +84,9 @@ public record UpVerb(Kind kind) implements Verb {
         SettingsLoader.declare(
                 spec,
                 Setting.LISTEN,
+                Setting.ADVERTISE,
+                Setting.CERTIFICATE_NAMES,
+                Setting.PUBLIC_URL,
                 Setting.HTTP,
                 Setting.RAFT,
                 Setting.AGENTS,
@@ -125,6 +128,8 @@ public record UpVerb(Kind kind) implements Verb {
                 Setting.AGGREGATE_FROM,
                 Setting.POLICY_ORDER,
                 Setting.POLICY_PLACE,
+                Setting.POLICY_BACKFILL,
+                Setting.POLICY_PREEMPTION,
                 Setting.LOG_LEVEL,
                 Setting.LOG_FORMAT,
                 Setting.LOG_FILE);

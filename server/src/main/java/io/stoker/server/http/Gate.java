@@ -10,7 +10,8 @@ import java.util.Optional;
 ///
 /// On a loopback address the `Host` must be a loopback name, so that a web page cannot reach the
 /// server by rebinding its own name; a request that changes something and names an `Origin` must
-/// come from this server's own pages, so that a page elsewhere cannot forge it.
+/// come from this server's own pages, so that a page elsewhere cannot forge it. The public URL of a
+/// reverse proxy counts as this server's own name.
 final class Gate {
 
     /// What a request that another controller passes on was called by. It only names a cookie.
@@ -29,22 +30,40 @@ final class Gate {
     /// {@return why the request is refused, empty when its names are right}
     Optional<Problem> refusal(Request request) {
         String host = request.header("host").orElse("");
-        if (config.onLoopback() && !isLoopbackName(withoutPort(host))) {
+        if (config.onLoopback() && !isLoopbackName(withoutPort(host)) && !isPublicHost(host)) {
             return Optional.of(
                     Problem.of(
                             ProblemCode.FOREIGN_HOST,
-                            "Host: expected localhost or a loopback address, found %s; bind another address with --http HOST:PORT"
+                            "Host: expected localhost or a loopback address, found %s; bind another address with --http HOST:PORT, or name a reverse proxy with --public-url URL"
                                     .formatted(host.isEmpty() ? "nothing" : host)));
         }
         Optional<String> origin = request.header("origin");
-        if (request.changes() && origin.isPresent() && !sameSite(origin.get(), host)) {
+        if (request.changes()
+                && origin.isPresent()
+                && !sameSite(origin.get(), host)
+                && !isPublicOrigin(origin.get())) {
             return Optional.of(
                     Problem.of(
                             ProblemCode.FOREIGN_ORIGIN,
-                            "Origin: expected this server's own (%s), found %s"
+                            "Origin: expected this server's own (%s), found %s; name a reverse proxy with --public-url URL"
                                     .formatted(host, origin.get())));
         }
         return Optional.empty();
+    }
+
+    /// Proxies often pass the name on without its port.
+    private boolean isPublicHost(String host) {
+        return config.publicUrl()
+                .filter(url -> withoutPort(host).equalsIgnoreCase(url.getHost()))
+                .isPresent();
+    }
+
+    /// Browsers leave out the default port of a scheme.
+    private boolean isPublicOrigin(String origin) {
+        return config.publicUrl()
+                .map(url -> url.toString().replaceAll("^(https:.*):443$|^(http:.*):80$", "$1$2"))
+                .filter(origin::equalsIgnoreCase)
+                .isPresent();
     }
 
     /// {@return who calls}

@@ -1,6 +1,7 @@
 package io.stoker.server.http;
 
 import io.stoker.server.access.AccessConfig;
+import java.net.URI;
 import java.util.Optional;
 import javax.net.ssl.SSLContext;
 
@@ -12,17 +13,19 @@ import javax.net.ssl.SSLContext;
 /// @param version of the program, shown by `/version` and in metrics
 /// @param tls how the port speaks TLS; absent where it speaks plainly, to this machine alone
 /// @param others how the ports of other controllers are called; absent where they speak plainly
+/// @param publicUrl where browsers reach the port through a reverse proxy
 public record HttpConfig(
         String host,
         int port,
         AccessConfig access,
         String version,
         Optional<SSLContext> tls,
-        Optional<SSLContext> others) {
+        Optional<SSLContext> others,
+        Optional<URI> publicUrl) {
 
     /// A port that speaks plainly.
     public HttpConfig(String host, int port, AccessConfig access, String version) {
-        this(host, port, access, version, Optional.empty(), Optional.empty());
+        this(host, port, access, version, Optional.empty(), Optional.empty(), Optional.empty());
     }
 
     public HttpConfig {
@@ -44,17 +47,27 @@ public record HttpConfig(
 
     /// {@return the same for others}
     public HttpConfig withAccess(AccessConfig value) {
-        return new HttpConfig(host, port, value, version, tls, others);
+        return new HttpConfig(host, port, value, version, tls, others, publicUrl);
     }
 
     /// {@return the same over TLS}
     public HttpConfig withTls(Optional<SSLContext> value) {
-        return new HttpConfig(host, port, access, version, value, others);
+        return new HttpConfig(host, port, access, version, value, others, publicUrl);
     }
 
     /// {@return the same, where other controllers are called over TLS}
     public HttpConfig callingOthers(Optional<SSLContext> value) {
-        return new HttpConfig(host, port, access, version, tls, value);
+        return new HttpConfig(host, port, access, version, tls, value, publicUrl);
+    }
+
+    /// {@return the same behind a reverse proxy}
+    public HttpConfig withPublicUrl(Optional<URI> value) {
+        return new HttpConfig(host, port, access, version, tls, others, value);
+    }
+
+    /// {@return whether browsers reach the port over TLS, its own or a proxy's}
+    boolean secureCookies() {
+        return publicUrl.map(url -> url.getScheme().equals("https")).orElse(tls.isPresent());
     }
 
     /// {@return whether only this machine can reach the port}

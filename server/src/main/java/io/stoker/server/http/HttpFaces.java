@@ -93,8 +93,7 @@ public final class HttpFaces implements AutoCloseable {
         routes.addAll(new AuditRoutes(audit).routes());
         SignInCodes codes = new SignInCodes();
         routes.addAll(
-                new SessionRoutes(asking, caller, tokens, codes, config.tls().isPresent())
-                        .routes());
+                new SessionRoutes(asking, caller, tokens, codes, config.secureCookies()).routes());
         routes.addAll(generator.routes());
         routes.addAll(stream.routes());
         routes.addAll(new SeedRoutes(controller, jobs, cluster).routes());
