@@ -1,0 +1,23 @@
+# Settings of stoker-agent.service. Restart it after a change; running jobs are not affected.
+# `stoker config view --origin --config FILE` lists every setting.
+
+# This node's key, and the logs, outputs and checkpoints of its jobs.
+dataDir: /var/lib/stoker-agent
+
+# By default: the controller that this node joined, else the one on this machine.
+#agents: 10.0.0.1:8002,10.0.0.2:8002,10.0.0.3:8002
+
+# By default: the host name. Set it before the node joins.
+#nodeName: n01
+
+# Where other nodes reach this one. By default: the address from which it reaches its controller.
+#nodeAddress: 10.0.0.11
+
+# Placement keeps a gang within a rack where it can.
+#nodeRack: r1
+
+# Jobs run as root unless this names another user. With another user, Slurm batch scripts are refused.
+#jobUser: stoker-jobs
+
+# Virtual GPU slots of a machine without real GPUs. By default: one for each core.
+#gpus: 0

@@ -1,0 +1,26 @@
+# Settings of stoker-controller.service. Restart it after a change; running jobs are not affected.
+# `stoker config view --origin --config FILE` lists every setting.
+
+# The journal, the certificate authority and the administrator's token. Back it up.
+dataDir: /var/lib/stoker
+
+# By default only this machine reaches the controller. Any other address turns TLS on.
+# Ports: 8000 (API, dashboard, metrics), 8001 (other controllers), 8002 (agents).
+#listen: 10.0.0.1
+
+# With `listen: 0.0.0.0` or behind address translation: the name or address that other machines use.
+#advertise: head.example.org
+
+# Further names in the controller's certificate.
+#certificateNames: stoker.example.org,192.0.2.10
+
+# The address of a reverse proxy before the API and the dashboard.
+#publicUrl: https://stoker.example.org
+
+# A new cluster starts with these policies; `stoker policy` changes them later.
+policy:
+  order: priority
+  # EASY backfilling: a job may pass the first waiting one if it does not delay it.
+  backfill: easy
+  # A waiting job may evict running jobs of a lower priority.
+  preemption: priority

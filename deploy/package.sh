@@ -1,0 +1,65 @@
+#!/usr/bin/env bash
+# Packs a build and a Java runtime into an archive and, where dpkg-deb exists, a Debian package. Prints their paths.
+# usage: deploy/package.sh BUILD JDK      (`./stoker package` builds first, and calls this)
+set -euo pipefail
+umask 022
+build="$1" jdk="$2"
+cd -- "$(dirname -- "${BASH_SOURCE[0]}")/.."
+dist="$PWD/target/dist"
+mkdir -p "$dist"
+work="$(mktemp -d "$dist/work.XXXXXX")"
+trap 'rm -rf "$work"' EXIT
+
+version="$(./stoker version --client | sed -n '1s/^stoker \([^ ]*\).*/\1/p')"
+top="stoker-${version:?}"
+tree="$work/$top"
+payload="$work/payload"
+
+mkdir -p "$payload" "$tree"/{bin,builds,plugins,examples}
+cp -R "$build"/{lib,bench,lib.list,bench.list} "$payload/"
+# jdeps also asks for java.desktop, which only unused corners of libraries need.
+modules=java.base,java.naming,java.net.http,java.sql,jdk.jfr,jdk.management,jdk.unsupported,jdk.net,jdk.zipfs,jdk.jcmd
+"$jdk/bin/jlink" --add-modules "$modules" --strip-java-debug-attributes --no-header-files --no-man-pages \
+    --output "$payload/runtime"
+
+# A build's folder is named by its content, so unpacking another version replaces no file that a process runs from.
+id="$version-$(cd "$payload" && find . -type f -print0 | LC_ALL=C sort -z | xargs -0 sha256sum | sha256sum | cut -c1-12)"
+mv "$payload" "$tree/builds/$id"
+ln -s "builds/$id" "$tree/current"
+cp stoker "$tree/bin/"
+cp -R LICENSE README.md deploy/systemd deploy/config "$tree/"
+tar -cf - --exclude=target examples | tar -xf - -C "$tree"
+echo "Agents load every jar in this folder when they start: see examples/custom-executor." >"$tree/plugins/README"
+chmod -R u+w,go-w,a+rX "$tree"
+
+# Sorted, `current` follows `builds`: it changes only when its build is complete. One time for all files keeps
+# the start-up caches valid when the same build is unpacked again.
+archive="$top-linux-$(uname -m).tar.gz"
+tar -czf "$work/$archive" --sort=name --owner=0 --group=0 --numeric-owner --mtime='2026-01-01 00:00Z' -C "$work" "$top"
+mv "$work/$archive" "$dist/"
+echo "$dist/$archive"
+
+if ! command -v dpkg-deb >/dev/null; then
+    echo "stoker: no Debian package, because there is no dpkg-deb" >&2
+    exit 0
+fi
+deb="$work/deb"
+mkdir -p "$deb"/{DEBIAN,opt,usr/bin,lib/systemd/system,etc/stoker}
+# dpkg deletes the old version's files while its daemons still run. So postinst links `package` into `builds`.
+mv "$tree/builds/$id" "$tree/package"
+echo "$id" >"$tree/package/id"
+rm "$tree/current"
+mv "$tree"/systemd/* "$deb/lib/systemd/system/"
+mv "$tree"/config/* "$deb/etc/stoker/"
+rmdir "$tree"/{systemd,config}
+mv "$tree" "$deb/opt/stoker"
+ln -s /opt/stoker/bin/stoker "$deb/usr/bin/stoker"
+install -m 755 deploy/debian/{postinst,prerm,postrm} "$deb/DEBIAN/"
+printf '/etc/stoker/%s.yaml\n' controller agent >"$deb/DEBIAN/conffiles"
+architecture="$(dpkg --print-architecture)"
+sed -e "s/@VERSION@/$version/; s/@ARCHITECTURE@/$architecture/; s/@SIZE@/$(du -sk "$deb" | cut -f1)/" \
+    deploy/debian/control >"$deb/DEBIAN/control"
+package="stoker_${version}_$architecture.deb"
+dpkg-deb --root-owner-group -Zgzip -z1 --build "$deb" "$work/$package" >/dev/null
+mv "$work/$package" "$dist/"
+echo "$dist/$package"
