@@ -201,6 +201,24 @@ class JoinIT {
     }
 
     @Test
+    void printedLineWorksOnLoopbackAndAgainAtARestart() {
+        String line = shell().run("certs", "join", "--name", "n20").out().strip();
+        Optional<String> token = Optional.of(line.split(" ")[3]);
+        Path home = folder.resolve("n20");
+
+        Shell.Ran joined =
+                new Shell(folder)
+                        .set("STOKER_DATA_DIR", home.toString())
+                        .run((line.substring("stoker ".length()) + " --join-only").split(" "));
+
+        assertThat(joined.code()).as(joined.err()).isZero();
+        AgentProcess.join(common.with(Setting.DATA_DIR, home.toString(), "test"), token.get());
+        assertThat(home.resolve("keys/node/reached-at"))
+                .content()
+                .startsWith("127.0.0.1:" + cluster.agentsPort() + "\n" + cluster.url());
+    }
+
+    @Test
     void rotatesTheTokenAndTellsWhoHasTheOldOneWhatToDo() throws IOException {
         String old = Files.readString(data.resolve("token"));
 

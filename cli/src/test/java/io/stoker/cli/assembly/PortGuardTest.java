@@ -3,11 +3,21 @@ package io.stoker.cli.assembly;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.stoker.cli.ExitCode;
+import io.stoker.cli.Session;
 import io.stoker.cli.Shell;
+import io.stoker.cli.Terminal;
+import io.stoker.cli.config.Address;
+import io.stoker.cli.config.Setting;
+import io.stoker.cli.config.Settings;
+import io.stoker.cli.config.SettingsLoader;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /// Nobody lets other machines in unguarded by mistake.
 class PortGuardTest {
@@ -41,6 +51,47 @@ class PortGuardTest {
         Shell.Ran ran = up("--http", ELSEWHERE, "--insecure-loopback");
         assertThat(ran.code()).isEqualTo(ExitCode.USAGE);
         assertThat(ran.err()).contains("insecureLoopback (flag --insecure-loopback)");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "--public-url https://a.example --insecure-loopback, whoever reaches the proxy",
+        "--public-url https://a.example/stoker, expected a URL without a path",
+        "--advertise 192.0.2.77, every port listens on this machine alone",
+        "--advertise a.example:8000, without a port",
+        "--certificate-names a/b, expected a host name",
+        "--policy-order fifo --policy-preemption priority, has no priorities"
+    })
+    void refusesSettingsThatCannotWork(String flags, String message) {
+        Shell.Ran ran = up(flags.split(" "));
+        assertThat(ran.code()).isEqualTo(ExitCode.USAGE);
+        assertThat(ran.err()).contains(message);
+    }
+
+    @Test
+    void advertisesOnlyPortsThatOtherMachinesReach() throws IOException {
+        Settings settings =
+                SettingsLoader.builtIn(session())
+                        .with(Setting.ADVERTISE, "192.0.2.77", "test")
+                        .with(Setting.CERTIFICATE_NAMES, "a.example, b.example", "test");
+        Address everywhere = new Address("0.0.0.0", 8002);
+        Address loopback = new Address("127.0.0.1", 8000);
+
+        assertThat(PortGuard.advertised(settings, everywhere)).hasToString("192.0.2.77:8002");
+        assertThat(PortGuard.advertised(settings, loopback)).isEqualTo(loopback);
+        assertThat(PortGuard.bindable(settings, everywhere).host()).isNotEqualTo("192.0.2.77");
+        assertThat(PortGuard.hosts(settings)).contains("192.0.2.77", "a.example", "b.example");
+    }
+
+    private Session session() {
+        return new Session(
+                System.in,
+                System.out,
+                System.err,
+                Terminal.detect(Map.of(), Map.of()),
+                Map.of(),
+                Map.of(),
+                folder);
     }
 
     @Test
