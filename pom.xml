@@ -39,7 +39,6 @@
     <!-- Most tests are over before the optimising compiler would pay. Modules whose tests compute for long say 4. -->
     <test.jit.level>1</test.jit.level>
 
-    <helidon.version>4.5.0</helidon.version>
     <vertx.version>5.2.5</vertx.version>
     <!-- One Netty for HTTP and gRPC. It has frequent advisories: raise it often. -->
     <netty.version>4.2.22.Final</netty.version>
@@ -108,7 +107,6 @@
       <dependency><groupId>io.prometheus</groupId><artifactId>prometheus-metrics-core</artifactId><version>${prometheus.version}</version></dependency>
       <dependency><groupId>io.prometheus</groupId><artifactId>prometheus-metrics-exposition-formats</artifactId><version>${prometheus.version}</version></dependency>
       <dependency><groupId>io.prometheus</groupId><artifactId>prometheus-metrics-instrumentation-jvm</artifactId><version>${prometheus.version}</version></dependency>
-      <dependency><groupId>io.helidon.webserver</groupId><artifactId>helidon-webserver</artifactId><version>${helidon.version}</version></dependency>
       <dependency><groupId>org.webjars.npm</groupId><artifactId>lit</artifactId><version>3.3.2</version></dependency>
       <!-- The dashboard's import map names these versions. -->
       <dependency><groupId>org.webjars.npm</groupId><artifactId>lit-html</artifactId><version>3.3.2</version></dependency>

@@ -11,7 +11,6 @@
     <dependency><groupId>io.stoker</groupId><artifactId>stoker-control</artifactId></dependency>
     <dependency><groupId>io.stoker</groupId><artifactId>stoker-protocol</artifactId></dependency>
     <dependency><groupId>io.stoker</groupId><artifactId>stoker-raft</artifactId></dependency>
-    <dependency><groupId>io.helidon.webserver</groupId><artifactId>helidon-webserver</artifactId></dependency>
     <dependency><groupId>io.vertx</groupId><artifactId>vertx-core</artifactId></dependency>
     <dependency><groupId>io.grpc</groupId><artifactId>grpc-netty</artifactId></dependency>
     <!-- With epoll, gRPC sets TCP_USER_TIMEOUT. Other platforms fall back to NIO. -->

@@ -31,7 +31,7 @@ public final class Logging {
                     "org.apache.ratis.grpc", Level.ERROR,
                     "org.apache.ratis.metrics", Level.ERROR,
                     "org.apache.ratis.util.JvmPauseMonitor", Level.ERROR,
-                    "io.helidon", Level.WARN,
+                    "io.vertx", Level.WARN,
                     "io.grpc", Level.WARN,
                     "io.netty", Level.WARN,
                     "org.apache.ratis.thirdparty", Level.ERROR);

@@ -6,16 +6,13 @@ import java.util.Arrays;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 
-/// Reads the bodies of requests within bounds of time and memory. Large ones need a token, and have
-/// a room of their own where no stranger takes their place. Safe for any thread.
+/// Reads the bodies of requests within a bound of memory. Large ones need a token, and have a room
+/// of their own where no stranger takes their place. Safe for any thread.
 final class BodyReader {
 
     /// Most bytes of a refused body that are read and thrown away, so that the caller, who is still
     /// sending, gets to read the refusal.
     private static final int MAX_SWALLOWED_BYTES = 64 << 20;
-
-    /// How long a body may take, from its first byte to its last.
-    private static final long MAX_BODY_NANOS = 60_000_000_000L;
 
     private static final int FIRST_BODY_BYTES = 2 << 10;
 
@@ -32,23 +29,21 @@ final class BodyReader {
     /// @param known whether the caller has a token that counts; asked for a large body alone
     /// @throws IOException when the body took too long, or had to make room
     Optional<byte[]> read(InputStream stream, BooleanSupplier known) throws IOException {
-        long until = System.nanoTime() + MAX_BODY_NANOS;
         Optional<byte[]> body;
         try (stream) {
-            body = keep(stream, known, until);
+            body = keep(stream, known);
             if (body.isEmpty()) {
-                swallow(stream, until);
+                swallow(stream);
             }
         } finally {
             small.leave();
         }
-        requireInTime(until);
+        requireRoom();
         return body;
     }
 
-    private Optional<byte[]> keep(InputStream stream, BooleanSupplier known, long until)
-            throws IOException {
-        byte[] first = fill(stream, new byte[0], Front.MAX_STRANGER_BYTES, small, until);
+    private Optional<byte[]> keep(InputStream stream, BooleanSupplier known) throws IOException {
+        byte[] first = fill(stream, new byte[0], Front.MAX_STRANGER_BYTES, small);
         if (first.length <= Front.MAX_STRANGER_BYTES) {
             return Optional.of(first);
         }
@@ -57,7 +52,7 @@ final class BodyReader {
         }
         small.leave();
         try {
-            return Optional.of(fill(stream, first, Front.MAX_BODY_BYTES, large, until))
+            return Optional.of(fill(stream, first, Front.MAX_BODY_BYTES, large))
                     .filter(all -> all.length <= Front.MAX_BODY_BYTES);
         } finally {
             large.leave();
@@ -65,13 +60,12 @@ final class BodyReader {
     }
 
     /// {@return what was read before and what follows, up to one byte more than `most`}
-    private static byte[] fill(
-            InputStream stream, byte[] before, int most, BodyRoom room, long until)
+    private static byte[] fill(InputStream stream, byte[] before, int most, BodyRoom room)
             throws IOException {
         byte[] body = before;
         int size = before.length;
         while (size <= most) {
-            requireInTime(until);
+            requireRoom();
             if (size == body.length) {
                 int length = Math.clamp(size * 4L, FIRST_BODY_BYTES, most + 1);
                 room.hold(READER_BYTES + before.length + length);
@@ -86,22 +80,22 @@ final class BodyReader {
         return Arrays.copyOf(body, size);
     }
 
-    private void swallow(InputStream stream, long until) throws IOException {
+    private void swallow(InputStream stream) throws IOException {
         byte[] waste = new byte[8 << 10];
         small.hold(READER_BYTES + Front.MAX_STRANGER_BYTES);
         long size = 0;
         for (int n = stream.read(waste);
                 n >= 0 && size < MAX_SWALLOWED_BYTES;
                 n = stream.read(waste)) {
-            requireInTime(until);
+            requireRoom();
             size += n;
         }
     }
 
-    /// Who sends a byte now and then would keep a connection and its memory for ever.
-    private static void requireInTime(long until) throws IOException {
-        if (Thread.interrupted() || System.nanoTime() > until) {
-            throw new IOException("the body did not come in time");
+    /// [BodyRoom] interrupts the reader whose memory it needs.
+    private static void requireRoom() throws IOException {
+        if (Thread.interrupted()) {
+            throw new IOException("the body had to make room for newer ones");
         }
     }
 }

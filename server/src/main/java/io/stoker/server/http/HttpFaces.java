@@ -8,6 +8,7 @@ import io.stoker.server.access.GuardedController;
 import io.stoker.server.access.Identity;
 import io.stoker.server.access.SignInCodes;
 import io.stoker.server.access.Tokens;
+import io.stoker.server.listener.HttpListener;
 import io.stoker.server.metrics.Metrics;
 import io.stoker.server.shell.Controller;
 import java.io.IOException;
@@ -20,7 +21,7 @@ import java.util.function.Supplier;
 /// Everything that people and programs reach over HTTP, assembled. Start it last, close it first.
 public final class HttpFaces implements AutoCloseable {
 
-    private final HelidonEdge edge;
+    private final HttpListener edge;
     private final Stream stream;
     private final Relay relay;
     private final AutoCloseable pulse;
@@ -28,7 +29,7 @@ public final class HttpFaces implements AutoCloseable {
     private final Supplier<String> links;
 
     private HttpFaces(
-            HelidonEdge edge,
+            HttpListener edge,
             Stream stream,
             Relay relay,
             AutoCloseable pulse,
@@ -115,7 +116,7 @@ public final class HttpFaces implements AutoCloseable {
                         whole::now);
         Front front = new Front(table, gate, entrance, relay, metrics.http());
         try {
-            HelidonEdge edge = HelidonEdge.open(config, front);
+            HttpListener edge = HttpEdge.open(config, front);
             stream.start();
             return new HttpFaces(
                     edge, stream, relay, subscription, audit, () -> link(whole, codes));

@@ -2,12 +2,12 @@
 /// dashboard's files, on one port.
 ///
 /// ```
-/// socket -> HelidonEdge -> Gate -> RouteTable -> a *Routes class -> Controller | Views
-///                    (host, token)     |
-///                                      +-> OpenApi (the same table, written down)
+/// listener -> HttpEdge -> Gate -> RouteTable -> a *Routes class -> Controller | Views
+///                   (host, token)     |
+///                                     +-> OpenApi (the same table, written down)
 /// ```
 ///
-/// Only [HelidonEdge] knows the web server. Handlers run on virtual threads and may block.
+/// Handlers run on virtual threads and may block.
 @NullMarked
 package io.stoker.server.http;
 
