@@ -1,0 +1,34 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<!DOCTYPE module PUBLIC "-//Checkstyle//DTD Checkstyle Configuration 1.3//EN" "https://checkstyle.org/dtds/configuration_1_3.dtd">
+<!-- Standard checks only. Layout is the formatter's job. -->
+<module name="Checker">
+  <module name="TreeWalker">
+    <module name="MethodLength"><property name="max" value="60"/><property name="countEmpty" value="false"/></module>
+    <module name="ParameterNumber"><property name="ignoreOverriddenMethods" value="true"/></module>
+    <module name="NestedIfDepth"><property name="max" value="2"/></module>
+    <module name="NestedTryDepth"><property name="max" value="2"/></module>
+
+    <module name="TypeName"/>
+    <module name="MethodName"/>
+    <module name="MemberName"/>
+    <module name="ParameterName"/>
+    <module name="LocalVariableName"/>
+    <module name="ConstantName"/>
+
+    <module name="AvoidStarImport"/>
+    <module name="RedundantImport"/>
+    <module name="OneTopLevelClass"/>
+    <module name="ModifierOrder"/>
+    <module name="NeedBraces"/>
+    <module name="UpperEll"/>
+    <module name="ArrayTypeStyle"/>
+
+    <module name="EmptyCatchBlock"/>
+    <module name="EmptyStatement"/>
+    <module name="EqualsHashCode"/>
+    <module name="FallThrough"/>
+    <module name="StringLiteralEquality"/>
+    <module name="SimplifyBooleanExpression"/>
+    <module name="SimplifyBooleanReturn"/>
+  </module>
+</module>
