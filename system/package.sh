@@ -188,7 +188,7 @@ STOKER_LEASE=5m new_cluster upgrade
 mkdir "$cluster/job"
 start_cluster
 completed=$(cli submit --parsable --wait --gpus 1 -- echo from before the upgrade)
-echo '{held: true, gpus: 1, run: "true"}' >"$cluster/held.yaml"
+printf '%s\n' 'held: true' 'gpus: 1' 'run: "true"' >"$cluster/held.yaml"
 held=$(cli submit --parsable "$cluster/held.yaml")
 # shellcheck disable=SC2016 # The job's shell expands them.
 running=$(cli submit --parsable --gpus 1 -- sh -c \
