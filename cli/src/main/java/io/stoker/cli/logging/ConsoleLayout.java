@@ -2,6 +2,7 @@ package io.stoker.cli.logging;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.classic.spi.IThrowableProxy;
 import ch.qos.logback.classic.spi.ThrowableProxyUtil;
 import ch.qos.logback.core.LayoutBase;
 import io.stoker.cli.output.Ink;
@@ -32,11 +33,22 @@ final class ConsoleLayout extends LayoutBase<ILoggingEvent> {
                 .append(paint(event.getLevel()))
                 .append(' ')
                 .append(event.getFormattedMessage());
-        line.append(System.lineSeparator());
-        if (event.getThrowableProxy() != null) {
-            line.append(ThrowableProxyUtil.asString(event.getThrowableProxy()));
+        IThrowableProxy cause = event.getThrowableProxy();
+        if (cause == null) {
+            line.append(System.lineSeparator());
+        } else if (isNetworkWarning(event)) {
+            line.append(": ").append(cause.getMessage()).append(System.lineSeparator());
+        } else {
+            line.append(System.lineSeparator()).append(ThrowableProxyUtil.asString(cause));
         }
         return line.toString();
+    }
+
+    /// A peer that dies causes these. Their stack traces help nobody, and stay in the log file.
+    private static boolean isNetworkWarning(ILoggingEvent event) {
+        String logger = event.getLoggerName();
+        return !event.getLevel().isGreaterOrEqual(Level.ERROR)
+                && (logger.startsWith("io.grpc.") || logger.startsWith("io.netty."));
     }
 
     private String paint(Level level) {
