@@ -32,10 +32,7 @@ import io.stoker.model.WorkerExit;
 import io.stoker.model.Workload;
 import io.stoker.protocol.MalformedException;
 import io.stoker.protocol.proto.CheckpointsKept;
-import io.stoker.protocol.proto.EndedJob;
-import io.stoker.protocol.proto.EndedJobs;
 import io.stoker.protocol.proto.FromAgent;
-import io.stoker.protocol.proto.JobFolders;
 import io.stoker.protocol.proto.ToAgent;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -43,6 +40,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.BlockingQueue;
@@ -51,8 +49,8 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -67,6 +65,9 @@ public final class Agent implements AutoCloseable {
     private static final int MOST_AT_ONCE = 1_000;
     private static final long ANY_STREAM = 0;
     private static final int MOST_REMEMBERED_ENDS = 50_000;
+    private static final long PREPARE_STOP_MILLIS = 3_000;
+    private static final long LINGER_MILLIS = 250;
+    private static final long SHUTDOWN_GRACE_MILLIS = 5_000;
 
     /// An input, and the stream it came over.
     private record Heard(long stream, AgentInput input) {}
@@ -88,8 +89,8 @@ public final class Agent implements AutoCloseable {
     private final LogKeeper logs;
     private final LogPieces pieces;
     private final LogLineReads lines;
-    private final Retention retention;
-    private final EndedFolders folders;
+    private final OldFiles oldFiles;
+    private final LeaseShell lease;
     private final Link link;
     private final Wire.Speaker speaker;
     private final AgentCore core;
@@ -100,9 +101,7 @@ public final class Agent implements AutoCloseable {
     private final Set<WorkerKey> running = ConcurrentHashMap.newKeySet();
     private final Recent<WorkerKey, Boolean> ended = new Recent<>(MOST_REMEMBERED_ENDS);
     private volatile boolean closing;
-    private volatile long leaseEndsAt;
-    private volatile Optional<LeaseGuard> guard = Optional.empty();
-    private boolean oldLeaseIsForgotten;
+    private volatile boolean readyToStop;
 
     private Agent(AgentConfig config, ControllerLines callable) throws IOException {
         this.config = config;
@@ -173,20 +172,25 @@ public final class Agent implements AutoCloseable {
         Predicate<WorkerKey> known = key -> running.contains(key) || endedHere(key);
         this.pieces = new LogPieces(directories.workers(), known);
         this.lines = new LogLineReads(directories.workers(), known);
-        this.retention = new Retention(directories.workers(), config.logs());
-        this.folders = new EndedFolders(directories, config.outputs());
+        this.oldFiles =
+                new OldFiles(
+                        new Retention(directories.workers(), config.logs()),
+                        new EndedFolders(directories, config.outputs()),
+                        running,
+                        this::say);
+        this.lease = new LeaseShell(directory.path(), config.address(), this::tell);
         this.link = new Link(config, callable, new StreamEars());
         this.speaker = new Wire.Speaker(spec, directory.incarnation(), config.version());
         this.core =
                 new AgentCore(
                         config.core(),
                         now(),
-                        inheritance.take(LeaseGuard.leftMillis(directory.path())),
+                        inheritance.take(directory.path(), lease.state()),
                         callable.names());
         this.running.addAll(core.running());
-        this.leaseEndsAt = core.leaseEndsAt();
+        writeLease();
         this.thread = Thread.ofPlatform().daemon().name("stoker-agent").unstarted(this::live);
-        timer.scheduleWithFixedDelay(this::prune, 30, 600, TimeUnit.SECONDS);
+        timer.scheduleWithFixedDelay(oldFiles::prune, 30, 600, TimeUnit.SECONDS);
     }
 
     /// Starts an agent. It looks for its leader by itself, for as long as it takes.
@@ -218,25 +222,14 @@ public final class Agent implements AutoCloseable {
 
     /// Has workers ended with the lease also when this agent is dead or frozen by then. For an
     /// agent whose controller may outlive it; with several controllers that happens by itself.
-    public synchronized void guardLease() {
-        if (config.leaseMillis() > 0 && guard.isEmpty()) {
-            guard =
-                    Optional.of(
-                            LeaseGuard.begin(
-                                    directory.path(),
-                                    () -> leaseEndsAt - now(),
-                                    timer,
-                                    cgroups.guardPrefix()));
+    public void guardLease() {
+        if (config.leaseMillis() > 0) {
+            lease.guard(timer, cgroups::guardPrefix);
         }
     }
 
-    /// This agent has a lease of its own now, and nobody guards it. Until then its workers live on
-    /// that of the agent before it, which must be known also to the one after this.
-    private synchronized void forgetOldLease() {
-        if (guard.isEmpty() && !oldLeaseIsForgotten) {
-            LeaseGuard.forget(directory.path());
-            oldLeaseIsForgotten = true;
-        }
+    private void writeLease() {
+        lease.write(core.leaseEndsAt(), core.hasWitnesses() ? journal.limits() : Map.of());
     }
 
     /// {@return what this machine offers}
@@ -327,15 +320,10 @@ public final class Agent implements AutoCloseable {
                 case AgentAction.RememberSeen seen -> journal.seen(seen.report());
                 case AgentAction.RememberTerm newest ->
                         journal.term(newest.cluster(), newest.term());
-                case AgentAction.OpenStream _,
-                        AgentAction.CloseStream _,
-                        AgentAction.Say _,
-                        AgentAction.Launch _,
-                        AgentAction.Tell _,
-                        AgentAction.AskToSave _,
-                        AgentAction.Advise _,
-                        AgentAction.ShowGang _,
-                        AgentAction.Note _ -> {}
+                case AgentAction.RememberFault one -> journal.fault(one.fault());
+                case AgentAction.RememberLimits one -> journal.limits(one.key(), one.limits());
+                case AgentAction.RememberWitnesses one -> lease.remember(one.state());
+                default -> {} // The next pass has a case for every kind.
             }
         }
         try {
@@ -343,25 +331,28 @@ public final class Agent implements AutoCloseable {
         } catch (IOException diskFull) {
             LOG.error("the agent's journal could not be written: {}", diskFull.toString());
         }
-        leaseEndsAt = core.leaseEndsAt();
+        writeLease();
         actions.forEach(this::carryOut);
         registered = core.registered();
         if (core.severalControllers()) {
             guardLease();
         } else if (registered) {
-            forgetOldLease();
+            lease.forgetOldLease();
         }
-        leaseEndsAt = core.leaseEndsAt();
+        readyToStop = core.readyToStop();
     }
 
     private void carryOut(AgentAction action) {
         switch (action) {
             case AgentAction.OpenStream open -> link.open(open.controller());
             case AgentAction.CloseStream close -> link.close(close.reason());
-            case AgentAction.Say say ->
-                    link.send(
-                            Wire.encode(
-                                    say.message(), speaker, vitals.last(), progress, processes));
+            case AgentAction.Say(var message) -> {
+                if (lease.maySay(message)) {
+                    link.send(Wire.encode(message, speaker, vitals.last(), progress, processes));
+                }
+            }
+            case AgentAction.AskWitness ask -> lease.ask(ask);
+            case AgentAction.GrantLease grant -> lease.grant(grant);
             case AgentAction.Launch launch -> launch(launch);
             case AgentAction.Tell tell -> {
                 if (inside.runs(tell.key())) {
@@ -393,6 +384,9 @@ public final class Agent implements AutoCloseable {
                     AgentAction.RememberCheckpoint _,
                     AgentAction.RememberRead _,
                     AgentAction.RememberSeen _,
+                    AgentAction.RememberFault _,
+                    AgentAction.RememberLimits _,
+                    AgentAction.RememberWitnesses _,
                     AgentAction.RememberTerm _ -> {}
         }
     }
@@ -408,7 +402,7 @@ public final class Agent implements AutoCloseable {
                     .whenComplete((from, failed) -> {
                         // Its checkpoint may have taken long, or the agent was frozen meanwhile:
                         // by now the job may run elsewhere.
-                        if (now() >= leaseEndsAt) {
+                        if (now() >= lease.endsAt()) {
                             var late = new IllegalStateException("this node's lease is over");
                             processes.refuse(key, "it could not be started in time", late);
                         } else if (failed == null) {
@@ -445,40 +439,43 @@ public final class Agent implements AutoCloseable {
     }
 
     private static long now() {
-        return TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
+        return LeaseGuard.now();
     }
 
-    private void prune() {
-        Set<String> inUse =
-                running.stream().map(WorkerKey::directoryName).collect(Collectors.toSet());
-        try {
-            int deleted = retention.prune(System.currentTimeMillis(), inUse::contains);
-            if (deleted > 0) {
-                LOG.info("deleted the files of {} workers that ended", deleted);
-            }
-            // What may go of the rest the controller knows.
-            say(
-                    FromAgent.newBuilder()
-                            .setJobFolders(JobFolders.newBuilder().addAllJobIds(folders.jobs()))
-                            .build());
-        } catch (IOException | RuntimeException keptForNow) {
-            // The timer drops a task that throws.
-            LOG.warn("old files of workers could not be deleted: {}", keptForNow.toString());
+    /// Asks the leader and the witnesses for a lease that lasts until the next agent starts. Call
+    /// it before [#close]; it takes a few seconds at most.
+    ///
+    /// @param machineStops whether the workers are about to die with the machine; they are then
+    ///   stopped first, so that their jobs move at once
+    public void prepareStop(boolean machineStops) {
+        List<WorkerKey> ending =
+                running.stream().filter(key -> machineStops || inside.runs(key)).toList();
+        long graceMillis = machineStops ? SHUTDOWN_GRACE_MILLIS : 0;
+        ending.forEach(key -> tell(new AgentInput.StopOrdered(key, Cause.NODE, graceMillis)));
+        await(() -> ending.stream().noneMatch(running::contains), graceMillis + 1_000);
+        tell(new AgentInput.PrepareStop());
+        await(() -> readyToStop, PREPARE_STOP_MILLIS);
+        // Nodes that have this one as a witness now ask it for extensions of their own.
+        await(() -> false, LINGER_MILLIS);
+        if (!running.isEmpty()) {
+            long seconds = (lease.endsAt() - now()) / 1_000;
+            LOG.info(
+                    "{} workers keep running {}; the next agent on this directory adopts them",
+                    running.size(),
+                    lease.endsAt() == Long.MAX_VALUE
+                            ? "without a time limit"
+                            : "for " + seconds + " s");
         }
     }
 
-    /// A job that is over may have workers here that still save and end.
-    private void prune(EndedJobs ended) {
-        Set<Long> busy = running.stream().map(WorkerKey::jobId).collect(Collectors.toSet());
-        List<EndedJob> over =
-                ended.getJobsList().stream().filter(job -> !busy.contains(job.getJobId())).toList();
+    private static void await(BooleanSupplier done, long maxMillis) {
+        long until = now() + maxMillis;
         try {
-            int deleted = folders.prune(over, System.currentTimeMillis());
-            if (deleted > 0) {
-                LOG.info("deleted the outputs and checkpoints of {} jobs that ended", deleted);
+            while (!done.getAsBoolean() && now() < until) {
+                TimeUnit.MILLISECONDS.sleep(20);
             }
-        } catch (IOException | RuntimeException keptForNow) {
-            LOG.warn("old files of jobs could not be deleted: {}", keptForNow.toString());
+        } catch (InterruptedException hurry) {
+            Thread.currentThread().interrupt();
         }
     }
 
@@ -489,14 +486,7 @@ public final class Agent implements AutoCloseable {
         for (WorkerKey key : running) {
             tell(new AgentInput.StopOrdered(key, Cause.CANCELLED, graceMillis));
         }
-        long until = now() + graceMillis + 2_000;
-        try {
-            while (!running.isEmpty() && now() < until) {
-                TimeUnit.MILLISECONDS.sleep(20);
-            }
-        } catch (InterruptedException hurry) {
-            Thread.currentThread().interrupt();
-        }
+        await(running::isEmpty, graceMillis + 2_000);
         close();
     }
 
@@ -522,7 +512,8 @@ public final class Agent implements AutoCloseable {
         logs.close();
         checkpoints.close();
         timer.shutdownNow();
-        guard.filter(_ -> running.isEmpty()).ifPresent(LeaseGuard::end);
+        lease.handOver(!running.isEmpty());
+        lease.close();
         cgroups.removeParents();
         vitals.close();
         try {
@@ -574,7 +565,7 @@ public final class Agent implements AutoCloseable {
                 return;
             }
             if (message.hasEndedJobs()) {
-                timer.execute(() -> prune(message.getEndedJobs()));
+                timer.execute(() -> oldFiles.prune(message.getEndedJobs()));
                 return;
             }
             if (message.hasGangWord()) {

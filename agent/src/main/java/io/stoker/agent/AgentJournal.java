@@ -4,6 +4,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import io.stoker.agent.core.AgentAction.Message;
 import io.stoker.agent.core.Recent;
 import io.stoker.agent.core.WorkerKey;
+import io.stoker.agent.core.WorkerLimits;
 import io.stoker.model.Cause;
 import io.stoker.model.CheckpointReport;
 import io.stoker.model.WorkerExit;
@@ -22,6 +23,7 @@ import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 
 /// What an agent must know after its own death: which workers it started, which ends the
 /// controller has not seen. One line per fact in one file:
@@ -29,6 +31,8 @@ import java.util.Map;
 ///     start 7 3 0 process           worker of job 7, epoch 3, rank 0
 ///     exit 7 3 0 12 0 SUCCESS ...   report 12: code 0, cause, message
 ///     checkpoint 7 3 0 11 CAEQ...   report 11: what became of a checkpoint, as Base64
+///     limits 7 3 0 9000 TIMEOUT 5000 0 0   its [WorkerLimits]
+///     fault 13 2 Xid 79: ...        report 13: GPU 2 failed
 ///     read 7 3 0 4096               what the worker said was read up to this offset
 ///     seen 12                       the controller has report 12
 ///     term 4 5c0e...                the newest leader that was obeyed has term 4, in this cluster
@@ -48,6 +52,7 @@ final class AgentJournal implements AutoCloseable {
     private final Path file;
     private final Map<WorkerKey, Boolean> started = new LinkedHashMap<>();
     private final Map<WorkerKey, Long> readTo = new LinkedHashMap<>();
+    private Map<WorkerKey, WorkerLimits> limits = Map.of();
     private final Map<Long, Message> unseen = new LinkedHashMap<>();
     private final Recent<WorkerKey, WorkerExit> ends = new Recent<>(MOST_ENDS);
     private final StringBuilder buffer = new StringBuilder();
@@ -132,6 +137,36 @@ final class AgentJournal implements AutoCloseable {
         line(checkpointLine(key, checkpoint, report));
     }
 
+    /// {@return the limits of workers that did not end; the map never changes}
+    Map<WorkerKey, WorkerLimits> limits() {
+        return limits;
+    }
+
+    void limits(WorkerKey key, WorkerLimits value) {
+        changeLimits(all -> all.put(key, value));
+        line(limitsLine(key, value));
+    }
+
+    private void changeLimits(Consumer<Map<WorkerKey, WorkerLimits>> change) {
+        Map<WorkerKey, WorkerLimits> all = new LinkedHashMap<>(limits);
+        change.accept(all);
+        limits = all;
+    }
+
+    private void forget(WorkerKey key) {
+        started.remove(key);
+        readTo.remove(key);
+        if (limits.containsKey(key)) {
+            changeLimits(all -> all.remove(key));
+        }
+    }
+
+    void fault(Message.GpuFault fault) {
+        unseen.put(fault.report(), fault);
+        nextReport = Math.max(nextReport, fault.report() + 1);
+        line(line(fault));
+    }
+
     void read(WorkerKey key, long offset) {
         if (started.containsKey(key)) {
             readTo.put(key, offset);
@@ -140,8 +175,7 @@ final class AgentJournal implements AutoCloseable {
     }
 
     void exit(WorkerKey key, WorkerExit exit, long report) {
-        started.remove(key);
-        readTo.remove(key);
+        forget(key);
         unseen.put(report, new Message.Exited(key, exit, report));
         ends.put(key, exit);
         nextReport = Math.max(nextReport, report + 1);
@@ -194,6 +228,7 @@ final class AgentJournal implements AutoCloseable {
         ends.oldestFirst().forEach((key, exit) -> text.append(exitLine(key, exit, 0)).append('\n'));
         started.forEach((key, process) -> text.append(startLine(key, process)).append('\n'));
         readTo.forEach((key, offset) -> text.append(readLine(key, offset)).append('\n'));
+        limits.forEach((key, one) -> text.append(limitsLine(key, one)).append('\n'));
         unseen.values().forEach(message -> text.append(line(message)).append('\n'));
         if (newestTerm > 0) {
             text.append(termLine()).append('\n');
@@ -226,7 +261,19 @@ final class AgentJournal implements AutoCloseable {
             case Message.Exited end -> exitLine(end.key(), end.exit(), end.report());
             case Message.Checkpoint one ->
                     checkpointLine(one.key(), one.checkpoint(), one.report());
-            case Message.Hello _, Message.Heartbeat _, Message.Started _, Message.GpuFault _ ->
+            case Message.GpuFault fault ->
+                    "fault "
+                            + fault.report()
+                            + ' '
+                            + fault.gpu()
+                            + ' '
+                            + fault.message().replace('\n', ' ').replace('\r', ' ');
+            case Message.Hello _,
+                    Message.Heartbeat _,
+                    Message.Started _,
+                    Message.AcceptWitnesses _,
+                    Message.WitnessAnswer _,
+                    Message.PlannedStop _ ->
                     throw new IllegalStateException("expected a report to keep, found " + unseen);
         };
     }
@@ -240,6 +287,19 @@ final class AgentJournal implements AutoCloseable {
                         key.rank(),
                         report,
                         Base64.getEncoder().encodeToString(bytes));
+    }
+
+    private static String limitsLine(WorkerKey key, WorkerLimits one) {
+        return "limits %d %d %d %d %s %d %d %d"
+                .formatted(
+                        key.jobId(),
+                        key.epoch(),
+                        key.rank(),
+                        one.stopAt(),
+                        one.cause(),
+                        one.graceMillis(),
+                        one.leadMillis(),
+                        one.extraMillis());
     }
 
     private static String readLine(WorkerKey key, long offset) {
@@ -302,8 +362,7 @@ final class AgentJournal implements AutoCloseable {
                         new WorkerExit(
                                 Integer.parseInt(words[5]), Cause.valueOf(words[6]), words[7]);
                 long report = Long.parseLong(words[4]);
-                started.remove(key(words));
-                readTo.remove(key(words));
+                forget(key(words));
                 ends.put(key(words), exit);
                 if (report > 0) {
                     unseen.put(report, new Message.Exited(key(words), exit, report));
@@ -317,6 +376,23 @@ final class AgentJournal implements AutoCloseable {
                                 io.stoker.protocol.proto.CheckpointReport.parseFrom(
                                         Base64.getDecoder().decode(words[5])));
                 unseen.put(report, new Message.Checkpoint(key(words), checkpoint, report));
+                nextReport = Math.max(nextReport, report + 1);
+            }
+            case "limits" -> {
+                String[] all = line.split(" ");
+                var one =
+                        new WorkerLimits(
+                                Long.parseLong(all[4]),
+                                Cause.valueOf(all[5]),
+                                Long.parseLong(all[6]),
+                                Long.parseLong(all[7]),
+                                Long.parseLong(all[8]));
+                changeLimits(known -> known.put(key(all), one));
+            }
+            case "fault" -> {
+                String[] all = line.split(" ", 4);
+                long report = Long.parseLong(all[1]);
+                unseen.put(report, new Message.GpuFault(Integer.parseInt(all[2]), all[3], report));
                 nextReport = Math.max(nextReport, report + 1);
             }
             case "read" -> readTo.put(key(words), Long.parseLong(words[4]));

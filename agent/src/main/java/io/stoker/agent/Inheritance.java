@@ -1,14 +1,18 @@
 package io.stoker.agent;
 
 import io.stoker.agent.core.Predecessor;
+import io.stoker.agent.core.WitnessState;
 import io.stoker.agent.core.WorkerKey;
+import io.stoker.agent.core.WorkerLimits;
 import io.stoker.agent.notify.Voices;
 import io.stoker.agent.process.Directories;
+import io.stoker.agent.process.LeaseGuard;
 import io.stoker.agent.process.ProcessWorkers;
 import io.stoker.model.Cause;
 import io.stoker.model.CheckpointReport;
 import io.stoker.model.WorkerExit;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -34,8 +38,9 @@ record Inheritance(
     /// Adopts those that live, and writes down how the others ended. Report numbers go on from the
     /// clock, so that no number is used twice even where the last ones were not written down.
     ///
-    /// @param leaseLeftMillis what is left of the last agent's lease
-    Predecessor take(OptionalLong leaseLeftMillis) throws IOException {
+    /// @param data the agent's directory
+    Predecessor take(Path data, WitnessState witnesses) throws IOException {
+        OptionalLong leaseLeftMillis = LeaseGuard.leftMillis(data);
         Map<WorkerKey, Boolean> unfinished = journal.started();
         Map<WorkerKey, Predecessor.Found> alive = new LinkedHashMap<>();
         long report = Math.max(journal.nextReport(), System.currentTimeMillis() * 1_000);
@@ -56,20 +61,29 @@ record Inheritance(
                     hear.accept(key, journal.readTo(key));
                 }
                 case ProcessWorkers.Found.Ended(WorkerExit exit) -> {
+                    WorkerLimits limits = journal.limits().getOrDefault(key, WorkerLimits.NONE);
                     for (CheckpointReport last : lastWords(key)) {
                         // As the core has it: what was saved after the lease does not count.
                         if (leaseLeftMillis.isPresent()
-                                && last.agoMillis() <= -leaseLeftMillis.getAsLong()) {
+                                && last.agoMillis()
+                                        <= -leaseLeftMillis.getAsLong() - limits.extraMillis()) {
                             LOG.warn("ignored a checkpoint of {}: its lease was over", key);
                             continue;
                         }
                         journal.checkpoint(key, last, report++);
                         keep.accept(key, last);
                     }
-                    journal.exit(key, exit, report++);
+                    boolean timedOut = LeaseGuard.timedOut(data, key);
+                    journal.exit(
+                            key,
+                            timedOut
+                                    ? new WorkerExit(exit.code(), limits.cause(), exit.message())
+                                    : exit,
+                            report++);
                 }
             }
         }
+        LeaseGuard.killUnknown(data, alive.keySet());
         journal.flush();
         if (!unfinished.isEmpty()) {
             LOG.info(
@@ -87,7 +101,9 @@ record Inheritance(
                 epochs,
                 journal.cluster(),
                 journal.newestTerm(),
-                leaseLeftMillis);
+                leaseLeftMillis,
+                journal.limits(),
+                witnesses);
     }
 
     private List<CheckpointReport> lastWords(WorkerKey key) {

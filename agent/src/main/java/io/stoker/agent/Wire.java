@@ -11,22 +11,28 @@ import io.stoker.agent.process.ProcessWorkers;
 import io.stoker.agent.process.SilenceWatch;
 import io.stoker.agent.process.UseMeter;
 import io.stoker.model.FaultKind;
+import io.stoker.model.FeatureLevel;
 import io.stoker.model.JobSpec;
 import io.stoker.model.NodeSpec;
 import io.stoker.model.Order;
 import io.stoker.protocol.CheckpointCodec;
 import io.stoker.protocol.MalformedException;
+import io.stoker.protocol.WitnessContact;
 import io.stoker.protocol.WordsCodec;
 import io.stoker.protocol.proto.AskToSave;
+import io.stoker.protocol.proto.AssignWitnesses;
 import io.stoker.protocol.proto.CheckpointSeen;
 import io.stoker.protocol.proto.FaultSeen;
 import io.stoker.protocol.proto.FromAgent;
 import io.stoker.protocol.proto.GpuTelemetry;
 import io.stoker.protocol.proto.Heartbeat;
+import io.stoker.protocol.proto.PlannedStop;
+import io.stoker.protocol.proto.QueryWitness;
 import io.stoker.protocol.proto.Recovery;
 import io.stoker.protocol.proto.Register;
 import io.stoker.protocol.proto.RunningWorker;
 import io.stoker.protocol.proto.StartWorker;
+import io.stoker.protocol.proto.StopStrays;
 import io.stoker.protocol.proto.StopWorker;
 import io.stoker.protocol.proto.TellGang;
 import io.stoker.protocol.proto.ToAgent;
@@ -106,7 +112,19 @@ final class Wire {
                             FaultSeen.newBuilder()
                                     .setKind(FaultKind.GPU_ERROR.name())
                                     .setGpu(fault.gpu())
-                                    .setMessage(fault.message()));
+                                    .setMessage(fault.message())
+                                    .setReport(fault.report()));
+            case Message.AcceptWitnesses m ->
+                    out.getAcceptWitnessesBuilder()
+                            .setReplaces(m.replaces())
+                            .setContact(m.contact())
+                            .addAllWitnesses(m.witnesses());
+            case Message.WitnessAnswer m ->
+                    out.getWitnessAnswerBuilder()
+                            .setSubject(m.subject())
+                            .setAskedAt(m.askedAt())
+                            .setLeftMillis(m.leftMillis());
+            case Message.PlannedStop() -> out.setPlannedStop(PlannedStop.getDefaultInstance());
         }
         return out.build();
     }
@@ -119,14 +137,16 @@ final class Wire {
                         .setNumber(hello.number())
                         .setClockMillis(System.currentTimeMillis())
                         .setAgentVersion(speaker.version());
-        for (WorkerKey key : hello.workers()) {
-            register.addRunning(
-                    RunningWorker.newBuilder()
-                            .setJobId(key.jobId())
-                            .setEpoch(key.epoch())
-                            .setRank(key.rank()));
-        }
-        return register.build();
+        hello.workers().forEach(key -> register.addRunning(encode(key)));
+        hello.ended().forEach(key -> register.addEnded(encode(key)));
+        return register.setFeatureLevel(FeatureLevel.NEWEST).build();
+    }
+
+    private static RunningWorker.Builder encode(WorkerKey key) {
+        return RunningWorker.newBuilder()
+                .setJobId(key.jobId())
+                .setEpoch(key.epoch())
+                .setRank(key.rank());
     }
 
     private static WorkerSilence encode(SilenceWatch.Silence one) {
@@ -202,7 +222,8 @@ final class Wire {
                                     message.getRegistered().getLeaseMillis(),
                                     message.getRegistered().getHeartbeatMillis(),
                                     message.getRegistered().getCluster(),
-                                    message.getRegistered().getControllersList()));
+                                    message.getRegistered().getControllersList(),
+                                    message.getRegistered().getFeatureLevel()));
             case HEARTBEAT_SEEN ->
                     Optional.of(
                             new AgentInput.HeartbeatSeen(
@@ -216,7 +237,11 @@ final class Wire {
                                     message.getRefused().getCode(),
                                     message.getRefused().getMessage(),
                                     message.getRefused().getLeader()));
-            case START -> Optional.of(new AgentInput.StartOrdered(order(message.getStart())));
+            case START -> Optional.of(start(order(message.getStart())));
+            case ASSIGN_WITNESSES -> Optional.of(assigned(message.getAssignWitnesses()));
+            case QUERY_WITNESS -> Optional.of(queried(message.getQueryWitness()));
+            case PLANNED_STOP_SEEN -> Optional.of(new AgentInput.PlannedStopSeen());
+            case STOP_STRAYS -> Optional.of(strays(message.getStopStrays()));
             case STOP -> Optional.of(stop(message.getStop()));
             case ASK_TO_SAVE -> Optional.of(saving(message.getAskToSave()));
             case TELL_GANG -> Optional.of(gangChanged(message.getTellGang()));
@@ -232,6 +257,35 @@ final class Wire {
                     MESSAGE_NOT_SET ->
                     Optional.empty();
         };
+    }
+
+    private static AgentInput start(Order.StartWorker order) {
+        long deadlineAt = order.spec().time().deadlineAt();
+        return new AgentInput.StartOrdered(
+                order, deadlineAt == 0 ? Long.MAX_VALUE : deadlineAt - System.currentTimeMillis());
+    }
+
+    private static AgentInput assigned(AssignWitnesses m) {
+        return new AgentInput.WitnessesAssigned(
+                new Order.AssignWitnesses(
+                        0,
+                        m.getVersion(),
+                        m.getContact(),
+                        WitnessContact.decode(m.getCurrentList()),
+                        WitnessContact.decode(m.getProposedList())));
+    }
+
+    private static AgentInput queried(QueryWitness m) {
+        return new AgentInput.WitnessQueried(
+                new Order.QueryWitness(0, m.getSubject(), m.getAskedAt(), m.getRevoke()));
+    }
+
+    private static AgentInput strays(StopStrays m) {
+        return new AgentInput.StopStrays(
+                m.getCluster(),
+                m.getWorkersList().stream()
+                        .map(one -> new WorkerKey(one.getJobId(), one.getEpoch(), one.getRank()))
+                        .toList());
     }
 
     private static Order.StartWorker order(StartWorker start) throws MalformedException {

@@ -1,7 +1,9 @@
 package io.stoker.chaos;
 
 import io.stoker.agent.core.AgentAction.Message;
+import io.stoker.agent.core.WitnessState;
 import io.stoker.agent.core.WorkerKey;
+import io.stoker.agent.core.WorkerLimits;
 import io.stoker.model.CheckpointReport;
 import io.stoker.model.WorkerExit;
 import java.util.LinkedHashMap;
@@ -19,6 +21,8 @@ final class AgentMemory {
     long nextReport = 1;
     String cluster = "";
     long newestTerm;
+    final Map<WorkerKey, WorkerLimits> limits = new LinkedHashMap<>();
+    WitnessState witnesses = WitnessState.fresh("contact");
 
     void start(WorkerKey key) {
         started.add(key);
@@ -26,6 +30,7 @@ final class AgentMemory {
 
     void exit(WorkerKey key, WorkerExit exit, long report) {
         started.remove(key);
+        limits.remove(key);
         ends.put(key, exit);
         unseen.put(report, new Message.Exited(key, exit, report));
         nextReport = Math.max(nextReport, report + 1);

@@ -6,9 +6,13 @@ import io.stoker.agent.core.WorkerKey;
 import io.stoker.chaos.world.Network;
 import io.stoker.control.Input;
 import io.stoker.control.Outcome;
+import io.stoker.control.Registration;
+import io.stoker.control.Strays;
 import io.stoker.model.Command;
 import io.stoker.model.FaultKind;
 import io.stoker.model.FaultReport;
+import io.stoker.model.FeatureLevel;
+import io.stoker.model.NodeLease;
 import io.stoker.model.NodeSpec;
 import io.stoker.model.NodeState;
 import io.stoker.model.Order;
@@ -36,6 +40,7 @@ final class AgentSession {
     private final List<AgentInput.Heard> starts = new ArrayList<>();
     private int nodeId = NOT_REGISTERED;
     private boolean ended;
+    private String registration = "";
 
     /// @param agent takes what arrives at the other end
     AgentSession(
@@ -91,9 +96,31 @@ final class AgentSession {
                 if (nodeId != NOT_REGISTERED) {
                     int id = nodeId;
                     var fault = new FaultReport(FaultKind.GPU_ERROR, m.gpu(), false, m.message());
-                    replica.propose(at -> new Command.ReportFault(at, id, fault), _ -> {});
+                    report(m.report(), at -> new Command.ReportFault(at, id, fault));
                 }
             }
+            case Message.AcceptWitnesses m ->
+                    replica.propose(
+                            at ->
+                                    new Command.SetWitnesses(
+                                            at, nodeId, m.replaces(), m.contact(), m.witnesses()),
+                            _ -> {});
+            case Message.WitnessAnswer m ->
+                    replica.tell(
+                            new Input.WitnessAnswered(
+                                    nodeId, m.subject(), m.askedAt(), m.leftMillis()));
+            case Message.PlannedStop() ->
+                    replica.propose(
+                            at ->
+                                    new Command.AnnounceStop(
+                                            at,
+                                            nodeId,
+                                            registration,
+                                            NodeLease.PLANNED_STOP_MILLIS),
+                            outcome ->
+                                    outcome.filter(Outcome.Done.class::isInstance)
+                                            .ifPresent(_ ->
+                                                    sendLoosely(new AgentInput.PlannedStopSeen())));
         }
     }
 
@@ -106,6 +133,16 @@ final class AgentSession {
                 hello.workers().stream()
                         .map(key -> new RunningWorker(key.jobId(), key.epoch(), key.rank()))
                         .toList();
+        List<RunningWorker> live =
+                running.stream().filter(one -> !hello.ended().contains(key(one))).toList();
+        List<RunningWorker> strays = Strays.among(live, spec, incarnation, replica.state());
+        if (!strays.isEmpty()) {
+            send(
+                    new AgentInput.StopStrays(
+                            "chaos", strays.stream().map(AgentSession::key).toList()));
+            return;
+        }
+        registration = new Registration(incarnation, hello.number()).text();
         replica.propose(
                 at -> new Command.RegisterNode(at, spec, incarnation, running, hello.number()),
                 outcome -> {
@@ -115,6 +152,10 @@ final class AgentSession {
                         registered(outcome);
                     }
                 });
+    }
+
+    private static WorkerKey key(RunningWorker worker) {
+        return new WorkerKey(worker.jobId(), worker.epoch(), worker.rank());
     }
 
     /// Waits for the others to choose a leader.
@@ -146,9 +187,15 @@ final class AgentSession {
         nodeId = (int) done.subject();
         send(
                 new AgentInput.Registered(
-                        nodeId, spec.leaseMillis(), HEARTBEAT_MILLIS, "chaos", controllers));
+                        nodeId,
+                        spec.leaseMillis(),
+                        HEARTBEAT_MILLIS,
+                        "chaos",
+                        controllers,
+                        FeatureLevel.NEWEST));
         replica.opened(nodeId, this);
         replica.tell(new Input.Connected(nodeId));
+        replica.tell(new Input.WitnessReady(nodeId));
     }
 
     private void heartbeat(Message.Heartbeat beat) {
@@ -180,8 +227,13 @@ final class AgentSession {
     }
 
     void order(Order order) {
-        sendLoosely(
+        // The leader sends an assignment once on each stream.
+        Consumer<AgentInput> way =
+                order instanceof Order.AssignWitnesses ? this::send : this::sendLoosely;
+        way.accept(
                 switch (order) {
+                    case Order.AssignWitnesses o -> new AgentInput.WitnessesAssigned(o);
+                    case Order.QueryWitness o -> new AgentInput.WitnessQueried(o);
                     case Order.StartWorker o -> new AgentInput.StartOrdered(o);
                     case Order.StopWorker o ->
                             new AgentInput.StopOrdered(

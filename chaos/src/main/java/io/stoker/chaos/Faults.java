@@ -1,5 +1,6 @@
 package io.stoker.chaos;
 
+import io.stoker.chaos.Happening.Kind;
 import io.stoker.chaos.world.Network;
 import io.stoker.chaos.world.Program;
 import io.stoker.chaos.world.Timeline;
@@ -17,6 +18,9 @@ import java.util.function.LongFunction;
 final class Faults {
 
     private static final long SAVE_MILLIS = 3_000;
+
+    /// Longer than an agent takes to stop.
+    private static final long STOP_MILLIS = 3_500;
 
     private final World world;
     private final People people;
@@ -90,6 +94,18 @@ final class Faults {
                             world.node(who).killAgent();
                             world.node(who).startAgent();
                         });
+            }
+            case AGENT_STOPPED -> {
+                world.node(who).stopAgent();
+                time.after(STOP_MILLIS + millis, () -> world.node(who).startAgent());
+            }
+            case CONTROLLERS_AWAY -> {
+                Kind kind =
+                        List.of(Kind.CONTROLLER_KILLED, Kind.CONTROLLER_FROZEN, Kind.CUT_OFF)
+                                .get(it.other());
+                for (int id = 0; id < controllers; id++) {
+                    happens(new Happening(it.at(), kind, id, 0, millis));
+                }
             }
             case AGENT_FROZEN ->
                     world.node(who).agent().ifPresent(one -> freeze(one.program, millis));

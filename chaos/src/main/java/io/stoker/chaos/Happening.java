@@ -36,7 +36,9 @@ public record Happening(long at, Kind kind, int who, int other, long millis) {
         SPLIT("the network falls apart in two for %3$d ms: hosts in %2$d, as bits, and the others"),
         ONE_WAY("nothing gets from host %1$d to host %2$d for %3$d ms"),
         FLAPPING("the way between hosts %1$d and %2$d comes and goes for %3$d ms"),
-        WEATHER("messages take up to %2$d ms, and some are lost, for %3$d ms");
+        WEATHER("messages take up to %2$d ms, and some are lost, for %3$d ms"),
+        AGENT_STOPPED("the agent of node %1$d gets TERM, back after %3$d ms"),
+        CONTROLLERS_AWAY("all controllers are away for %3$d ms: killed, frozen or cut off (%2$d)");
 
         private final String text;
 

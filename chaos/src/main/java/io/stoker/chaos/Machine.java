@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 
 /// A machine with its GPUs and the processes of its workers. They outlive the agent, and leave an
 /// exit code behind that the next agent finds.
@@ -106,7 +107,10 @@ final class Machine {
         exits.remove(key);
         watcher.began(number, key, order);
         long mean = draws.happens(LONG_RUNS) ? MEAN_LONG_RUN_MILLIS : MEAN_RUN_MILLIS;
-        long runMillis = 20 + (long) draws.exponential(mean);
+        long runMillis =
+                order.spec().time().expectedMillis() > 0
+                        ? order.spec().time().expectedMillis()
+                        : 20 + (long) draws.exponential(mean);
         WorkerExit exit =
                 draws.happens(0.9)
                         ? WorkerExit.SUCCESS
@@ -205,8 +209,14 @@ final class Machine {
 
     /// Kills everything at once, shims included: nobody tells of an exit code.
     void killAll() {
+        kill(_ -> true);
+    }
+
+    void kill(Predicate<WorkerKey> chosen) {
         for (Work work : List.copyOf(live.values())) {
-            end(work, KILLED);
+            if (chosen.test(work.key())) {
+                end(work, KILLED);
+            }
         }
     }
 

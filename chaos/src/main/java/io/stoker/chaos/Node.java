@@ -2,6 +2,7 @@ package io.stoker.chaos;
 
 import io.stoker.agent.core.AgentCore;
 import io.stoker.agent.core.AgentInput;
+import io.stoker.agent.core.WorkerKey;
 import io.stoker.chaos.world.Network;
 import io.stoker.chaos.world.Program;
 import io.stoker.chaos.world.Timeline;
@@ -9,18 +10,22 @@ import io.stoker.model.Draws;
 import io.stoker.model.NodeSpec;
 import io.stoker.model.Realm;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 
 /// A node: its machine, what its agent remembers, and the agent while there is one.
-final class Node {
+final class Node implements NodeAgent.Dial {
 
     private static final int GPUS = 4;
     private static final long LEASE_MILLIS = AgentCore.Settings.DEFAULT.leaseMillis();
     private static final long GUARD_MILLIS = 500;
+    private static final long PREPARE_STOP_MILLIS = 3_000;
+    private static final long LINGER_MILLIS = 250;
 
     /// How often the guard looks in the last second of a lease.
     private static final long CLOSE_GUARD_MILLIS = 50;
@@ -52,6 +57,9 @@ final class Node {
     private Optional<AgentInput.Heard> stray = Optional.empty();
     private long guardedUntil = Long.MAX_VALUE;
     private final List<String> names;
+    private final Map<WorkerKey, Long> extraMillis = new TreeMap<>();
+    private final Map<Integer, Node> askers = new TreeMap<>();
+    private List<Node> peers = List.of();
 
     Node(
             int number,
@@ -112,13 +120,15 @@ final class Node {
                         new Program(kernel),
                         machine,
                         memory,
-                        this::open,
+                        this,
                         this::clock,
                         names,
                         LEASE_MILLIS,
                         guardedUntil == Long.MAX_VALUE
                                 ? OptionalLong.empty()
-                                : OptionalLong.of(guardedUntil + EARLY_MILLIS - clock()),
+                                : OptionalLong.of(
+                                        Math.min(
+                                                guardedUntil + EARLY_MILLIS - clock(), 86_400_000)),
                         time.now(),
                         this::killAgent,
                         text -> diary.note(() -> "agent of node %d: %s".formatted(number, text)));
@@ -148,7 +158,61 @@ final class Node {
                 .ifPresent(Connection::breaks);
     }
 
-    private Optional<Connection> open(String name, Program program, Consumer<AgentInput> hears) {
+    void peers(List<Node> all) {
+        peers = all;
+    }
+
+    /// The agent gets TERM, as `Agent.prepareStop` handles it.
+    void stopAgent() {
+        agent.ifPresent(old -> {
+            old.tell(new AgentInput.PrepareStop());
+            exitWhenReady(old, PREPARE_STOP_MILLIS);
+        });
+    }
+
+    private void exitWhenReady(NodeAgent old, long leftMillis) {
+        boolean ready = old.readyToStop() || leftMillis <= 0;
+        old.program.after(
+                LINGER_MILLIS,
+                () -> {
+                    if (ready) {
+                        guardedUntil = old.leaseEndsAt() - EARLY_MILLIS;
+                        killAgent();
+                    } else {
+                        exitWhenReady(old, leftMillis - LINGER_MILLIS);
+                    }
+                });
+    }
+
+    @Override
+    public void send(String node, AgentInput.FromPeer datagram) {
+        peers.stream()
+                .filter(peer -> peer.spec.name().equals(node))
+                .forEach(peer -> deliver(peer, datagram));
+    }
+
+    @Override
+    public void reply(int nodeId, AgentInput.FromPeer datagram) {
+        Optional.ofNullable(askers.get(nodeId)).ifPresent(peer -> deliver(peer, datagram));
+    }
+
+    private void deliver(Node to, AgentInput.FromPeer datagram) {
+        if (network.open(host, to.host)) {
+            network.wire(host, to.host)
+                    .sendLoosely(() -> {
+                        to.askers.put(datagram.nodeId(), this);
+                        to.agent.ifPresent(one -> one.tell(datagram));
+                    });
+        }
+    }
+
+    @Override
+    public void guard(long leaseEndsAt) {
+        guardedUntil = Math.min(guardedUntil, leaseEndsAt - EARLY_MILLIS);
+    }
+
+    @Override
+    public Optional<Connection> open(String name, Program program, Consumer<AgentInput> hears) {
         int controller = names.indexOf(name);
         stream.map(Connection::starts)
                 .filter(sent -> !sent.isEmpty())
@@ -180,8 +244,12 @@ final class Node {
         boolean runs = agent.filter(one -> one.program.running()).isPresent();
         if (runs) {
             guardedUntil = agent.get().leaseEndsAt() - EARLY_MILLIS;
+            extraMillis.clear();
+            if (agent.get().hasWitnesses()) {
+                memory.limits.forEach((key, limits) -> extraMillis.put(key, limits.extraMillis()));
+            }
         } else if (clock() >= guardedUntil) {
-            machine.killAll();
+            machine.kill(key -> clock() - guardedUntil >= extraMillis.getOrDefault(key, 0L));
         }
         boolean close = clock() >= guardedUntil && clock() - guardedUntil < 1_000;
         kernel.after(close ? CLOSE_GUARD_MILLIS : GUARD_MILLIS, this::guard);

@@ -31,6 +31,15 @@ final class NodeAgent implements Machine.Ears {
     interface Dial {
         /// {@return a new stream, empty when nobody answers there}
         Optional<Connection> open(String controller, Program agent, Consumer<AgentInput> hears);
+
+        /// Sends a datagram to the node of this name.
+        void send(String node, AgentInput.FromPeer datagram);
+
+        /// Sends a datagram to where the last request of a node came from.
+        void reply(int nodeId, AgentInput.FromPeer datagram);
+
+        /// The lease or the limits that the guard must enforce have changed.
+        void guard(long leaseEndsAt);
     }
 
     final Program program;
@@ -112,6 +121,19 @@ final class NodeAgent implements Machine.Ears {
         actionsLeft = actions;
     }
 
+    /// Takes an input that does not come over its stream.
+    void tell(AgentInput input) {
+        program.run(() -> step(ANY_STREAM, input));
+    }
+
+    boolean readyToStop() {
+        return core.readyToStop();
+    }
+
+    boolean hasWitnesses() {
+        return core.hasWitnesses();
+    }
+
     /// Breaks its stream.
     void disconnect() {
         connection.ifPresent(Connection::breaks);
@@ -141,7 +163,9 @@ final class NodeAgent implements Machine.Ears {
                 epochs,
                 memory.cluster,
                 memory.newestTerm,
-                leaseLeftMillis);
+                leaseLeftMillis,
+                memory.limits,
+                memory.witnesses);
     }
 
     private void step(long from, AgentInput input) {
@@ -160,6 +184,9 @@ final class NodeAgent implements Machine.Ears {
             if (program.alive()) {
                 remember(action);
             }
+        }
+        if (program.alive()) {
+            dial.guard(core.leaseEndsAt());
         }
         for (AgentAction action : actions) {
             if (program.alive()) {
@@ -230,7 +257,17 @@ final class NodeAgent implements Machine.Ears {
                 memory.cluster = one.cluster();
                 memory.newestTerm = one.term();
             }
+            case AgentAction.RememberFault one ->
+                    memory.unseen.put(one.fault().report(), one.fault());
+            case AgentAction.RememberLimits one -> memory.limits.put(one.key(), one.limits());
+            case AgentAction.RememberWitnesses one -> {
+                if (goesOn()) {
+                    memory.witnesses = one.state();
+                }
+            }
             case AgentAction.RememberRead _,
+                    AgentAction.AskWitness _,
+                    AgentAction.GrantLease _,
                     AgentAction.OpenStream _,
                     AgentAction.CloseStream _,
                     AgentAction.Say _,
@@ -271,7 +308,16 @@ final class NodeAgent implements Machine.Ears {
                 }
             }
             case AgentAction.Note note -> notes.accept(note.text());
+            case AgentAction.AskWitness ask ->
+                    dial.send(
+                            ask.witness().name(),
+                            new AgentInput.FromPeer(memory.witnesses.nodeId(), ask.request()));
+            case AgentAction.GrantLease(int nodeId, var grant) ->
+                    dial.reply(nodeId, new AgentInput.FromPeer(grant.witness(), grant));
             case AgentAction.Advise _,
+                    AgentAction.RememberFault _,
+                    AgentAction.RememberLimits _,
+                    AgentAction.RememberWitnesses _,
                     AgentAction.ShowGang _,
                     AgentAction.RememberStart _,
                     AgentAction.RememberExit _,

@@ -52,10 +52,15 @@ public record Trial(long seed, int controllers, int nodes, List<Happening> happe
                     new Share(SPLIT, 20),
                     new Share(ONE_WAY, 20),
                     new Share(FLAPPING, 10),
-                    new Share(WEATHER, 20));
+                    new Share(WEATHER, 20),
+                    new Share(Kind.AGENT_STOPPED, 6),
+                    new Share(Kind.CONTROLLERS_AWAY, 3));
 
     /// {@return the trial of a seed}
     public static Trial of(long seed) {
+        if (OutageTrial.is(seed)) {
+            return OutageTrial.of(seed);
+        }
         Draws draws = Draws.stream(seed, "trial");
         int controllers = List.of(1, 3, 3, 3, 5).get(draws.below(5));
         int nodes = 3 + draws.below(3);
@@ -101,6 +106,8 @@ public record Trial(long seed, int controllers, int nodes, List<Happening> happe
             case GPU_FAULT -> new Happening(at, kind, node, small % 4, millis);
             case DRAIN, POWER_CUT, AGENT_FROZEN, NODE_PAUSED ->
                     new Happening(at, kind, node, 0, millis);
+            case AGENT_STOPPED -> new Happening(at, kind, node, 0, millis);
+            case CONTROLLERS_AWAY -> new Happening(at, kind, 0, small % 3, 5_000 + millis);
             case AGENT_KILLED -> new Happening(at, kind, node, small, millis);
             case CONTROLLER_KILLED, CONTROLLER_FROZEN, DISK_FULL ->
                     new Happening(at, kind, controller, 0, millis);

@@ -5,6 +5,7 @@ import io.stoker.model.Draws;
 import io.stoker.model.ElasticRules;
 import io.stoker.model.GpuRequest;
 import io.stoker.model.JobSpec;
+import io.stoker.model.LostAfter;
 import io.stoker.model.PolicySpec;
 import io.stoker.model.QueueSpec;
 import io.stoker.model.RetryRules;
@@ -19,6 +20,9 @@ final class Wishes {
     private Wishes() {}
 
     static JobSpec job(long seed, int number) {
+        if (OutageTrial.is(seed)) {
+            return OutageTrial.job(number);
+        }
         Draws draws = Draws.stream(seed, "job/" + number);
         int workers = 1 + draws.below(3);
         GpuRequest gpus =
@@ -38,6 +42,9 @@ final class Wishes {
                                 new StopRules(
                                         draws.happens(0.5) ? "USR1" : "",
                                         500 + draws.below(4_000)));
+        if (draws.happens(0.1)) {
+            spec = LostAfter.with(spec, 1_000 + draws.below(10_000));
+        }
         if (elastic) {
             return spec.withElastic(new ElasticRules(1, workers + draws.below(3), 1, 1_000));
         }
@@ -51,7 +58,7 @@ final class Wishes {
 
     /// Each has room for the largest gang, which has six GPUs.
     static List<QueueSpec> queues(long seed) {
-        if (Draws.stream(seed, "queues").happens(0.5)) {
+        if (OutageTrial.is(seed) || Draws.stream(seed, "queues").happens(0.5)) {
             return List.of();
         }
         return List.of(

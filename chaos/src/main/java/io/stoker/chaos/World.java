@@ -13,6 +13,7 @@ import io.stoker.control.Effect;
 import io.stoker.control.Invariant;
 import io.stoker.model.Command;
 import io.stoker.model.Draws;
+import io.stoker.model.FeatureLevel;
 import io.stoker.model.JobImage;
 import io.stoker.model.NodeImage;
 import io.stoker.model.NodeState;
@@ -49,6 +50,7 @@ public final class World implements Replica.Listener {
     private final People people;
     private final Watcher watcher;
     private final Faults faults;
+    private boolean nodeDied;
 
     private World(Trial trial, Optional<Consumer<String>> reader) {
         this.trial = trial;
@@ -78,6 +80,7 @@ public final class World implements Replica.Listener {
         for (int number = 0; number < trial.nodes(); number++) {
             nodes.add(new Node(number, trial, time, network, diary, truth, this::dial));
         }
+        nodes.forEach(node -> node.peers(nodes));
         Draws turns = Draws.stream(trial.seed(), "watcher");
         this.watcher = new Watcher(() -> replicas.get(turns.below(trial.controllers())));
         watch();
@@ -117,11 +120,15 @@ public final class World implements Replica.Listener {
     }
 
     private void run() {
+        people.ask(at -> new Command.RaiseFeatureLevel(at, FeatureLevel.NEWEST), _ -> {});
         people.ask(at -> new Command.SetPolicy(at, Wishes.policy(trial.seed()), "chaos"), _ -> {});
         Wishes.queues(trial.seed()).forEach(people::open);
         for (Happening happening : trial.happenings()) {
             time.runUntil(happening.at());
             diary.note(() -> "  ! " + happening.text());
+            if (OutageTrial.is(trial.seed())) {
+                checkOutages(happening);
+            }
             faults.happens(happening);
         }
         diary.note(() -> "  ! everything works again");
@@ -167,6 +174,18 @@ public final class World implements Replica.Listener {
             if (newest().jobImage(job).isEmpty()) {
                 throw new Violation("I4: job %d was acknowledged and is lost".formatted(job));
             }
+        }
+    }
+
+    private void checkOutages(Happening next) {
+        if (!nodeDied) {
+            OutageTrial.requireNoRestart(newest().image());
+        }
+        if (next.kind() == Happening.Kind.POWER_CUT) {
+            nodeDied = true;
+            time.after(
+                    OutageTrial.DEAD_NODE_MILLIS,
+                    () -> OutageTrial.requireLost(newest().image(), next.who()));
         }
     }
 

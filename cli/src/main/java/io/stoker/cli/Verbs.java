@@ -27,6 +27,7 @@ import io.stoker.cli.verb.JobVerb;
 import io.stoker.cli.verb.JobsVerb;
 import io.stoker.cli.verb.ListVerb;
 import io.stoker.cli.verb.LogsVerb;
+import io.stoker.cli.verb.MarkLostVerb;
 import io.stoker.cli.verb.NodeAction;
 import io.stoker.cli.verb.PolicyVerb;
 import io.stoker.cli.verb.PowerVerb;
@@ -96,6 +97,7 @@ public final class Verbs {
                 new ReservationVerb(),
                 new NodeAction(true),
                 new NodeAction(false),
+                new MarkLostVerb(),
                 new EventsVerb(),
                 new FaultVerb(),
                 new SimVerb(),

@@ -4,6 +4,7 @@ import io.stoker.model.Allocation;
 import io.stoker.model.Cause;
 import io.stoker.model.Command;
 import io.stoker.model.Event;
+import io.stoker.model.FeatureLevel;
 import io.stoker.model.GangPlacement;
 import io.stoker.model.GpuRequest;
 import io.stoker.model.JobState;
@@ -169,6 +170,11 @@ final class AttemptDecisions {
             events.add(new Event.AllocationReleased(job.id, attempt.epoch, worker.rank()));
             return;
         }
+        if (state.featureLevel >= FeatureLevel.WITNESSES
+                && (reported.cause() == Cause.TIMEOUT || reported.cause() == Cause.DEADLINE)) {
+            stoppedByNode(worker, reported, events);
+            return;
+        }
         WorkerExit exit = OwnWish.read(job, reported);
         boolean goesOn =
                 exit.cause() == Cause.SUCCESS
@@ -221,6 +227,23 @@ final class AttemptDecisions {
         FailureDecisions.after(state, at, job, end, message, worst.allocation.nodeId(), events);
     }
 
+    /// The worker's node enforced a time limit or a deadline while it had no leader.
+    private static void stoppedByNode(Worker worker, WorkerExit exit, List<Event> events) {
+        Job job = worker.job;
+        long epoch = worker.attempt.epoch;
+        boolean limit = exit.cause() == Cause.TIMEOUT;
+        String message = limit ? overLimit(job) : "did not end before its deadline";
+        events.add(new Event.WorkerExited(job.id, epoch, worker.rank(), exit));
+        events.addAll(Decider.endAttempt(job, worker.attempt, exit.cause(), message));
+        events.add(new Event.AllocationReleased(job.id, epoch, worker.rank()));
+        JobState end = limit ? JobState.TIMED_OUT : JobState.DEADLINE_MISSED;
+        Decider.finish(job.id, end, exit.cause(), 0, message, events);
+    }
+
+    private static String overLimit(Job job) {
+        return "ran longer than its limit of %d s".formatted(job.spec.time().limitMillis() / 1_000);
+    }
+
     /// {@return whether a job is done when this worker is: the others of a batch job only hold
     /// their places for the steps of its script}
     private static boolean leads(Worker worker) {
@@ -241,7 +264,7 @@ final class AttemptDecisions {
         if (limit == 0 || c.at() - attempt.startedAt < limit) {
             return Decider.nothing("job %d is within its limit".formatted(job.id));
         }
-        String message = "ran longer than its limit of %d s".formatted(limit / 1_000);
+        String message = overLimit(job);
         var events = new ArrayList<>(Decider.endAttempt(job, attempt, Cause.TIMEOUT, message));
         Decider.finish(job.id, JobState.TIMED_OUT, Cause.TIMEOUT, 0, message, events);
         return new Decision(events, Optional.empty(), job.id, false);

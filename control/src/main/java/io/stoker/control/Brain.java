@@ -24,6 +24,7 @@ public final class Brain {
     private final SchedulingLoop scheduling;
     private final DispatchLoop dispatch;
     private final LeaseLoop leases;
+    private final WitnessLoop witnesses = new WitnessLoop();
 
     /// What Stoker does on its own, in the order in which it does it.
     private final List<Loop> loops;
@@ -47,12 +48,13 @@ public final class Brain {
         this.loops =
                 List.of(
                         dispatch,
-                        new TimerLoop(),
+                        new TimerLoop(leases.contact()),
                         new CheckpointLoop(),
                         new PromiseLoop(),
                         new ScheduleLoop(),
                         new ReservationLoop(),
                         leases,
+                        witnesses,
                         new GeneratorLoop(),
                         scheduling);
     }
@@ -99,6 +101,16 @@ public final class Brain {
             case Input.Connected c -> {
                 if (leading) {
                     dispatch.connected(now, c.nodeId(), state(), out);
+                }
+            }
+            case Input.WitnessReady w -> {
+                if (leading) {
+                    witnesses.ready(w.nodeId(), state(), out);
+                }
+            }
+            case Input.WitnessAnswered w -> {
+                if (leading) {
+                    leases.answered(now, w, state(), out);
                 }
             }
             case Input.Wake() -> wake(now);

@@ -8,6 +8,7 @@ import io.stoker.model.GeneratorSpec;
 import io.stoker.model.GpuTime;
 import io.stoker.model.JobImage;
 import io.stoker.model.NodeImage;
+import io.stoker.model.NodeLease;
 import io.stoker.model.PolicySpec;
 import io.stoker.model.PowerBudget;
 import io.stoker.model.QueueSpec;
@@ -68,6 +69,7 @@ public final class ClusterState {
     final TreeMap<PowerDomain, PowerBudget> powerBudgets = new TreeMap<>();
     final TreeMap<String, ReservationImage> reservations = new TreeMap<>();
     final TreeMap<String, AccessToken> tokens = new TreeMap<>();
+    final TreeMap<Integer, NodeLease> leases = new TreeMap<>();
     Optional<SigningKey> signingKey = Optional.empty();
     int featureLevel = FeatureLevel.FIRST;
     GpuTime forgotten = GpuTime.ZERO;
@@ -196,6 +198,11 @@ public final class ClusterState {
         return featureLevel;
     }
 
+    /// {@return a node's witnesses and planned stop; empty when it has accepted no witnesses}
+    public Optional<NodeLease> lease(int nodeId) {
+        return Optional.ofNullable(leases.get(nodeId));
+    }
+
     /// {@return who may use the cluster}
     public AccessImage access() {
         return new AccessImage(List.copyOf(tokens.values()), signingKey);
@@ -232,7 +239,8 @@ public final class ClusterState {
                 List.copyOf(reservations.values()),
                 tally.image(),
                 access(),
-                featureLevel);
+                featureLevel,
+                List.copyOf(leases.values()));
     }
 
     /// {@return SHA-256 over [#image], in hexadecimal: equal states have equal digests}

@@ -46,6 +46,9 @@ final class Decider {
             case Command.SuspectNode c -> NodeDecisions.suspect(state, c);
             case Command.ClearSuspicion c -> NodeDecisions.clear(state, c);
             case Command.LoseNode c -> NodeDecisions.lose(state, c);
+            case Command.SetWitnesses c -> LeaseDecisions.setWitnesses(state, c);
+            case Command.AnnounceStop c -> LeaseDecisions.announceStop(state, c);
+            case Command.LoseWorkers c -> LeaseDecisions.loseWorkers(state, c);
             case Command.DrainNode c -> NodeDecisions.drain(state, c);
             case Command.UndrainNode c -> NodeDecisions.undrain(state, c);
             case Command.RemoveNode c -> NodeDecisions.remove(state, c);

@@ -9,10 +9,12 @@ import io.stoker.model.Order;
 import io.stoker.model.RunningWorker;
 import io.stoker.model.WorkerState;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 
 /// Turns placements and ends into orders, and repeats those that nobody answered. Agents take an
 /// order twice without harm, because it carries its attempt's epoch.
@@ -27,6 +29,10 @@ final class DispatchLoop implements Loop {
     /// state when its time comes, so that answering costs nothing here.
     private final ArrayDeque<Sent> sent = new ArrayDeque<>();
 
+    /// Soft: stops from a registration, sent again once the agent's stream is open. Agents before
+    /// feature level 3 register without stopping their [Strays] first.
+    private final TreeMap<Integer, List<Order>> strayStops = new TreeMap<>();
+
     private record Sent(Worker worker, WorkerState asked, long at) {
         boolean unanswered() {
             return worker.holding && worker.state == asked;
@@ -40,6 +46,7 @@ final class DispatchLoop implements Loop {
     @Override
     public void lead(long now, ClusterState state, Actions actions) {
         sent.clear();
+        strayStops.clear();
         for (Node node : state.nodes()) {
             resend(now, node, state, actions);
         }
@@ -176,6 +183,7 @@ final class DispatchLoop implements Loop {
     /// A node's agent is there (again): tell it everything that still matters.
     void connected(long now, int nodeId, ClusterState state, Actions actions) {
         Node node = state.node(nodeId);
+        Optional.ofNullable(strayStops.remove(nodeId)).ifPresent(all -> all.forEach(actions::send));
         if (node != null) {
             resend(now, node, state, actions);
         }
@@ -183,20 +191,18 @@ final class DispatchLoop implements Loop {
 
     /// A node registered with workers: those that belong to no attempt any more are stopped.
     void registered(int nodeId, List<RunningWorker> running, ClusterState state, Actions actions) {
+        List<Order> stops = new ArrayList<>();
         for (RunningWorker each : running) {
-            Job job = state.jobs.get(each.jobId());
-            Attempt attempt = job == null ? null : job.attemptOf(each.epoch());
-            boolean ours =
-                    attempt != null
-                            && each.rank() >= 0
-                            && each.rank() < attempt.workers.size()
-                            && attempt.workers.get(each.rank()).holding
-                            && attempt.workers.get(each.rank()).allocation.nodeId() == nodeId;
-            if (!ours) {
-                actions.send(
+            if (!Strays.counted(each, nodeId, state)) {
+                stops.add(
                         new Order.StopWorker(
                                 nodeId, each.jobId(), each.epoch(), each.rank(), Cause.NODE, 0));
             }
+        }
+        stops.forEach(actions::send);
+        strayStops.remove(nodeId);
+        if (!stops.isEmpty()) {
+            strayStops.put(nodeId, stops);
         }
     }
 

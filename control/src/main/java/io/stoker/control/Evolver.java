@@ -135,6 +135,13 @@ final class Evolver {
             case Event.NodeSuspected e ->
                     moveNode(state, at, e.nodeId(), NodeState.SUSPECT, "silent");
             case Event.NodeCleared e -> moveNode(state, at, e.nodeId(), NodeState.UP, "");
+            case Event.NodeLeaseChanged e -> {
+                state.leases.put(e.lease().nodeId(), e.lease());
+                Node node = node(state, e.lease().nodeId());
+                if (node.state == NodeState.SUSPECT && e.lease().stopMillis() > 0) {
+                    node.stateReason = "agent stopped";
+                }
+            }
             case Event.NodeLost e -> moveNode(state, at, e.nodeId(), NodeState.LOST, e.reason());
             case Event.NodeDrained e -> {
                 Node node = node(state, e.nodeId());
@@ -157,6 +164,7 @@ final class Evolver {
                         node.holders().isEmpty(), "I1: node %d removed while held", node.id, 0);
                 state.free.removeNode(node.id);
                 state.nodeSlots.set(node.id, null);
+                state.leases.remove(node.id);
                 state.nodesByName.remove(node.spec.name());
             }
             case Event.FaultOpened e -> {

@@ -38,6 +38,16 @@ public sealed interface Input {
     /// A node's agent is connected (again) and may be sent orders.
     record Connected(int nodeId) implements Input {}
 
+    /// A node's agent that has just connected can use witnesses, and be one. Soft.
+    record WitnessReady(int nodeId) implements Input {}
+
+    /// A witness answers [io.stoker.model.Order.QueryWitness]. Soft.
+    ///
+    /// @param leftMillis how long its last extension for `subject` is still valid; negative once
+    ///   that has expired
+    record WitnessAnswered(int nodeId, int subject, long askedAt, long leftMillis)
+            implements Input {}
+
     /// A time asked for by [Effect.WakeAt] has come. Waking early or twice does no harm.
     record Wake() implements Input {}
 

@@ -2,6 +2,7 @@ package io.stoker.control;
 
 import io.stoker.model.Command;
 import io.stoker.model.Event;
+import io.stoker.model.NodeLease;
 import io.stoker.model.NodeState;
 import java.util.Arrays;
 import java.util.BitSet;
@@ -16,12 +17,16 @@ import java.util.BitSet;
 /// has proved that it still led when the heartbeat came, and a node counts its lease from the
 /// moment it sent that one: before anybody else led, and so before the lease counted here.
 ///
+/// A node that has witnesses and workers is lost only when [WitnessQueries] has confirmed it.
+///
 /// A check looks only at nodes that somebody must look at: those with a lease that are not lost and
 /// that nobody vouches for. Checks come at the same times whoever is vouched for, so that a node
 /// which falls silent is suspected and lost in the same millisecond either way.
 final class LeaseLoop implements Loop {
 
     private final BrainConfig config;
+    private final NodeContact contact;
+    private final WitnessQueries queries;
     private long[] heardAt = new long[16];
     private long nextCheckAt;
 
@@ -37,6 +42,12 @@ final class LeaseLoop implements Loop {
     LeaseLoop(BrainConfig config) {
         this.config = config;
         this.graceMillis = config.reconnectGraceMillis();
+        this.contact = new NodeContact(config.suspectAfterMillis());
+        this.queries = new WitnessQueries(contact);
+    }
+
+    NodeContact contact() {
+        return contact;
     }
 
     /// Sets what a new leader adds to every node's lease.
@@ -49,6 +60,7 @@ final class LeaseLoop implements Loop {
     @Override
     public void lead(long now, ClusterState state, Actions actions) {
         watched.clear();
+        contact.clear();
         for (Node node : state.nodes()) {
             heard(now + graceMillis, node.id);
             leased |= node.spec.leaseMillis() != 0;
@@ -62,16 +74,23 @@ final class LeaseLoop implements Loop {
     public boolean observe(long at, Event event, ClusterState state, Actions actions) {
         switch (event) {
             case Event.NodeJoined e -> {
+                contact.joined(at, e.nodeId());
                 joined(at, e.nodeId(), e.spec().leaseMillis(), actions);
             }
             case Event.NodeReturned e -> joined(at, e.nodeId(), e.spec().leaseMillis(), actions);
-            case Event.NodeLost e -> watched.clear(e.nodeId());
-            case Event.NodeRemoved e -> watched.clear(e.nodeId());
+            case Event.NodeLeaseChanged e -> heard(at, e.lease().nodeId());
+            case Event.NodeLost e -> unwatch(e.nodeId());
+            case Event.NodeRemoved e -> unwatch(e.nodeId());
             default -> {
                 return false;
             }
         }
         return true;
+    }
+
+    private void unwatch(int nodeId) {
+        watched.clear(nodeId);
+        queries.forget(nodeId);
     }
 
     private void joined(long at, int nodeId, long leaseMillis, Actions actions) {
@@ -105,9 +124,22 @@ final class LeaseLoop implements Loop {
             return; // A lost node must register again: its workers were given away.
         }
         heard(now, nodeId);
+        contact.heartbeat(now, nodeId);
+        NodeLease lease = state.leases.get(nodeId);
+        if (lease != null && lease.stopMillis() > 0) {
+            if (lease.stoppedIn().equals(node.incarnation)) {
+                return; // The heartbeat was sent before the stop was announced.
+            }
+            // An agent gives up the long lease before its first heartbeat.
+            actions.propose(new Command.AnnounceStop(now, nodeId, node.incarnation, 0));
+        }
         if (node.state == NodeState.SUSPECT) {
             actions.propose(new Command.ClearSuspicion(now, nodeId));
         }
+    }
+
+    void answered(long now, Input.WitnessAnswered answer, ClusterState state, Actions actions) {
+        queries.answered(now, answer, state, actions);
     }
 
     /// Somebody vouches for a node.
@@ -131,6 +163,7 @@ final class LeaseLoop implements Loop {
             heardAt = Arrays.copyOf(heardAt, Math.max(nodeId + 1, heardAt.length * 2));
         }
         heardAt[nodeId] = Math.max(heardAt[nodeId], now);
+        queries.forget(nodeId);
     }
 
     @Override
@@ -151,7 +184,16 @@ final class LeaseLoop implements Loop {
                 continue;
             }
             long silence = now - heardAt[id];
-            if (silence >= node.spec.leaseMillis()) {
+            NodeLease lease = state.leases.get(id);
+            boolean expired = silence >= node.spec.leaseMillis();
+            // A suspected node gets no new workers, so an idle one has nothing to keep running.
+            if (expired && lease != null && node.state == NodeState.UP) {
+                actions.propose(new Command.SuspectNode(now, node.id));
+            } else if (expired && lease != null && !node.holders().isEmpty()) {
+                if (silence >= lease.stopMillis()) {
+                    queries.overdue(now, node, lease, actions);
+                }
+            } else if (expired) {
                 actions.propose(
                         new Command.LoseNode(
                                 now,

@@ -6,6 +6,7 @@ import io.stoker.model.Event;
 import io.stoker.model.FaultImage;
 import io.stoker.model.FaultKind;
 import io.stoker.model.FaultReport;
+import io.stoker.model.FeatureLevel;
 import io.stoker.model.NodeState;
 import io.stoker.model.Rejection;
 import io.stoker.model.RunningWorker;
@@ -15,6 +16,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 
@@ -115,7 +117,7 @@ final class NodeDecisions {
 
     /// Adds the end of every worker of a node that is gone. Several workers of one gang end its
     /// attempt once.
-    private static void loseWorkers(
+    static void loseWorkers(
             ClusterState state,
             long at,
             Node node,
@@ -230,11 +232,26 @@ final class NodeDecisions {
         boolean deadGpu = report.kind() == FaultKind.GPU_ERROR && report.gpu() >= 0;
         boolean quarantined = deadGpu && (report.injected() || mayQuarantine(state, node));
         var events = new ArrayList<Event>();
-        events.add(new Event.FaultOpened(state.nextFaultId, node.id, report, quarantined));
+        Optional<FaultImage> repeated = repeated(state, node, report, quarantined);
+        if (repeated.isEmpty()) {
+            events.add(new Event.FaultOpened(state.nextFaultId, node.id, report, quarantined));
+        }
         if (deadGpu) {
             stopWorkersOn(state, c.at(), node, 1L << report.gpu(), report.message(), events);
         }
-        return Decider.done(events, state.nextFaultId);
+        return Decider.done(events, repeated.map(FaultImage::id).orElse(state.nextFaultId));
+    }
+
+    /// Agents repeat a fault until it is acknowledged; a repetition opens no second one.
+    private static Optional<FaultImage> repeated(
+            ClusterState state, Node node, FaultReport report, boolean quarantined) {
+        if (state.featureLevel < FeatureLevel.WITNESSES || report.injected()) {
+            return Optional.empty();
+        }
+        return state.openFaults.values().stream()
+                .filter(open -> open.nodeId() == node.id && open.report().equals(report))
+                .filter(open -> open.quarantined() || !quarantined)
+                .findFirst();
     }
 
     /// Invariant I10: automation keeps at most a share of the nodes out of service.

@@ -21,7 +21,8 @@ public record Registration(String incarnation, long number) {
                 : new Registration(text, 0);
     }
 
-    String text() {
+    /// {@return the text that the state keeps}
+    public String text() {
         return number == 0 ? incarnation : incarnation + '#' + number;
     }
 

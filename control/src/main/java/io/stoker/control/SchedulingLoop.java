@@ -277,6 +277,7 @@ final class SchedulingLoop implements Loop {
                     Event.TokenCreated _,
                     Event.TokenRevoked _,
                     Event.SigningKeySet _,
+                    Event.NodeLeaseChanged _,
                     Event.FeatureLevelRaised _,
                     Event.ScheduleChanged _,
                     Event.ScheduleDeleted _,

@@ -44,6 +44,7 @@ public final class StateDigest {
         if (image.featureLevel() > FeatureLevel.FIRST) {
             sink.accept("feature level", image.featureLevel());
         }
+        image.leases().forEach(lease -> sink.accept("lease of node " + lease.nodeId(), lease));
         // A cluster that nobody was given access to keeps the digest it had before there was any.
         if (!image.access().equals(AccessImage.NONE)) {
             sink.accept("access", image.access());

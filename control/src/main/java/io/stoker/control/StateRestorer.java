@@ -73,6 +73,7 @@ public final class StateRestorer {
         image.access().tokens().forEach(token -> state.tokens.put(token.id(), token));
         state.signingKey = image.access().signingKey();
         state.featureLevel = image.featureLevel();
+        image.leases().forEach(lease -> state.leases.put(lease.nodeId(), lease));
         image.schedules().forEach(one -> state.schedules.put(one.spec().name(), one));
         for (ReservationImage reservation : image.reservations()) {
             state.reservations.put(reservation.spec().name(), reservation);

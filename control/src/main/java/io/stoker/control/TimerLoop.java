@@ -3,13 +3,21 @@ package io.stoker.control;
 import io.stoker.model.Command;
 import io.stoker.model.DependencyRules;
 import io.stoker.model.Event;
+import io.stoker.model.WorkerState;
 import java.util.PriorityQueue;
 
 /// Keeps the times of jobs: ends of pauses (backoff, begin, delay after another start), time limits
 /// and deadlines. A timer is data; one that no longer applies is dropped when it comes due.
 final class TimerLoop implements Loop {
 
+    private static final long RECHECK_MILLIS = 500;
+
     private final PriorityQueue<Timer> timers = new PriorityQueue<>();
+    private final NodeContact contact;
+
+    TimerLoop(NodeContact contact) {
+        this.contact = contact;
+    }
 
     private record Timer(long at, Kind kind, long jobId, long epoch) implements Comparable<Timer> {
         enum Kind {
@@ -121,7 +129,9 @@ final class TimerLoop implements Loop {
         for (Timer next = timers.peek(); next != null && next.at() <= now; next = timers.peek()) {
             timers.remove();
             Job job = state.jobs.get(next.jobId());
-            if (job != null && !job.state.terminal()) {
+            if (job != null && next.kind() != Timer.Kind.PAUSE && awaitsReports(now, job, state)) {
+                timers.add(new Timer(now + RECHECK_MILLIS, next.kind(), job.id, next.epoch()));
+            } else if (job != null && !job.state.terminal()) {
                 switch (next.kind()) {
                     case PAUSE -> actions.propose(new Command.EndPause(now, job.id));
                     case LIMIT ->
@@ -131,6 +141,26 @@ final class TimerLoop implements Loop {
             }
         }
         askForNext(actions);
+    }
+
+    /// The job may have finished in time during an outage. A node with witnesses enforces limits
+    /// itself, so the leader waits for its reports, unless a worker in contact is still running.
+    private boolean awaitsReports(long now, Job job, ClusterState state) {
+        Attempt live = job.liveAttempt();
+        if (live == null || state.leases.isEmpty()) {
+            return false;
+        }
+        boolean awaits = false;
+        for (Worker worker : live.workers) {
+            int nodeId = worker.allocation.nodeId();
+            if (worker.state == WorkerState.RUNNING) {
+                if (!state.leases.containsKey(nodeId) || contact.caughtUp(now, nodeId)) {
+                    return false;
+                }
+                awaits = true;
+            }
+        }
+        return awaits;
     }
 
     private void askForNext(Actions actions) {

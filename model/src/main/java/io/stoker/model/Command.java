@@ -130,6 +130,29 @@ public sealed interface Command {
     /// Says that a suspected node spoke again.
     record ClearSuspicion(long at, int nodeId) implements Command {}
 
+    /// Records the witnesses that a node has accepted. Needs [FeatureLevel#WITNESSES].
+    ///
+    /// @param replaces the version of its [NodeLease] that the node saw, 0 for none
+    record SetWitnesses(long at, int nodeId, long replaces, String contact, List<Integer> witnesses)
+            implements Command {
+        public SetWitnesses {
+            witnesses = List.copyOf(witnesses);
+        }
+    }
+
+    /// Begins or ends a planned stop of a node's agent. Needs [FeatureLevel#WITNESSES].
+    ///
+    /// @param seen the node's current registration; the command changes nothing after a newer one
+    /// @param millis the lease from now on; 0 ends the stop of an earlier registration
+    record AnnounceStop(long at, int nodeId, String seen, long millis) implements Command {}
+
+    /// Ends the workers of a node whose lease has expired, except those whose [LostAfter] has not
+    /// passed yet. Needs [FeatureLevel#WITNESSES].
+    ///
+    /// @param seen the node's current registration; the command changes nothing after a newer one
+    /// @param expiredMillis time since the lease expired
+    record LoseWorkers(long at, int nodeId, String seen, long expiredMillis) implements Command {}
+
     /// Declares a node dead: its lease ran out, so its workers have stopped themselves.
     ///
     /// @param seen the incarnation that fell silent, as the state has it; it changes nothing when

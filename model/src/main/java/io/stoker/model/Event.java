@@ -176,6 +176,9 @@ public sealed interface Event {
     /// A suspected node spoke again.
     record NodeCleared(int nodeId) implements Event {}
 
+    /// A node has other witnesses, or a planned stop of its agent began or ended.
+    record NodeLeaseChanged(NodeLease lease) implements Event {}
+
     /// A node is dead until it registers again.
     record NodeLost(int nodeId, String reason) implements Event {}
 

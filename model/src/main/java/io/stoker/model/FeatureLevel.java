@@ -16,8 +16,12 @@ public final class FeatureLevel {
     /// hold once what the tasks of an array have in common.
     public static final int SIMILAR_JOBS = 2;
 
+    /// Nodes have witnesses and announce planned stops ([NodeLease]), enforce time limits without a
+    /// leader, and repeat faults until they are acknowledged.
+    public static final int WITNESSES = 3;
+
     /// The newest level that this version understands.
-    public static final int NEWEST = SIMILAR_JOBS;
+    public static final int NEWEST = WITNESSES;
 
     private FeatureLevel() {}
 }

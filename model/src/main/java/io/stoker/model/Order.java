@@ -81,6 +81,37 @@ public sealed interface Order {
     /// @param gang the gang as it is now
     record TellGang(int nodeId, long jobId, long epoch, int rank, Gang gang) implements Order {}
 
+    /// Tells a node its witnesses, and proposes others. The node uses both lists from the moment it
+    /// accepts the proposal until an order with a higher version arrives.
+    ///
+    /// @param nodeId the node
+    /// @param version of its [NodeLease], 0 when it has none
+    /// @param contact the node's own, as the state has it
+    /// @param current the witnesses in the state
+    /// @param proposed the witnesses that it should have
+    record AssignWitnesses(
+            int nodeId, long version, String contact, List<Witness> current, List<Witness> proposed)
+            implements Order {
+        public AssignWitnesses {
+            current = List.copyOf(current);
+            proposed = List.copyOf(proposed);
+        }
+    }
+
+    /// A witness, and how it is reached.
+    ///
+    /// @param address of its node; empty for a node that was removed
+    /// @param contact as in [NodeLease]
+    record Witness(int nodeId, String name, String address, String contact) {}
+
+    /// Asks a witness how long it has extended the lease of a silent node.
+    ///
+    /// @param nodeId the witness
+    /// @param subject the silent node
+    /// @param askedAt the leader's time, returned with the answer
+    /// @param revoke whether the witness must refuse further extensions for now
+    record QueryWitness(int nodeId, int subject, long askedAt, boolean revoke) implements Order {}
+
     /// Where the members of a gang are, as every one of them must know.
     ///
     /// @param nodes node name of each member, in the order of their ranks

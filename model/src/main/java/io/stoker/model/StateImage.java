@@ -28,6 +28,7 @@ import java.util.Optional;
 /// @param reliability how often real nodes failed
 /// @param access who may use the cluster
 /// @param featureLevel what all controllers understand, see [FeatureLevel]
+/// @param leases the nodes that have accepted witnesses, by number
 public record StateImage(
         long appliedIndex,
         long lastAt,
@@ -50,7 +51,8 @@ public record StateImage(
         List<ReservationImage> reservations,
         Reliability reliability,
         AccessImage access,
-        int featureLevel) {
+        int featureLevel,
+        List<NodeLease> leases) {
     private static final Workload NO_PROGRAM = Workload.sleep(0);
 
     public StateImage {
@@ -64,6 +66,57 @@ public record StateImage(
         usage = List.copyOf(usage);
         powerBudgets = List.copyOf(powerBudgets);
         reservations = List.copyOf(reservations);
+        leases = List.copyOf(leases);
+    }
+
+    /// A state in which no node has witnesses.
+    public StateImage(
+            long appliedIndex,
+            long lastAt,
+            long nextJobId,
+            long nextEpoch,
+            int nextNodeId,
+            long nextFaultId,
+            List<JobImage> jobs,
+            List<NodeImage> nodes,
+            List<QueueSpec> queues,
+            List<FaultImage> faults,
+            List<KeyImage> keys,
+            List<Long> finished,
+            PolicySpec policy,
+            GeneratorSpec generator,
+            List<ScheduleImage> schedules,
+            List<UsageImage> usage,
+            List<PowerBudget> powerBudgets,
+            GpuTime forgotten,
+            List<ReservationImage> reservations,
+            Reliability reliability,
+            AccessImage access,
+            int featureLevel) {
+        this(
+                appliedIndex,
+                lastAt,
+                nextJobId,
+                nextEpoch,
+                nextNodeId,
+                nextFaultId,
+                jobs,
+                nodes,
+                queues,
+                faults,
+                keys,
+                finished,
+                policy,
+                generator,
+                schedules,
+                usage,
+                powerBudgets,
+                forgotten,
+                reservations,
+                reliability,
+                access,
+                featureLevel,
+                List.of());
     }
 
     /// A state that nobody was given access to.
@@ -137,7 +190,8 @@ public record StateImage(
                 reservations,
                 reliability,
                 access,
-                featureLevel);
+                featureLevel,
+                leases);
     }
 
     /// {@return what planning looks at: the same without the programs and environments of jobs,
@@ -190,7 +244,8 @@ public record StateImage(
                 reservations,
                 reliability,
                 access,
-                featureLevel);
+                featureLevel,
+                leases);
     }
 
     private static JobSpec forPlanning(JobSpec job) {

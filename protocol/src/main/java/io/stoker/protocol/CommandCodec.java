@@ -67,6 +67,11 @@ public final class CommandCodec {
     /// {@return the feature level that a member needs to understand these commands. A command, or a
     /// field, that is new in a later level is named here.}
     public static int level(List<Command> commands) {
+        for (Command command : commands) {
+            if (LeaseCodec.encodes(command)) {
+                return FeatureLevel.WITNESSES;
+            }
+        }
         return FeatureLevel.FIRST;
     }
 
@@ -282,6 +287,9 @@ public final class CommandCodec {
                                     .setBy(c.by()));
             case Command.PutPowerBudget c -> record.setPutPowerBudget(PowerCodec.encode(c));
             case Command.DeletePowerBudget c -> record.setDeletePowerBudget(PowerCodec.encode(c));
+            case Command.SetWitnesses c -> record.setSetWitnesses(LeaseCodec.encode(c));
+            case Command.AnnounceStop c -> record.setAnnounceStop(LeaseCodec.encode(c));
+            case Command.LoseWorkers c -> record.setLoseWorkers(LeaseCodec.encode(c));
             case Command.CreateToken c -> record.setCreateToken(AccessCodec.encode(c));
             case Command.RevokeToken c -> record.setRevokeToken(AccessCodec.encode(c));
             case Command.SetSigningKey c -> record.setSetSigningKey(AccessCodec.encode(c));
@@ -370,6 +378,9 @@ public final class CommandCodec {
                         FailureCodec.decode(record.getAt(), record.getReportStraggler());
                 case PUT_POWER_BUDGET, DELETE_POWER_BUDGET -> PowerCodec.command(record);
                 case CREATE_TOKEN, REVOKE_TOKEN, SET_SIGNING_KEY -> AccessCodec.command(record);
+                case SET_WITNESSES -> LeaseCodec.decode(record.getAt(), record.getSetWitnesses());
+                case ANNOUNCE_STOP -> LeaseCodec.decode(record.getAt(), record.getAnnounceStop());
+                case LOSE_WORKERS -> LeaseCodec.decode(record.getAt(), record.getLoseWorkers());
                 case RAISE_FEATURE_LEVEL ->
                         new Command.RaiseFeatureLevel(
                                 record.getAt(), record.getRaiseFeatureLevel().getLevel());

@@ -10,6 +10,7 @@ import io.stoker.model.GeneratorSpec;
 import io.stoker.model.GpuTime;
 import io.stoker.model.JobImage;
 import io.stoker.model.NodeImage;
+import io.stoker.model.NodeLease;
 import io.stoker.model.PolicySpec;
 import io.stoker.model.PowerBudget;
 import io.stoker.model.QueueSpec;
@@ -89,6 +90,9 @@ public final class SnapshotCodec {
         }
         for (ScheduleImage schedule : image.schedules()) {
             writer.put(PieceRecord.newBuilder().setSchedule(ScheduleCodec.encode(schedule)));
+        }
+        for (NodeLease lease : image.leases()) {
+            writer.put(PieceRecord.newBuilder().setNodeLease(LeaseCodec.encode(lease)));
         }
         for (AccessToken token : image.access().tokens()) {
             writer.put(PieceRecord.newBuilder().setAccessToken(AccessCodec.encode(token)));
@@ -284,6 +288,7 @@ public final class SnapshotCodec {
         private final List<UsageImage> usage = new ArrayList<>();
         private final List<PowerBudget> powerBudgets = new ArrayList<>();
         private final List<ReservationImage> reservations = new ArrayList<>();
+        private final List<NodeLease> leases = new ArrayList<>();
         private final List<AccessToken> tokens = new ArrayList<>();
         private Optional<SigningKey> signingKey = Optional.empty();
         private final List<Long> finished = new ArrayList<>();
@@ -301,6 +306,7 @@ public final class SnapshotCodec {
                 case KEY -> keys.add(ImageCodec.decode(piece.getKey()));
                 case USAGE -> usage.add(RecordCodec.decode(piece.getUsage()));
                 case POWER_BUDGET -> powerBudgets.add(PowerCodec.decode(piece.getPowerBudget()));
+                case NODE_LEASE -> leases.add(LeaseCodec.decode(piece.getNodeLease()));
                 case ACCESS_TOKEN -> tokens.add(AccessCodec.decode(piece.getAccessToken()));
                 case SIGNING_KEY ->
                         signingKey =
@@ -360,7 +366,8 @@ public final class SnapshotCodec {
                             header.getReliability().getFailures(),
                             header.getReliability().getAt()),
                     new AccessImage(tokens, signingKey),
-                    header.getFormat());
+                    header.getFormat(),
+                    leases);
         }
     }
 }

@@ -190,6 +190,9 @@ final class Examples {
                 new Command.RegisterNode(AT, node(), "boot-7", running(), 1_700_000_000_000_001L));
         all.put("SuspectNode", new Command.SuspectNode(AT, 5));
         all.put("ClearSuspicion", new Command.ClearSuspicion(AT, 5));
+        all.put("SetWitnesses", new Command.SetWitnesses(AT, 5, 2, "9000/ab", List.of(1, 7)));
+        all.put("AnnounceStop", new Command.AnnounceStop(AT, 5, "disk#7", 960_000));
+        all.put("LoseWorkers", new Command.LoseWorkers(AT, 5, "disk#7", 1_500));
         all.put("LoseNode", new Command.LoseNode(AT, 5, "silent for 10 s"));
         all.put("LoseNode.seen", new Command.LoseNode(AT, 5, "silent for 10 s", "disk#7"));
         all.put("DrainNode", new Command.DrainNode(AT, 5, "ada", "new fans"));

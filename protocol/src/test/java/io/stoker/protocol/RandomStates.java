@@ -11,6 +11,7 @@ import io.stoker.model.GpuTime;
 import io.stoker.model.JobImage;
 import io.stoker.model.JobState;
 import io.stoker.model.NodeImage;
+import io.stoker.model.NodeLease;
 import io.stoker.model.NodeState;
 import io.stoker.model.Places;
 import io.stoker.model.Promise;
@@ -77,7 +78,17 @@ final class RandomStates extends RandomCluster {
                                         list(4, this::whole))),
                 new Reliability(number(), number(), number()),
                 new AccessImage(list(3, this::accessToken), maybe(this::signingKey)),
-                FeatureLevel.NEWEST);
+                FeatureLevel.NEWEST,
+                list(
+                        3,
+                        () ->
+                                new NodeLease(
+                                        whole(),
+                                        number(),
+                                        text(0, 30),
+                                        list(7, this::whole),
+                                        number(),
+                                        text(0, 9))));
     }
 
     private JobImage jobImage() {

@@ -59,6 +59,21 @@ public sealed interface AgentAction {
     /// Remember the newest leader that was obeyed, across the agent's own death.
     record RememberTerm(String cluster, long term) implements AgentAction {}
 
+    /// Remember a GPU fault until the controller has seen the report.
+    record RememberFault(Message.GpuFault fault) implements AgentAction {}
+
+    /// Remember the times to enforce for a worker without a leader.
+    record RememberLimits(WorkerKey key, WorkerLimits limits) implements AgentAction {}
+
+    /// Store this durably before any [GrantLease] or [Message.AcceptWitnesses] is sent.
+    record RememberWitnesses(WitnessState state) implements AgentAction {}
+
+    /// Send a request to one of this node's witnesses.
+    record AskWitness(Order.Witness witness, LeaseMessage request) implements AgentAction {}
+
+    /// Answer the request of another node.
+    record GrantLease(int nodeId, LeaseMessage grant) implements AgentAction {}
+
     /// Say something in the agent's own log.
     record Note(Level level, String text) implements AgentAction {}
 
@@ -86,7 +101,19 @@ public sealed interface AgentAction {
         ///
         /// @param workers those that run, and those whose end will be reported next
         /// @param number higher than that of each one before
-        record Hello(List<WorkerKey> workers, long number) implements Message {}
+        /// @param ended those of `workers` that no longer run
+        record Hello(List<WorkerKey> workers, long number, List<WorkerKey> ended)
+                implements Message {}
+
+        /// Accepts the witnesses that the leader proposed in version `replaces`.
+        record AcceptWitnesses(long replaces, String contact, List<Integer> witnesses)
+                implements Message {}
+
+        /// Answers [Order.QueryWitness].
+        record WitnessAnswer(int subject, long askedAt, long leftMillis) implements Message {}
+
+        /// This agent is about to stop, and leaves its workers running.
+        record PlannedStop() implements Message {}
 
         /// I am alive.
         record Heartbeat(long sequence) implements Message {}
@@ -102,6 +129,6 @@ public sealed interface AgentAction {
                 implements Message {}
 
         /// A GPU failed.
-        record GpuFault(int gpu, String message) implements Message {}
+        record GpuFault(int gpu, String message, long report) implements Message {}
     }
 }

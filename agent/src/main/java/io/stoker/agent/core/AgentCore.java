@@ -2,21 +2,12 @@ package io.stoker.agent.core;
 
 import io.stoker.agent.core.AgentAction.Level;
 import io.stoker.agent.core.AgentAction.Message;
-import io.stoker.agent.core.AgentAction.Stage;
-import io.stoker.model.Cause;
-import io.stoker.model.CheckpointReport;
-import io.stoker.model.Order;
-import io.stoker.model.WorkerExit;
-import io.stoker.model.Workload;
-import java.util.ArrayList;
-import java.util.LinkedHashSet;
+import io.stoker.agent.core.WitnessRequests.Need;
+import io.stoker.model.FeatureLevel;
+import io.stoker.model.NodeLease;
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.LongFunction;
 
 /// Everything an agent decides, as a step function: what happened and when goes in, what to do
 /// comes out. It holds no thread, clock, socket or process, so the same agent can run in
@@ -51,32 +42,35 @@ public final class AgentCore {
         REGISTERED
     }
 
-    private static final int MOST_REMEMBERED_ENDS = 50_000;
-    private static final int MOST_REMEMBERED_EPOCHS = 100_000;
     private static final int ATTEMPTS_A_NOTE = 30;
     private static final long REFUSED_PAUSE_MILLIS = 5_000;
+    private static final long STRAY_GRACE_MILLIS = 2_000;
+    private static final long STRAY_PAUSE_MILLIS = 250;
+    private static final long STOP_REPEAT_MILLIS = 250;
 
     /// Refusals that the next attempt may well not meet.
     private static final List<String> PASSING_REFUSALS =
             List.of("register_again", "not_registered", "closing", "closed");
 
     private final Settings settings;
-    private final Map<WorkerKey, HeldWorker> workers = new TreeMap<>();
-    private final Set<WorkerKey> stopping = new LinkedHashSet<>();
-    private final Recent<Long, Long> newestEpochs = new Recent<>(MOST_REMEMBERED_EPOCHS);
-    private final Recent<WorkerKey, WorkerExit> ends = new Recent<>(MOST_REMEMBERED_ENDS);
-    private final Reports reports = new Reports();
+    private final Outbox out;
     private final Lease lease;
-    private List<AgentAction> actions = new ArrayList<>();
+    private final Witnesses witnesses;
+    private final Workers workers;
     private Link link = Link.DOWN;
     private long connectAt = Long.MAX_VALUE;
     private long askedAt;
     private long heartbeatMillis;
     private long heartbeatAt;
     private long sequence;
-    private long nextReport;
     private long nextRegistration;
-    private boolean leaseOver;
+    private long steppedAt;
+    private boolean acknowledgesFaults;
+
+    /// When the agent began to prepare its stop; [Long#MAX_VALUE] before that.
+    private long stoppingSince = Long.MAX_VALUE;
+
+    private boolean stopSeen;
     private long fruitless;
     private final Controllers controllers;
     private Fence fence;
@@ -111,60 +105,70 @@ public final class AgentCore {
                                 now + left.leaseLeftMillis().getAsLong(),
                                 now);
         this.heartbeatMillis = settings.heartbeatMillis();
-        this.nextReport = left.nextReport();
+        this.out = new Outbox(left.nextReport());
         this.nextRegistration = left.nextReport();
-        left.newestEpochs().forEach(newestEpochs::put);
-        left.ends().forEach(ends::put);
-        left.unseen().forEach((report, message) -> reports.add(report, message, now));
-        left.running()
-                .forEach((key, found) -> {
-                    HeldWorker worker =
-                            new HeldWorker(
-                                    found.checkpointSignal(), false, 0, found.failureMillis());
-                    worker.up = true;
-                    worker.pid = found.pid();
-                    workers.put(key, worker);
-                    newestEpochs.put(key.jobId(), key.epoch());
-                    report(now, report -> new Message.Started(key, found.pid(), report));
-                });
+        left.unseen().forEach((report, message) -> out.reports.add(report, message, now));
+        this.witnesses = new Witnesses(now, out, lease, left);
+        this.workers = new Workers(now, out, lease, witnesses, left);
+        this.steppedAt = now;
     }
 
     /// Takes one thing that happened.
     ///
     /// @return what to do about it, in order
     public List<AgentAction> step(long now, AgentInput input) {
-        actions = new ArrayList<>();
+        steppedAt = now;
+        // An answer that waited during a pause must not hide that the lease ran out meanwhile.
+        if (now >= leaseEndsAt()) {
+            workers.watchLease(now);
+        }
         take(now, input);
         passTime(now);
-        return actions;
+        return out.drain();
     }
 
     private void take(long now, AgentInput input) {
         switch (input) {
             case AgentInput.Begin() -> connectAt = now;
             case AgentInput.Heard heard -> heard(now, heard);
-            case AgentInput.Registered registered -> registered(now, registered);
+            case AgentInput.Registered registered -> registered(now, registered, true);
             case AgentInput.Refused refused -> refused(now, refused);
             case AgentInput.Disconnected disconnected -> disconnected(now, disconnected.reason());
             case AgentInput.HeartbeatSeen seen -> {
                 lease.answered(seen.sequence(), now);
-                // A late answer renews a lease that was over: workers start again, and it may end
-                // again.
-                leaseOver &= now >= lease.termAt();
                 if (!seen.controllers().isEmpty()) {
                     controllers.learn(seen.controllers());
                 }
             }
             case AgentInput.ReportSeen seen -> reportSeen(seen.report());
-            case AgentInput.StartOrdered ordered -> start(now, ordered.order());
-            case AgentInput.StopOrdered ordered -> stop(now, ordered);
-            case AgentInput.GangChanged changed -> gangChanged(changed);
-            case AgentInput.WorkerUp up -> up(now, up);
-            case AgentInput.WorkerDown down -> down(now, down.key(), down.exit());
-            case AgentInput.WorkerSaid said -> said(now, said);
-            case AgentInput.SaveOrdered ordered -> askToSave(now, ordered);
-            case AgentInput.NoticeUnheard unheard -> noticeUnheard(now, unheard.key());
-            case AgentInput.GpuFailed failed -> gpuFailed(failed);
+            case AgentInput.StartOrdered ordered -> {
+                // The leader repeats the order to the next agent.
+                if (!stopping()) {
+                    workers.start(now, ordered);
+                }
+            }
+            case AgentInput.StopOrdered ordered -> workers.stop(now, ordered);
+            case AgentInput.GangChanged changed -> workers.gangChanged(changed);
+            case AgentInput.WorkerUp up -> workers.up(now, up);
+            case AgentInput.WorkerDown down -> workers.down(now, down.key(), down.exit());
+            case AgentInput.WorkerSaid said -> workers.said(now, said);
+            case AgentInput.SaveOrdered ordered -> workers.askToSave(now, ordered);
+            case AgentInput.NoticeUnheard unheard -> workers.noticeUnheard(now, unheard.key());
+            case AgentInput.GpuFailed failed -> gpuFailed(now, failed);
+            case AgentInput.StopStrays strays -> stopStrays(now, strays.workers());
+            case AgentInput.WitnessesAssigned assigned -> {
+                if (!stopping()) {
+                    witnesses.assign(now, assigned.order());
+                }
+            }
+            case AgentInput.WitnessQueried queried -> witnesses.query(now, queried.order());
+            case AgentInput.FromPeer peer ->
+                    witnesses.received(now, peer.nodeId(), peer.message(), stopping());
+            case AgentInput.PrepareStop() -> {
+                stoppingSince = Math.min(stoppingSince, now);
+                heartbeatAt = now;
+            }
+            case AgentInput.PlannedStopSeen() -> stopSeen(now);
             case AgentInput.Tick() -> {}
         }
     }
@@ -175,7 +179,7 @@ public final class AgentCore {
             return;
         }
         if (!fence.lets(heard)) {
-            note(
+            out.note(
                     Level.WARN,
                     "ignored a controller of term %d: one of term %d leads"
                             .formatted(heard.term(), fence.term()));
@@ -187,18 +191,23 @@ public final class AgentCore {
         Fence before = fence;
         fence = fence.after(heard);
         if (!fence.equals(before)) {
-            actions.add(new AgentAction.RememberTerm(fence.cluster(), fence.term()));
+            out.add(new AgentAction.RememberTerm(fence.cluster(), fence.term()));
         }
-        // An answer that waited during a pause must not hide that the lease ran out meanwhile.
-        if (now >= leaseEndsAt()) {
-            watchLease(now);
+        if (heard.word() instanceof AgentInput.Registered registered) {
+            registered(now, registered, fence.cluster().equals(before.cluster()));
+        } else {
+            take(now, heard.word());
         }
-        take(now, heard.word());
+    }
+
+    private void setLink(Link value) {
+        link = value;
+        out.registered = value == Link.REGISTERED;
     }
 
     private void leave(String why, long comeBackAt) {
-        actions.add(new AgentAction.CloseStream(why));
-        link = Link.DOWN;
+        out.add(new AgentAction.CloseStream(why));
+        setLink(Link.DOWN);
         connectAt = comeBackAt;
     }
 
@@ -210,24 +219,61 @@ public final class AgentCore {
             at =
                     Math.min(
                             at,
-                            reports.oldestSentAt()
+                            out.reports
+                                    .oldestSentAt()
                                     .map(sent -> sent + settings.resendMillis())
                                     .orElse(at));
         } else if (link == Link.ASKED) {
             at = Math.min(at, askedAt + answerMillis());
         }
-        if (!lease.none() && !workers.isEmpty() && !leaseOver) {
-            at = Math.min(at, lease.termAt());
+        if (!workers.isEmpty() && !lease.none() && steppedAt < leaderOverdueAt()) {
+            at = Math.min(at, leaderOverdueAt());
         }
-        for (WorkerKey key : stopping) {
-            at = Math.min(at, worker(key).nextStageAt());
+        at = Math.min(at, witnesses.wakeAt(need(steppedAt), heartbeatMillis));
+        return Math.min(at, workers.wakeAt());
+    }
+
+    private long leaderOverdueAt() {
+        return witnesses.confirmed() ? lease.renewedAt() + 2 * heartbeatMillis : Long.MAX_VALUE;
+    }
+
+    private Need need(long now) {
+        if (stopping()) {
+            return workers.isEmpty() ? Need.FAREWELL : Need.PLANNED_STOP;
         }
-        return at;
+        if (now < leaderOverdueAt()) {
+            return out.registered ? Need.RELEASE : Need.NONE;
+        }
+        return workers.isEmpty() || lease.expired(now) ? Need.NONE : Need.EXTENSION;
+    }
+
+    private boolean stopping() {
+        return stoppingSince != Long.MAX_VALUE;
+    }
+
+    private void stopSeen(long now) {
+        if (stopping() && !lease.expired(now)) {
+            lease.stopGranted(stoppingSince, NodeLease.PLANNED_STOP_MILLIS);
+            stopSeen = true;
+        }
+    }
+
+    /// {@return whether everybody who could has answered [AgentInput.PrepareStop]}
+    public boolean readyToStop() {
+        boolean announced = stopSeen || workers.isEmpty() || !witnesses.confirmed();
+        return stopping()
+                && witnesses.answered()
+                && (!out.registered || (announced && out.reports.isEmpty()));
+    }
+
+    /// {@return whether the leader knows this node's witnesses, and so honours [WorkerLimits]}
+    public boolean hasWitnesses() {
+        return witnesses.confirmed();
     }
 
     /// {@return when workers must be gone if the controller is not heard again}
     public long leaseEndsAt() {
-        return lease.none() ? Long.MAX_VALUE : lease.killAt();
+        return workers.leaseEndsAt();
     }
 
     /// {@return whether other controllers may take over from the one that leads}
@@ -242,25 +288,25 @@ public final class AgentCore {
 
     /// {@return the workers that run or are about to}
     public List<WorkerKey> running() {
-        return List.copyOf(workers.keySet());
+        return workers.keys();
     }
 
     /// {@return whether the controller has seen every report}
     public boolean everythingSeen() {
-        return reports.isEmpty();
+        return out.reports.isEmpty();
     }
 
     /// Workers whose end the controller has not seen belong to those that this node still speaks
     /// for: a worker that it did not name would count as lost, and a job that has succeeded would
     /// run again.
     private List<WorkerKey> accountedFor() {
-        Set<WorkerKey> keys = new TreeSet<>(workers.keySet());
-        keys.addAll(reports.ended());
+        Set<WorkerKey> keys = new TreeSet<>(workers.keys());
+        keys.addAll(out.reports.ended());
         return List.copyOf(keys);
     }
 
-    private void registered(long now, AgentInput.Registered registered) {
-        link = Link.REGISTERED;
+    private void registered(long now, AgentInput.Registered registered, boolean sameCluster) {
+        setLink(Link.REGISTERED);
         fruitless = 0;
         controllers.found(registered.controllers());
         heartbeatMillis =
@@ -268,24 +314,28 @@ public final class AgentCore {
                         ? registered.heartbeatMillis()
                         : settings.heartbeatMillis();
         lease.grant(registered.leaseMillis(), askedAt, now);
-        leaseOver = false;
+        acknowledgesFaults = registered.featureLevel() >= FeatureLevel.WITNESSES;
+        if (!stopping()) {
+            lease.shorten(now);
+        }
+        witnesses.registered(now, registered.nodeId(), sameCluster && acknowledgesFaults);
         heartbeatAt = now;
-        reports.resend(Long.MAX_VALUE, now).forEach(this::say);
-        note(Level.INFO, "registered as node " + registered.nodeId());
+        out.reports.resend(Long.MAX_VALUE, now).forEach(out::say);
+        out.note(Level.INFO, "registered as node " + registered.nodeId());
     }
 
     private void refused(long now, AgentInput.Refused refused) {
         if (refused.code().equals("not_leader")) {
             boolean atOnce = controllers.led(refused.leader());
             if (link == Link.REGISTERED) {
-                note(Level.INFO, "another controller leads from now on; workers go on");
+                out.note(Level.INFO, "another controller leads from now on; workers go on");
             }
             leave("it does not lead", atOnce ? now : now + controllers.pauseMillis());
             return;
         }
         boolean soon = PASSING_REFUSALS.contains(refused.code());
         long pause = soon ? controllers.pauseMillis() : REFUSED_PAUSE_MILLIS;
-        note(
+        out.note(
                 soon ? Level.WARN : Level.ERROR,
                 "the controller refused this node (%s): %s; asking again in %d ms"
                         .formatted(refused.code(), refused.message(), pause));
@@ -297,13 +347,15 @@ public final class AgentCore {
             return;
         }
         if (link == Link.REGISTERED) {
-            note(Level.WARN, "lost the controller (" + reason + "); workers go on, reconnecting");
+            out.note(
+                    Level.WARN,
+                    "lost the controller (" + reason + "); workers go on, reconnecting");
         } else if (fruitless++ % ATTEMPTS_A_NOTE == 0) {
-            note(
+            out.note(
                     Level.WARN,
                     "no controller yet (" + reason + "); trying again for as long as it takes");
         }
-        link = Link.DOWN;
+        setLink(Link.DOWN);
         connectAt = now + controllers.pauseMillis();
     }
 
@@ -313,199 +365,57 @@ public final class AgentCore {
     }
 
     private void reportSeen(long report) {
-        if (reports.seen(report)) {
-            actions.add(new AgentAction.RememberSeen(report));
+        if (out.reports.seen(report)) {
+            out.add(new AgentAction.RememberSeen(report));
         }
     }
 
-    private void start(long now, Order.StartWorker order) {
-        WorkerKey key = new WorkerKey(order.jobId(), order.epoch(), order.allocation().rank());
-        // An agent that was frozen reads old orders: its node was given up, and the job runs
-        // elsewhere.
-        if (!lease.none() && now >= lease.termAt()) {
-            note(Level.WARN, "ignored the start of " + key + ": this node's lease is over");
-            return;
-        }
-        long newest = newestEpochs.find(key.jobId()).orElse(Long.MIN_VALUE);
-        if (key.epoch() < newest) {
-            note(Level.WARN, "ignored the start of " + key + ": epoch " + newest + " is newer");
-            return;
-        }
-        if (key.epoch() > newest) {
-            if (newest != Long.MIN_VALUE) {
-                endOlderThan(now, key);
-            }
-            newestEpochs.put(key.jobId(), key.epoch());
-        }
-        HeldWorker known = workers.get(key);
-        if (known != null) {
-            if (known.up) {
-                report(now, report -> new Message.Started(key, known.pid, report));
-            }
-            return;
-        }
-        Optional<WorkerExit> ended = ends.find(key);
-        if (ended.isPresent()) {
-            reportEnd(now, key, ended.get());
-            return;
-        }
-        workers.put(
-                key,
-                new HeldWorker(
-                        order.spec().stop().checkpointSignal(),
-                        order.gang().nodes().size() == 1,
-                        order.recovery().saveMillis(),
-                        order.recovery().failureMillis()));
-        boolean process = !(order.spec().workload() instanceof Workload.Builtin);
-        actions.add(new AgentAction.RememberStart(key, process));
-        actions.add(new AgentAction.Launch(order));
-    }
-
-    private void endOlderThan(long now, WorkerKey key) {
-        for (WorkerKey other : List.copyOf(workers.keySet())) {
-            if (other.jobId() == key.jobId() && other.epoch() < key.epoch()) {
-                ask(now, other, Cause.NODE, 0);
+    private void stopStrays(long now, List<WorkerKey> strays) {
+        for (WorkerKey key : strays) {
+            if (workers.has(key) && workers.stopStray(now, key, STRAY_GRACE_MILLIS)) {
+                out.note(
+                        Level.WARN,
+                        ("stopping %s before this node registers: the cluster does not count it."
+                                        + " The node was lost or renamed, or its GPUs or settings"
+                                        + " changed")
+                                .formatted(key));
             }
         }
+        leave("workers must stop first", now + STRAY_PAUSE_MILLIS);
     }
 
-    private void stop(long now, AgentInput.StopOrdered ordered) {
-        WorkerKey key = ordered.key();
-        if (workers.containsKey(key)) {
-            ask(now, key, ordered.cause(), ordered.graceMillis());
-            return;
-        }
-        WorkerExit exit =
-                ends.find(key)
-                        .orElseGet(() ->
-                                new WorkerExit(
-                                        143, ordered.cause(), "it was not running on this node"));
-        reportEnd(now, key, exit);
-    }
-
-    /// A worker that this node does not have was told to stop, or is yet to be started with the new
-    /// gang.
-    private void gangChanged(AgentInput.GangChanged changed) {
-        if (workers.containsKey(changed.key())) {
-            actions.add(new AgentAction.ShowGang(changed.key(), changed.gang()));
-        }
-    }
-
-    /// Begins to stop a worker, or makes a stop that has begun shorter; never makes it longer.
-    private void ask(long now, WorkerKey key, Cause cause, long graceMillis) {
-        HeldWorker worker = worker(key);
-        if (worker.stopCause.isPresent()) {
-            worker.hurry(now, graceMillis);
-            return;
-        }
-        stopping.add(key);
-        if (worker.stop(now, cause, graceMillis)) {
-            tell(key, Stage.NOTICE, cause, worker.termAt - now);
-        }
-    }
-
-    /// The first of a gang speaks for all: where it does not listen, nobody saves.
-    private void noticeUnheard(long now, WorkerKey key) {
-        HeldWorker worker = workers.get(key);
-        if (worker == null) {
-            return;
-        }
-        worker.noticeUnheard(now);
-        if (key.rank() == 0) {
-            remember(
-                    now,
-                    key,
-                    CheckpointReport.without(
-                            CheckpointReport.Outcome.UNANSWERED,
-                            "no process of it handles the signal that asks it to save"));
-        }
-    }
-
-    private void askToSave(long now, AgentInput.SaveOrdered ordered) {
-        HeldWorker worker = workers.get(ordered.key());
-        if (worker != null && worker.mayBeAsked()) {
-            worker.asked(now, ordered.leftMillis());
-            actions.add(
-                    new AgentAction.AskToSave(ordered.key(), ordered.why(), ordered.leftMillis()));
-        }
-    }
-
-    private void up(long now, AgentInput.WorkerUp up) {
-        HeldWorker worker = workers.get(up.key());
-        if (worker == null || worker.up) {
-            return;
-        }
-        worker.up = true;
-        worker.pid = up.pid();
-        report(now, report -> new Message.Started(up.key(), up.pid(), report));
-    }
-
-    private void down(long now, WorkerKey key, WorkerExit exit) {
-        HeldWorker worker = workers.remove(key);
-        if (worker == null) {
-            return;
-        }
-        stopping.remove(key);
-        reportEnd(now, key, worker.ended(exit));
-    }
-
-    private void reportEnd(long now, WorkerKey key, WorkerExit exit) {
-        ends.put(key, exit);
-        long number = report(now, report -> new Message.Exited(key, exit, report));
-        actions.add(new AgentAction.RememberExit(key, exit, number));
-    }
-
-    private void remember(long now, WorkerKey key, CheckpointReport one) {
-        long number = report(now, report -> new Message.Checkpoint(key, one, report));
-        actions.add(new AgentAction.RememberCheckpoint(key, one, number));
-    }
-
-    private void said(long now, AgentInput.WorkerSaid said) {
-        Optional<HeldWorker> worker = Optional.ofNullable(workers.get(said.key()));
-        long endsAt =
-                Math.min(leaseEndsAt(), worker.map(held -> held.lostAt).orElse(Long.MAX_VALUE));
-        for (CheckpointReport heard : said.checkpoints()) {
-            // By then the job may have run elsewhere. What was only read late is still good.
-            if (now - heard.agoMillis() >= endsAt) {
-                note(Level.WARN, "ignored a checkpoint of " + said.key() + ": its lease was over");
-                continue;
-            }
-            CheckpointReport one = worker.map(held -> held.heard(now, heard)).orElse(heard);
-            remember(now, said.key(), one);
-        }
-        actions.add(new AgentAction.RememberRead(said.key(), said.readTo()));
-        if (!said.checkpoints().isEmpty()) {
-            worker.flatMap(HeldWorker::advice)
-                    .ifPresent(best -> actions.add(new AgentAction.Advise(said.key(), best)));
-        }
-    }
-
-    private void gpuFailed(AgentInput.GpuFailed failed) {
-        note(Level.ERROR, "GPU " + failed.gpu() + ": " + failed.message());
-        if (link == Link.REGISTERED) {
-            say(new Message.GpuFault(failed.gpu(), failed.message()));
+    private void gpuFailed(long now, AgentInput.GpuFailed failed) {
+        out.note(Level.ERROR, "GPU " + failed.gpu() + ": " + failed.message());
+        if (out.reports.mayAddFault(failed.gpu(), failed.message())) {
+            long number =
+                    out.report(
+                            now,
+                            next -> new Message.GpuFault(failed.gpu(), failed.message(), next));
+            out.add(
+                    new AgentAction.RememberFault(
+                            new Message.GpuFault(failed.gpu(), failed.message(), number)));
         }
     }
 
     private void passTime(long now) {
         if (link == Link.DOWN && now >= connectAt) {
             connectAt = Long.MAX_VALUE;
-            link = Link.ASKED;
+            setLink(Link.ASKED);
             askedAt = now;
-            actions.add(new AgentAction.OpenStream(controllers.next()));
-            say(new Message.Hello(accountedFor(), nextRegistration++));
+            out.add(new AgentAction.OpenStream(controllers.next()));
+            List<WorkerKey> all = accountedFor();
+            List<WorkerKey> ended = all.stream().filter(key -> !workers.has(key)).toList();
+            out.say(new Message.Hello(all, nextRegistration++, ended));
         }
         if (link == Link.ASKED && now >= askedAt + answerMillis()) {
-            actions.add(new AgentAction.CloseStream("no answer to the registration"));
+            out.add(new AgentAction.CloseStream("no answer to the registration"));
             disconnected(now, "no answer to the registration");
         }
         if (link == Link.REGISTERED) {
             converse(now);
         }
-        watchLease(now);
-        for (WorkerKey key : List.copyOf(stopping)) {
-            pressOn(now, key);
-        }
+        workers.passTime(now);
+        witnesses.passTime(now, need(now), heartbeatMillis);
     }
 
     private void converse(long now) {
@@ -516,77 +426,26 @@ public final class AgentCore {
                         ? 5 * heartbeatMillis / 2
                         : Math.max(lease.millis() / 2, 3 * heartbeatMillis);
         if (!lease.none() && silentMillis > patienceMillis) {
-            actions.add(new AgentAction.CloseStream("no answer to heartbeats"));
+            out.add(new AgentAction.CloseStream("no answer to heartbeats"));
             disconnected(now, "no answer to heartbeats for " + silentMillis + " ms");
             return;
         }
-        if (now >= heartbeatAt) {
+        if (now >= heartbeatAt && stopping()) {
+            // No heartbeats now: the leader takes one as the end of a planned stop.
+            heartbeatAt = now + STOP_REPEAT_MILLIS;
+            if (!stopSeen && !workers.isEmpty() && witnesses.confirmed()) {
+                out.say(new Message.PlannedStop());
+            }
+        } else if (now >= heartbeatAt) {
             heartbeatAt = now + heartbeatMillis;
             sequence++;
             lease.sent(sequence, now);
-            say(new Message.Heartbeat(sequence));
+            out.say(new Message.Heartbeat(sequence));
         }
-        reports.resend(now - settings.resendMillis(), now).forEach(this::say);
-    }
-
-    private void watchLease(long now) {
-        if (lease.none() || leaseOver || workers.isEmpty() || now < lease.termAt()) {
-            return;
+        if (!acknowledgesFaults) {
+            // A controller before feature level 3 would take each repetition for a new fault.
+            out.reports.faults().forEach(fault -> reportSeen(fault.report()));
         }
-        leaseOver = true;
-        note(
-                Level.ERROR,
-                "no controller for %d ms: stopping %d workers before the lease of %d ms is over"
-                        .formatted(now - lease.renewedAt(), workers.size(), lease.millis()));
-        for (WorkerKey key : running()) {
-            worker(key).lostAt = Math.min(worker(key).lostAt, lease.killAt());
-            ask(now, key, Cause.NODE, Math.max(0, lease.killAt() - now));
-        }
-    }
-
-    private void pressOn(long now, WorkerKey key) {
-        HeldWorker worker = worker(key);
-        if (!worker.up || worker.killed) {
-            return;
-        }
-        Cause cause = worker.stopCause.orElse(Cause.CANCELLED);
-        if (!worker.termed && now >= worker.termAt) {
-            worker.termed = true;
-            tell(key, Stage.TERM, cause, worker.killAt - now);
-        }
-        if (now >= worker.killAt) {
-            worker.killed = true;
-            tell(key, Stage.KILL, cause, 0);
-        }
-    }
-
-    private HeldWorker worker(WorkerKey key) {
-        HeldWorker worker = workers.get(key);
-        if (worker == null) {
-            throw new IllegalStateException("expected a worker of this node, found " + key);
-        }
-        return worker;
-    }
-
-    private long report(long now, LongFunction<Message> numbered) {
-        long number = nextReport++;
-        Message message = numbered.apply(number);
-        reports.add(number, message, now);
-        if (link == Link.REGISTERED) {
-            say(message);
-        }
-        return number;
-    }
-
-    private void say(Message message) {
-        actions.add(new AgentAction.Say(message));
-    }
-
-    private void tell(WorkerKey key, Stage stage, Cause cause, long leftMillis) {
-        actions.add(new AgentAction.Tell(key, stage, cause, leftMillis));
-    }
-
-    private void note(Level level, String text) {
-        actions.add(new AgentAction.Note(level, text));
+        out.reports.resend(now - settings.resendMillis(), now).forEach(out::say);
     }
 }

@@ -27,15 +27,27 @@ public sealed interface AgentInput {
     /// @param heartbeatMillis time between heartbeats
     /// @param cluster its id, empty when the controller does not say
     /// @param controllers where agents reach each of them; empty when the controller does not say
+    /// @param featureLevel the newest that the controller understands, 0 when it does not say
     record Registered(
             int nodeId,
             long leaseMillis,
             long heartbeatMillis,
             String cluster,
-            List<String> controllers)
+            List<String> controllers,
+            int featureLevel)
             implements AgentInput {
         public Registered {
             controllers = List.copyOf(controllers);
+        }
+
+        /// By a controller before feature level 3.
+        public Registered(
+                int nodeId,
+                long leaseMillis,
+                long heartbeatMillis,
+                String cluster,
+                List<String> controllers) {
+            this(nodeId, leaseMillis, heartbeatMillis, cluster, controllers, 0);
         }
 
         /// By a controller that says nothing of others.
@@ -76,7 +88,33 @@ public sealed interface AgentInput {
     record ReportSeen(long report) implements AgentInput {}
 
     /// The controller orders a worker to be started.
-    record StartOrdered(Order.StartWorker order) implements AgentInput {}
+    ///
+    /// @param deadlineMillis time until the job's deadline, [Long#MAX_VALUE] for none
+    record StartOrdered(Order.StartWorker order, long deadlineMillis) implements AgentInput {
+
+        /// For a job without a deadline.
+        public StartOrdered(Order.StartWorker order) {
+            this(order, Long.MAX_VALUE);
+        }
+    }
+
+    /// The controller takes the registration only after these workers are gone.
+    record StopStrays(String cluster, List<WorkerKey> workers) implements AgentInput {}
+
+    /// The leader tells this node its witnesses.
+    record WitnessesAssigned(Order.AssignWitnesses order) implements AgentInput {}
+
+    /// The leader asks this node as a witness.
+    record WitnessQueried(Order.QueryWitness order) implements AgentInput {}
+
+    /// An authentic message came from another node.
+    record FromPeer(int nodeId, LeaseMessage message) implements AgentInput {}
+
+    /// The agent is about to stop: it asks for a lease that lasts until its successor starts.
+    record PrepareStop() implements AgentInput {}
+
+    /// The leader has recorded the planned stop.
+    record PlannedStopSeen() implements AgentInput {}
 
     /// The controller orders a worker to be stopped.
     record StopOrdered(WorkerKey key, Cause cause, long graceMillis) implements AgentInput {}

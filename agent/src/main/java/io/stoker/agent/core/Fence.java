@@ -19,7 +19,8 @@ record Fence(String cluster, long term) {
     boolean lets(Heard heard) {
         return heard.term() >= term
                 || heard.word() instanceof Refused
-                || (heard.word() instanceof Registered registered && elsewhere(registered));
+                || (heard.word() instanceof Registered one && elsewhere(one.cluster()))
+                || (heard.word() instanceof AgentInput.StopStrays two && elsewhere(two.cluster()));
     }
 
     /// {@return the fence after something was said that counts}
@@ -29,7 +30,7 @@ record Fence(String cluster, long term) {
                 : this;
     }
 
-    private boolean elsewhere(Registered registered) {
-        return registered.cluster().isEmpty() || !registered.cluster().equals(cluster);
+    private boolean elsewhere(String other) {
+        return other.isEmpty() || !other.equals(cluster);
     }
 }

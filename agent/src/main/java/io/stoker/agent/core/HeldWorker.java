@@ -33,6 +33,13 @@ final class HeldWorker {
     /// End of the lease for which it is stopped; a later lease of its node does not cover it.
     long lostAt = Long.MAX_VALUE;
 
+    WorkerLimits limits = WorkerLimits.NONE;
+
+    /// Its time limit, which counts from when it is up; 0 for none.
+    long limitMillis;
+
+    boolean askedBeforeLimit;
+
     private long askedAt = -1;
     private long awaitedUntil;
     private long saveMillis;

@@ -17,10 +17,21 @@ final class Lease {
     /// clock here, 1 for a controller that follows a clock that was set, and 2 to die in.
     private static final int KILL_PERCENT = 95;
 
+    private static final long INHERITED_GRACE_MILLIS = 300;
+
     private final LinkedHashMap<Long, Long> unanswered = new LinkedHashMap<>();
     private long millis;
     private long renewedAt;
     private long heardAt;
+
+    /// When workers must be gone by the witnesses' extensions.
+    private long extendedUntil = Long.MIN_VALUE;
+
+    /// The same by a planned stop, by the previous agent's lease, or by extensions given back.
+    private long keptUntil = Long.MIN_VALUE;
+
+    /// A restarted agent needs its time to reach anybody, so it sends TERM only just before KILL.
+    private long inheritedTermAt = Long.MIN_VALUE;
 
     Lease(long millis, long now) {
         this.millis = millis;
@@ -31,7 +42,41 @@ final class Lease {
     ///
     /// @param killAt when they must be gone
     static Lease ending(long millis, long killAt, long now) {
-        return new Lease(millis, Math.min(now, killAt - millis * KILL_PERCENT / 100));
+        Lease lease = new Lease(millis, Math.min(now, killAt - usable(millis)));
+        lease.keptUntil = killAt;
+        lease.inheritedTermAt = killAt - INHERITED_GRACE_MILLIS;
+        return lease;
+    }
+
+    /// {@return the part of a lease or an extension in which workers may run}
+    static long usable(long millis) {
+        return millis * KILL_PERCENT / 100;
+    }
+
+    void extendedUntil(long killAt) {
+        extendedUntil = killAt;
+    }
+
+    /// The leader has recorded a planned stop that was announced at `sentAt`.
+    void stopGranted(long sentAt, long stopMillis) {
+        keptUntil = Math.max(keptUntil, sentAt + usable(stopMillis));
+    }
+
+    /// Keeps at most one lease of the time that is left, whatever becomes of the extensions.
+    void shorten(long now) {
+        keptUntil = Math.min(killAt(), now + usable(millis));
+        inheritedTermAt = Long.MIN_VALUE;
+    }
+
+    void forgetExtensions() {
+        extendedUntil = Long.MIN_VALUE;
+        keptUntil = Long.MIN_VALUE;
+        inheritedTermAt = Long.MIN_VALUE;
+    }
+
+    /// {@return whether workers must stop. From then on only a leader can renew the lease}
+    boolean expired(long now) {
+        return !none() && now >= termAt();
     }
 
     /// The controller granted a lease in answer to something sent at `sentAt`.
@@ -77,11 +122,21 @@ final class Lease {
         return millis;
     }
 
-    long termAt() {
+    /// {@return until when the leader's orders to start are obeyed; extensions do not count}
+    long ordersUntil() {
         return renewedAt + millis * TERM_PERCENT / 100;
     }
 
+    long termAt() {
+        long killAt = killAt();
+        if (killAt == Long.MAX_VALUE) {
+            return killAt;
+        }
+        long termAt = killAt - usable(millis) + millis * TERM_PERCENT / 100;
+        return Math.max(termAt, inheritedTermAt);
+    }
+
     long killAt() {
-        return renewedAt + millis * KILL_PERCENT / 100;
+        return Math.max(renewedAt + usable(millis), Math.max(extendedUntil, keptUntil));
     }
 }

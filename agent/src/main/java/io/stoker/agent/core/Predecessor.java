@@ -17,6 +17,8 @@ import java.util.OptionalLong;
 /// @param newestTerm of the newest leader that it obeyed there, 0 for none
 /// @param leaseLeftMillis time until its workers must be gone if no controller is heard; empty when
 ///   that is not known
+/// @param limits of those running workers that have any
+/// @param witnesses this node's witnesses, and what it has granted as one
 public record Predecessor(
         long nextReport,
         Map<WorkerKey, Found> running,
@@ -25,7 +27,9 @@ public record Predecessor(
         Map<Long, Long> newestEpochs,
         String cluster,
         long newestTerm,
-        OptionalLong leaseLeftMillis) {
+        OptionalLong leaseLeftMillis,
+        Map<WorkerKey, WorkerLimits> limits,
+        WitnessState witnesses) {
 
     /// Nothing: a first start.
     public static final Predecessor NONE =
@@ -36,6 +40,30 @@ public record Predecessor(
         unseen = new LinkedHashMap<>(unseen);
         ends = new LinkedHashMap<>(ends);
         newestEpochs = new LinkedHashMap<>(newestEpochs);
+        limits = new LinkedHashMap<>(limits);
+    }
+
+    /// A predecessor without witnesses and limits.
+    public Predecessor(
+            long nextReport,
+            Map<WorkerKey, Found> running,
+            Map<Long, Message> unseen,
+            Map<WorkerKey, WorkerExit> ends,
+            Map<Long, Long> newestEpochs,
+            String cluster,
+            long newestTerm,
+            OptionalLong leaseLeftMillis) {
+        this(
+                nextReport,
+                running,
+                unseen,
+                ends,
+                newestEpochs,
+                cluster,
+                newestTerm,
+                leaseLeftMillis,
+                Map.of(),
+                WitnessState.fresh(""));
     }
 
     /// A worker that was found alive.

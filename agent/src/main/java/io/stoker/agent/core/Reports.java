@@ -11,6 +11,9 @@ import java.util.Optional;
 /// Reports the controller has not acknowledged yet, the longest unsent first. One writer: the
 /// thread that steps [AgentCore].
 final class Reports {
+    /// Bounds the memory for a GPU that keeps failing during an outage.
+    private static final int MAX_FAULTS_PER_GPU = 16;
+
     private record Pending(Message message, long sentAt) {}
 
     private final LinkedHashMap<Long, Pending> pending = new LinkedHashMap<>();
@@ -36,6 +39,26 @@ final class Reports {
             }
         }
         return ended;
+    }
+
+    List<Message.GpuFault> faults() {
+        List<Message.GpuFault> faults = new ArrayList<>();
+        for (Pending one : pending.values()) {
+            if (one.message() instanceof Message.GpuFault fault) {
+                faults.add(fault);
+            }
+        }
+        return faults;
+    }
+
+    /// {@return whether a fault adds anything to those that wait for an acknowledgement}
+    boolean mayAddFault(int gpu, String message) {
+        List<String> waiting =
+                faults().stream()
+                        .filter(fault -> fault.gpu() == gpu)
+                        .map(Message.GpuFault::message)
+                        .toList();
+        return waiting.size() < MAX_FAULTS_PER_GPU && !waiting.contains(message);
     }
 
     /// {@return when the oldest was sent, empty when none waits}

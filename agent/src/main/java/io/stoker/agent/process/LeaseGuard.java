@@ -1,16 +1,26 @@
 package io.stoker.agent.process;
 
+import io.stoker.agent.core.WorkerKey;
+import io.stoker.agent.core.WorkerLimits;
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.RandomAccessFile;
 import java.lang.ProcessBuilder.Redirect;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
-import java.util.function.LongSupplier;
+import java.util.function.LongUnaryOperator;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -19,9 +29,10 @@ import org.slf4j.LoggerFactory;
 /// frozen. After the lease the cluster gives the node's GPUs away and starts the jobs again
 /// elsewhere, and no job may run twice.
 ///
-/// The agent writes down again and again when its lease ends. A small shell program, which outlives
-/// it, reads that twice a second, and more often near that end. While the agent runs it leaves
-/// everything to it; when the next agent has taken over it ends.
+/// The agent writes down again and again when its lease ends, and the [WorkerLimits] of its
+/// workers. A small shell program (`guard.sh`), which outlives it, reads that twice a second, and
+/// more often near that end. While the agent runs it leaves everything to it; when the next agent
+/// has taken over it ends.
 public final class LeaseGuard {
     private static final Logger LOG = LoggerFactory.getLogger(LeaseGuard.class);
     private static final long RENEW_MILLIS = 500;
@@ -32,68 +43,40 @@ public final class LeaseGuard {
     /// Longer than any lease: a node without one wrote down an end that never comes.
     private static final long LONGEST_MILLIS = 24 * 3_600_000L;
 
-    private static final String TEXT =
-            """
-            data=$1; agent=$2; began=$3; pause=0.5; mark="STOKER_NOTIFY=$data/workers/"
-            runs() {
-              read -r stat < "/proc/$agent/stat" || return 1
-              set -- ${stat##*) }
-              [ "${20}" = "$began" ] && [ "$1" != T ] && [ "$1" != t ] && [ "$1" != Z ]
-            }
-            while [ -d "$data/workers" ] && [ -e "$data/lease" ] && sleep "$pause"; do
-              read -r owner end < "$data/lease" || continue
-              [ "$owner" = "$agent.$began" ] || exit 0
-              read -r up _ < /proc/uptime
-              up=${up%.*}${up#*.}; pause=0.5
-              [ "$up" -lt "$end" ] && continue
-              # The agent is about to end them. Should it die first, half a second is too long.
-              [ "$up" -lt "$((end + 100))" ] && pause=0.05
-              runs && continue
-              # First whole groups, shims included: none of them shall tell of an exit code.
-              for pid in "$data"/workers/*/pid "$data"/workers/*/steps/*/pid; do
-                [ -e "${pid%pid}exit" ] && continue
-                read -r shim _ < "$pid" || continue
-                grep -Fqs "$mark" "/proc/$shim/environ" && kill -KILL "-$shim"
-              done
-              # Then those that left their groups, and what these started meanwhile.
-              for again in 1 2 3; do
-                for found in $(grep -Fls "$mark" /proc/[0-9]*/environ); do
-                  found=${found#/proc/}; kill -KILL "${found%/environ}"
-                done
-              done
-              exit 0
-            done
-            """;
+    /// What the guard enforces, on the clock of [#now].
+    public record Deadlines(long leaseEndsAt, Map<WorkerKey, WorkerLimits> limits) {}
 
     private final Path data;
-    private final LongSupplier leftMillis;
+    private final Supplier<Deadlines> deadlines;
     private final ProcessStat self;
     private final List<String> prefix;
     private Optional<Process> guard = Optional.empty();
+    private boolean ended;
 
-    private LeaseGuard(Path data, LongSupplier leftMillis, ProcessStat self, List<String> prefix) {
+    private LeaseGuard(
+            Path data, Supplier<Deadlines> deadlines, ProcessStat self, List<String> prefix) {
         this.prefix = prefix;
         this.data = data;
-        this.leftMillis = leftMillis;
+        this.deadlines = deadlines;
         this.self = self;
     }
 
     /// Guards the lease of an agent from now on.
     ///
     /// @param data the agent's data directory
-    /// @param leftMillis time until its workers must be gone, as of now
+    /// @param deadlines the newest ones
     /// @param timer runs short tasks
     /// @param prefix words before the guard's command, which take it out of the agent's service
     /// @throws IllegalStateException where there is no `/proc`
     public static LeaseGuard begin(
             Path data,
-            LongSupplier leftMillis,
+            Supplier<Deadlines> deadlines,
             ScheduledExecutorService timer,
             List<String> prefix) {
         ProcessStat self =
                 ProcessStat.of(ProcessHandle.current().pid())
                         .orElseThrow(() -> new IllegalStateException("this host has no /proc"));
-        LeaseGuard guard = new LeaseGuard(data, leftMillis, self, prefix);
+        LeaseGuard guard = new LeaseGuard(data, deadlines, self, prefix);
         timer.scheduleWithFixedDelay(guard::renew, 0, RENEW_MILLIS, TimeUnit.MILLISECONDS);
         return guard;
     }
@@ -104,7 +87,7 @@ public final class LeaseGuard {
     /// @param data the agents' data directory
     public static OptionalLong leftMillis(Path data) {
         try {
-            String[] words = Files.readString(data.resolve("lease")).strip().split(" ");
+            String[] words = Files.readString(data.resolve("lease")).strip().split("\\s");
             long left = (Long.parseLong(words[1]) - uptimeHundredths()) * 10 + EARLY_MILLIS;
             return OptionalLong.of(Math.min(left, LONGEST_MILLIS));
         } catch (IOException | NumberFormatException | ArrayIndexOutOfBoundsException none) {
@@ -125,6 +108,7 @@ public final class LeaseGuard {
 
     /// No workers are left: there is nothing to guard.
     public synchronized void end() {
+        ended = true;
         guard.ifPresent(shell -> {
             // Its `sleep` too, which would keep the guard's control group from being removed.
             List<ProcessHandle> children = shell.children().toList();
@@ -133,18 +117,95 @@ public final class LeaseGuard {
         });
     }
 
-    private synchronized void renew() {
+    /// {@return milliseconds of the monotonic clock, which all agents of one boot share}
+    public static long now() {
+        return TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
+    }
+
+    /// {@return an id of this boot of the machine}
+    public static String bootId() {
+        return ProcessStat.bootId();
+    }
+
+    /// {@return whether the guard stopped a worker at its time limit or deadline}
+    public static boolean timedOut(Path data, WorkerKey key) {
+        return Files.exists(data.resolve("workers/" + key.directoryName() + "/timed-out"));
+    }
+
+    /// Kills the processes of workers that an agent's journal does not know, as after its data
+    /// directory was deleted or replaced by an older copy. The controller takes them for gone.
+    public static void killUnknown(Path data, Set<WorkerKey> known) {
+        String prefix = data.resolve("workers") + "/";
+        Set<String> names =
+                known.stream().map(WorkerKey::directoryName).collect(Collectors.toSet());
+        for (ProcessHandle process : ProcessHandle.allProcesses().toList()) {
+            String mark = ProcessStat.environment(process.pid()).getOrDefault("STOKER_NOTIFY", "");
+            String name =
+                    mark.startsWith(prefix) ? mark.substring(prefix.length()).split("/", 2)[0] : "";
+            if (!name.isEmpty()
+                    && !names.contains(name)
+                    && !process.equals(ProcessHandle.current())) {
+                LOG.warn(
+                        "killing process {} of worker {}, which {} does not know",
+                        process.pid(),
+                        name,
+                        data);
+                process.destroyForcibly();
+            }
+        }
+    }
+
+    /// Writes the newest deadlines.
+    ///
+    /// @return whether that worked
+    public synchronized boolean renew() {
         try {
-            long hundredths = uptimeHundredths() + (leftMillis.getAsLong() - EARLY_MILLIS) / 10;
-            // In one step: whoever is frozen half way must not leave half a line.
-            Path next = data.resolve("lease.next");
-            Files.writeString(next, owner() + " " + hundredths + "\n");
-            Files.move(next, data.resolve("lease"), StandardCopyOption.ATOMIC_MOVE);
-            if (guard.filter(Process::isAlive).isEmpty()) {
+            String text = text(deadlines.get(), uptimeHundredths(), now());
+            try {
+                // In one step: whoever is frozen half way must not leave half a line.
+                Path next = data.resolve("lease.next");
+                Files.writeString(next, text);
+                Files.move(next, data.resolve("lease"), StandardCopyOption.ATOMIC_MOVE);
+            } catch (IOException full) {
+                // Overwriting needs no new block.
+                try (var file = new RandomAccessFile(data.resolve("lease").toFile(), "rw")) {
+                    file.writeBytes(text);
+                    file.setLength(text.length());
+                }
+            }
+            if (!ended && guard.filter(Process::isAlive).isEmpty()) {
                 guard = Optional.of(start());
             }
+            return true;
         } catch (IOException unwritten) {
             LOG.warn("the end of this node's lease could not be written: {}", unwritten.toString());
+            return false;
+        }
+    }
+
+    private String text(Deadlines newest, long uptime, long now) {
+        LongUnaryOperator onUptime = at -> uptime + at / 10 - now / 10;
+        long end = onUptime.applyAsLong(newest.leaseEndsAt()) - EARLY_MILLIS / 10;
+        StringBuilder text = new StringBuilder(owner() + " " + end + "\n");
+        newest.limits()
+                .forEach((key, limits) -> {
+                    long term = onUptime.applyAsLong(limits.stopAt());
+                    text.append(key.directoryName())
+                            .append(' ')
+                            .append(end + limits.extraMillis() / 10)
+                            .append(' ')
+                            .append(term)
+                            .append(' ')
+                            .append(term + limits.graceMillis() / 10)
+                            .append('\n');
+                });
+        return text.toString();
+    }
+
+    private static String script() throws IOException {
+        try (InputStream in =
+                Objects.requireNonNull(LeaseGuard.class.getResourceAsStream("guard.sh"))) {
+            return new String(in.readAllBytes(), StandardCharsets.UTF_8);
         }
     }
 
@@ -159,7 +220,7 @@ public final class LeaseGuard {
                                 "setsid",
                                 "/bin/sh",
                                 "-c",
-                                TEXT,
+                                script(),
                                 "stoker-guard",
                                 data.toString(),
                                 Long.toString(self.pid()),

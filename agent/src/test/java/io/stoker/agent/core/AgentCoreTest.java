@@ -102,7 +102,7 @@ class AgentCoreTest {
         List<AgentAction> third = at(wakeAt, new AgentInput.Tick());
 
         assertThat(first).startsWith(new AgentAction.OpenStream("controller"));
-        assertThat(said(first)).containsExactly(new Message.Hello(List.of(), 1));
+        assertThat(said(first)).containsExactly(new Message.Hello(List.of(), 1, List.of()));
         assertThat(said(second)).containsExactly(new Message.Heartbeat(1));
         assertThat(wakeAt).isEqualTo(1_500);
         assertThat(said(third)).containsExactly(new Message.Heartbeat(2));
@@ -175,7 +175,8 @@ class AgentCoreTest {
         List<AgentAction> hello = at(core.wakeAt(), new AgentInput.Tick());
         List<AgentAction> registered = step(new AgentInput.Registered(1, LEASE, 1_000));
 
-        assertThat(said(hello)).containsExactly(new Message.Hello(List.of(WORKER), 2));
+        assertThat(said(hello))
+                .containsExactly(new Message.Hello(List.of(WORKER), 2, List.of(WORKER)));
         assertThat(said(registered)).contains(new Message.Exited(WORKER, WorkerExit.SUCCESS, 2));
     }
 
@@ -541,7 +542,7 @@ class AgentCoreTest {
                         new AgentInput.StartOrdered(
                                 order(new WorkerKey(7, 2, 0), JobSpec.named("job"))));
 
-        assertThat(said(hello)).containsExactly(new Message.Hello(List.of(WORKER), 50));
+        assertThat(said(hello)).containsExactly(new Message.Hello(List.of(WORKER), 50, List.of()));
         assertThat(said(registered)).contains(new Message.Started(WORKER, 99, 50));
         assertThat(said(older)).isEmpty();
         assertThat(told(step(new AgentInput.StopOrdered(WORKER, Cause.PREEMPTED, 60_000))))

@@ -54,15 +54,15 @@ public enum PlantedBug {
             new Edit("control.Ledger", "timeOf", new Edit.OneMore("placedAt"))),
     LATE_ORDER_OBEYED(
             "an agent obeys an order that it reads after its lease",
-            gives("agent.core.AgentCore", "start", "termAt", Long.MAX_VALUE),
+            gives("agent.core.Workers", "start", "ordersUntil", Long.MAX_VALUE),
             gives("chaos.NodeAgent", "launch", "leaseEndsAt", Long.MAX_VALUE)),
     LEASE_IGNORED(
             "an agent lets workers run on after its lease",
-            skips("agent.core.AgentCore", "watchLease", "ask")),
+            skips("agent.core.Workers", "watchLease", "ask")),
     LEASE_TOO_LONG(
             "an agent thinks that its lease is three times as long",
             new Edit("agent.core.Lease", "termAt", new Edit.Number(80L, 300L)),
-            new Edit("agent.core.Lease", "killAt", new Edit.Number(95L, 300L))),
+            new Edit("agent.core.Lease", "usable", new Edit.Number(95L, 300L))),
     REPORT_NOT_REPEATED(
             "an agent says once only what became of a worker",
             givesNothing("agent.core.AgentCore", "converse", "resend"),
@@ -87,7 +87,7 @@ public enum PlantedBug {
             gives("agent.core.AgentCore", "heard", "lets", 1)),
     ZOMBIE_SAVES(
             "a checkpoint from after the lease counts",
-            gives("agent.core.AgentCore", "said", "agoMillis", 1_000_000L)),
+            gives("agent.core.Workers", "said", "agoMillis", 1_000_000L)),
     PART_COUNTS_AS_WHOLE(
             "a part of a checkpoint counts as all of it",
             gives("control.CheckpointDecisions", "report", "completes", 1),
@@ -110,14 +110,39 @@ public enum PlantedBug {
             gives("scheduler.Rivalry", "of", "knowsPriorities", 0)),
     GRACE_TOO_LONG(
             "a worker that is stopped runs on after its grace",
-            gives("agent.core.AgentCore", "stop", "graceMillis", 10_000L)),
+            gives("agent.core.Workers", "stop", "graceMillis", 10_000L)),
     DRAIN_IGNORED("a drained node gets new work", gives("control.Node", "open", "drained", 0)),
     QUARANTINE_IGNORED(
             "a GPU that failed gets new work",
             skips("control.Evolver", "refreshFaultyGpus", "setFaulty")),
     QUARANTINE_WITHOUT_LIMIT(
             "automation takes any number of nodes out of service",
-            gives("control.NodeDecisions", "fault", "mayQuarantine", 1));
+            gives("control.NodeDecisions", "fault", "mayQuarantine", 1)),
+    WITNESSES_NOT_ASKED(
+            "a leader gives a node up without its witnesses' denials",
+            gives("control.WitnessQueries", "answered", "denialsNeeded", 0)),
+    ONE_DENIAL_SUFFICES(
+            "a leader believes a minority of witnesses",
+            gives("control.WitnessQueries", "answered", "denialsNeeded", 1)),
+    ONE_GRANT_SUFFICES(
+            "a node believes a minority of witnesses",
+            gives("agent.core.WitnessRequests", "extendedUntil", "grantsNeeded", 1)),
+    GRANTS_FORGOTTEN(
+            "a witness forgets its long extensions when its agent restarts",
+            givesNothing("agent.core.Witnesses", "store", "longGrants")),
+    NO_EXTENSIONS(
+            "a node does not ask its witnesses during an outage",
+            skips("agent.core.Witnesses", "passTime", "ask")),
+    PLANNED_STOP_IGNORED(
+            "a leader does not wait for an agent that announced its stop",
+            gives("control.LeaseLoop", "wake", "stopMillis", 0L)),
+    LONG_LEASE_KEPT(
+            "an agent that is back keeps the lease of its planned stop",
+            skips("agent.core.AgentCore", "registered", "shorten"),
+            skips("agent.core.Witnesses", "assign", "shorten")),
+    LOST_AFTER_IGNORED(
+            "a job that outlives its node's lease is started elsewhere at once",
+            gives("control.LeaseDecisions", "lost", "millis", 0L));
 
     private final String text;
     private final List<Edit> edits;

@@ -9,9 +9,11 @@ import io.stoker.cli.config.Settings;
 import io.stoker.protocol.trust.Credentials;
 import java.io.IOException;
 import java.net.InetAddress;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.ServiceConfigurationError;
+import java.util.concurrent.TimeUnit;
 
 /// This machine as a node: its agent and the channel it speaks over.
 final class LocalNode implements AutoCloseable {
@@ -109,6 +111,23 @@ final class LocalNode implements AutoCloseable {
         }
     }
 
+    /// {@return whether systemd is shutting the machine down}
+    private static boolean machineStops() {
+        if (!Files.isDirectory(Path.of("/run/systemd/system"))) {
+            return false;
+        }
+        try {
+            Process asked = new ProcessBuilder("systemctl", "is-system-running").start();
+            return asked.waitFor(1, TimeUnit.SECONDS)
+                    && "stopping".equals(asked.inputReader().readLine());
+        } catch (IOException noSystemctl) {
+            return false;
+        } catch (InterruptedException hurry) {
+            Thread.currentThread().interrupt();
+            return false;
+        }
+    }
+
     /// {@return the running agent}
     Agent agent() {
         return agent;
@@ -119,6 +138,7 @@ final class LocalNode implements AutoCloseable {
         if (stopsWorkers) {
             agent.closeAndStopWorkers(STOP_GRACE_MILLIS);
         } else {
+            agent.prepareStop(machineStops());
             agent.close();
         }
         controllers.close();

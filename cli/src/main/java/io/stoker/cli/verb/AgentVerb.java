@@ -110,7 +110,8 @@ public final class AgentVerb implements Verb {
         session.out().println("  controller  " + agent.controller());
         session.out().println("  data        " + settings.dataDirectory().resolve("agent"));
         session.out()
-                .println("  stop        Ctrl-C; processes go on and the next agent adopts them");
+                .println(
+                        "  stop        Ctrl-C; workers go on for 15 minutes, and the next agent adopts them");
         session.out().flush();
         return Lifetime.last(new CompletableFuture<>(), agent, "stopped", session);
     }

@@ -17,7 +17,7 @@ public final class CompletionVerb implements Verb {
     private static final List<String> SHELLS = List.of("bash", "zsh", "fish");
     private static final List<String> OF_JOBS =
             List.of("job", "why", "logs", "cancel", "hold", "release", "requeue");
-    private static final List<String> OF_NODES = List.of("drain", "undrain", "gpus");
+    private static final List<String> OF_NODES = List.of("drain", "undrain", "mark-lost", "gpus");
     private final Supplier<List<Verb>> verbs;
 
     /// @param verbs all verbs

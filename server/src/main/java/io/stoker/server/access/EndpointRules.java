@@ -75,6 +75,7 @@ public final class EndpointRules {
             POST   /api/v1/nodes/{id}/drain         operator whole
             POST   /api/v1/nodes/{id}/undrain       operator whole
             POST   /api/v1/nodes/{id}/remove        operator whole
+            POST   /api/v1/nodes/{id}/mark-lost     operator whole
             GET    /api/v1/gpus                     viewer
             GET    /api/v1/topology                 viewer
             GET    /api/v1/faults                   viewer

@@ -86,6 +86,10 @@ final class EventFields {
                             .put("exitCode", e.exitCode());
             case Event.NodeJoined e -> node.put("gpus", e.spec().gpus().size());
             case Event.NodeReturned e -> node.put("gpus", e.spec().gpus().size());
+            case Event.NodeLeaseChanged e -> {
+                node.put("plannedStop", e.lease().stopMillis() > 0);
+                e.lease().witnesses().forEach(node.putArray("witnesses")::add);
+            }
             case Event.NodeLost e -> node.put("reason", e.reason());
             case Event.NodeDrained e -> node.put("by", e.by()).put("reason", e.reason());
             case Event.NodeUndrained e -> node.put("by", e.by());

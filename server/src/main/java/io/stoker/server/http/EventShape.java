@@ -105,6 +105,7 @@ final class EventShape {
             case Event.NodeReturned e -> e.nodeId();
             case Event.NodeSuspected e -> e.nodeId();
             case Event.NodeCleared e -> e.nodeId();
+            case Event.NodeLeaseChanged e -> e.lease().nodeId();
             case Event.NodeLost e -> e.nodeId();
             case Event.NodeDrained e -> e.nodeId();
             case Event.NodeUndrained e -> e.nodeId();
@@ -261,6 +262,16 @@ final class EventShape {
             case Event.NodeReturned e -> "node %s is back".formatted(e.spec().name());
             case Event.NodeSuspected e -> "node %s is silent".formatted(nodeName(e.nodeId()));
             case Event.NodeCleared e -> "node %s speaks again".formatted(nodeName(e.nodeId()));
+            case Event.NodeLeaseChanged(var lease) ->
+                    lease.stopMillis() > 0
+                            ? "the agent of node %s stops; its workers keep running"
+                                    .formatted(nodeName(lease.nodeId()))
+                            : "node %s has the witnesses %s"
+                                    .formatted(
+                                            nodeName(lease.nodeId()),
+                                            lease.witnesses().stream()
+                                                    .map(this::nodeName)
+                                                    .toList());
             case Event.NodeLost e ->
                     "node %s is lost%s".formatted(nodeName(e.nodeId()), tail(e.reason()));
             case Event.NodeDrained e ->

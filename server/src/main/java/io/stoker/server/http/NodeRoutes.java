@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.stoker.model.Command;
 import io.stoker.model.GpuSpec;
 import io.stoker.model.NodeImage;
+import io.stoker.model.NodeState;
 import io.stoker.model.Rejection;
 import io.stoker.server.shell.Controller;
 import io.stoker.server.shell.Views;
@@ -74,6 +75,12 @@ final class NodeRoutes {
                                 TAG,
                                 "Lets new work onto a node again",
                                 this::undrain)
+                        .replies("Node"),
+                Route.post(
+                                "/api/v1/nodes/{id}/mark-lost",
+                                TAG,
+                                "Declares a silent node dead, so that its jobs run elsewhere",
+                                this::markLost)
                         .replies("Node"),
                 Route.post(
                         "/api/v1/nodes/{id}/remove",
@@ -226,6 +233,20 @@ final class NodeRoutes {
     private Reply undrain(Request request) {
         NodeImage node = node(request);
         return act(node, at -> new Command.UndrainNode(at, node.id(), Callers.by(request)));
+    }
+
+    /// The caller vouches that the workers are gone, where no witnesses can.
+    private Reply markLost(Request request) {
+        NodeImage node = node(request);
+        if (node.state() == NodeState.UP) {
+            throw new ProblemException(
+                    Problem.of(
+                            ProblemCode.WRONG_NODE_STATE,
+                            "node %s is up; only a silent node can be marked as lost"
+                                    .formatted(node.spec().name())));
+        }
+        String reason = "marked as lost by " + Callers.by(request);
+        return act(node, at -> new Command.LoseNode(at, node.id(), reason, node.incarnation()));
     }
 
     private Reply remove(Request request) {

@@ -3,6 +3,7 @@ package io.stoker.server.jobfile;
 import io.stoker.model.ExitCodes;
 import io.stoker.model.FailureRules;
 import io.stoker.model.JobSpec;
+import io.stoker.model.LostAfter;
 import io.stoker.model.Realm;
 import io.stoker.model.RetryRules;
 import java.util.ArrayList;
@@ -46,8 +47,16 @@ final class RetryFields {
         Fields fields = detailed.get();
         JobSpec read =
                 spec.withRetries(retries(fields)).withFailures(FailureFields.read(fields, usual));
+        OptionalLong lostAfter = fields.durationMillis("lostAfter");
+        JobSpec whole =
+                lostAfter.isEmpty()
+                        ? read
+                        : fields.made(
+                                "lostAfter",
+                                read,
+                                () -> LostAfter.with(read, lostAfter.getAsLong()));
         fields.finish();
-        return read;
+        return whole;
     }
 
     private static RetryRules retries(Fields fields) {

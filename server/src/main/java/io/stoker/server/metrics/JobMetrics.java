@@ -149,7 +149,7 @@ final class JobMetrics implements Views.EventListener {
                     Event.ReservationChanged _,
                     Event.ReservationEnded _ -> {}
             case Event.TokenCreated _, Event.TokenRevoked _, Event.SigningKeySet _ -> {}
-            case Event.FeatureLevelRaised _ -> {}
+            case Event.FeatureLevelRaised _, Event.NodeLeaseChanged _ -> {}
             case Event.FaultClosed _,
                     Event.QueueChanged _,
                     Event.PowerBudgetChanged _,

@@ -4,9 +4,12 @@ import com.google.protobuf.ByteString;
 import io.grpc.stub.StreamObserver;
 import io.stoker.control.Input;
 import io.stoker.control.Outcome;
+import io.stoker.control.Registration;
+import io.stoker.control.Strays;
 import io.stoker.model.CheckpointReport;
 import io.stoker.model.Command;
 import io.stoker.model.FaultReport;
+import io.stoker.model.FeatureLevel;
 import io.stoker.model.NodeImage;
 import io.stoker.model.NodeSpec;
 import io.stoker.model.NodeState;
@@ -31,6 +34,7 @@ import io.stoker.protocol.proto.Register;
 import io.stoker.protocol.proto.Registered;
 import io.stoker.protocol.proto.ReportSeen;
 import io.stoker.protocol.proto.Sealed;
+import io.stoker.protocol.proto.StopStrays;
 import io.stoker.protocol.proto.ToAgent;
 import io.stoker.protocol.proto.WorkerExited;
 import io.stoker.protocol.proto.WorkerStarted;
@@ -41,11 +45,13 @@ import io.stoker.protocol.trust.Seal;
 import io.stoker.protocol.trust.UntrustedException;
 import io.stoker.server.trust.Peer;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongFunction;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -64,6 +70,7 @@ final class AgentSession implements StreamObserver<FromAgent> {
 
     private final AgentsEndpoint endpoint;
     private final LiveShell shell;
+    private final LeaseMessages leases;
     private final StreamObserver<ToAgent> toAgent;
     private final long heartbeatMillis;
     private final Optional<Peer> peer = Peer.current();
@@ -83,6 +90,7 @@ final class AgentSession implements StreamObserver<FromAgent> {
             long heartbeatMillis) {
         this.endpoint = endpoint;
         this.shell = shell;
+        this.leases = new LeaseMessages(shell, this::send);
         this.toAgent = toAgent;
         this.heartbeatMillis = heartbeatMillis;
     }
@@ -101,6 +109,9 @@ final class AgentSession implements StreamObserver<FromAgent> {
                 case EXITED -> exited(message.getExited());
                 case CHECKPOINT -> checkpoint(message.getCheckpoint());
                 case FAULT -> fault(message.getFault());
+                case ACCEPT_WITNESSES -> leases.accept(message.getAcceptWitnesses());
+                case WITNESS_ANSWER -> leases.answer(message.getWitnessAnswer());
+                case PLANNED_STOP -> leases.plannedStop();
                 case LOG -> endpoint.answered(message.getLog());
                 case LINES -> endpoint.answered(message.getLines());
                 case GANG_WORD -> endpoint.passOn(nodeId, message.getGangWord());
@@ -134,7 +145,21 @@ final class AgentSession implements StreamObserver<FromAgent> {
 
         List<RunningWorker> running =
                 message.getRunningList().stream().map(WordsCodec::decode).toList();
-        var asked = new Asked(spec, message.getIncarnation(), running, message.getNumber());
+        // Older agents do not say which of their workers have ended.
+        boolean current = message.getFeatureLevel() >= FeatureLevel.WITNESSES;
+        List<RunningWorker> live = new ArrayList<>(current ? running : List.of());
+        live.removeAll(
+                message.getEndedList().stream()
+                        .map(WordsCodec::decode)
+                        .collect(Collectors.toSet()));
+        var asked =
+                new Asked(
+                        spec,
+                        message.getIncarnation(),
+                        running,
+                        message.getNumber(),
+                        live,
+                        current);
 
         if (shell.term() == 0) {
             findLeader(asked);
@@ -165,9 +190,32 @@ final class AgentSession implements StreamObserver<FromAgent> {
 
     /// What an agent says when it registers.
     private record Asked(
-            NodeSpec spec, String incarnation, List<RunningWorker> running, long number) {}
+            NodeSpec spec,
+            String incarnation,
+            List<RunningWorker> running,
+            long number,
+            List<RunningWorker> live,
+            boolean usesWitnesses) {}
 
     private void register(Asked asked) {
+        if (asked.live().isEmpty()) {
+            propose(asked);
+            return;
+        }
+        shell.read(state -> {
+            List<RunningWorker> strays =
+                    Strays.among(asked.live(), asked.spec(), asked.incarnation(), state);
+            if (strays.isEmpty() || shell.term() == 0) {
+                propose(asked);
+            } else {
+                var stop = StopStrays.newBuilder().setCluster(endpoint.cluster());
+                strays.forEach(one -> stop.addWorkers(WordsCodec.encode(one)));
+                send(ToAgent.newBuilder().setStopStrays(stop).build());
+            }
+        });
+    }
+
+    private void propose(Asked asked) {
         shell.propose(at ->
                         new Command.RegisterNode(
                                 at,
@@ -181,7 +229,7 @@ final class AgentSession implements StreamObserver<FromAgent> {
                     if (late || outcome instanceof Outcome.NotLeader) {
                         findLeader(asked);
                     } else {
-                        registered(asked.spec(), outcome, failure);
+                        registered(asked, outcome, failure);
                     }
                 });
     }
@@ -212,7 +260,8 @@ final class AgentSession implements StreamObserver<FromAgent> {
                         .setLeader(leader));
     }
 
-    private void registered(NodeSpec spec, Outcome outcome, Throwable failure) {
+    private void registered(Asked asked, Outcome outcome, Throwable failure) {
+        NodeSpec spec = asked.spec();
         if (failure != null || !(outcome instanceof Outcome.Done done)) {
             end("not_registered", failure == null ? outcome.toString() : failure.toString());
             return;
@@ -232,6 +281,7 @@ final class AgentSession implements StreamObserver<FromAgent> {
                                         .setPeerSecret(endpoint.peerSecret())
                                         .setCluster(endpoint.cluster())
                                         .setSealKey(key)
+                                        .setFeatureLevel(FeatureLevel.NEWEST)
                                         .addAllControllers(toldControllers))
                         .build());
         endpoint.opened(id, this);
@@ -241,6 +291,9 @@ final class AgentSession implements StreamObserver<FromAgent> {
         }
         shell.viewStore().heard(id, shell.now());
         shell.tell(new Input.Connected(id));
+        if (asked.usesWitnesses()) {
+            leases.registered(id, new Registration(asked.incarnation(), asked.number()));
+        }
         LOG.info(
                 "node {} registered as number {} with {} GPUs",
                 spec.name(),
@@ -472,11 +525,12 @@ final class AgentSession implements StreamObserver<FromAgent> {
                         m.getGpu(),
                         m.getInjected(),
                         NodeLimits.brief(m.getMessage()));
-        shell.propose(at -> new Command.ReportFault(at, id, report));
+        report(m.getReport(), at -> new Command.ReportFault(at, id, report));
     }
 
     /// @param resume the parts of the checkpoint that a worker which is started goes on from
     void order(Order order, List<CheckpointPlaces> resume) {
+        leases.ordered(order);
         send(OrderWire.encode(order, resume, shell.views().access()));
     }
 

@@ -158,8 +158,8 @@ public final class AgentsEndpoint extends AgentsGrpc.AgentsImplBase implements F
                         .sameLife(new Registration(incarnation, 0))) {
             throw new UntrustedException(
                     Refusal.NAME_TAKEN,
-                    "nodeName: another agent speaks for %s; stop it, or choose another name with --name"
-                            .formatted(name));
+                    "nodeName: another agent speaks for %s; stop it, or choose another name with --name. If that agent and its workers are gone, run `stoker mark-lost %s`"
+                            .formatted(name, name));
         }
     }
 

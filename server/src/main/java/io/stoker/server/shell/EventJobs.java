@@ -59,7 +59,7 @@ public final class EventJobs {
             case Event.PowerBudgetChanged _, Event.PowerBudgetDeleted _ -> -1;
             case Event.ReservationChanged _, Event.ReservationEnded _ -> -1;
             case Event.TokenCreated _, Event.TokenRevoked _, Event.SigningKeySet _ -> -1;
-            case Event.FeatureLevelRaised _ -> -1;
+            case Event.FeatureLevelRaised _, Event.NodeLeaseChanged _ -> -1;
             case Event.PolicyChanged _, Event.GeneratorChanged _ -> -1;
         };
     }

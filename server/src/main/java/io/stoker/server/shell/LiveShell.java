@@ -26,6 +26,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import java.util.function.LongFunction;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -213,6 +214,11 @@ public final class LiveShell implements Controller, AutoCloseable {
     /// journal}
     public CompletableFuture<Throwable> broken() {
         return broken;
+    }
+
+    /// Runs a short read of the state on the brain's thread.
+    void read(Consumer<ClusterState> reader) {
+        inbox.add(new Message.Run(() -> reader.accept(brain.state())));
     }
 
     /// {@return what [Invariants#check] finds, taken on the brain's thread}

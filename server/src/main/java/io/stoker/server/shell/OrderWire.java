@@ -2,6 +2,7 @@ package io.stoker.server.shell;
 
 import io.stoker.model.Order;
 import io.stoker.protocol.CheckpointCodec;
+import io.stoker.protocol.WitnessContact;
 import io.stoker.protocol.WordsCodec;
 import io.stoker.protocol.proto.AskToSave;
 import io.stoker.protocol.proto.CheckpointPlaces;
@@ -10,6 +11,7 @@ import io.stoker.protocol.proto.StartWorker;
 import io.stoker.protocol.proto.StopWorker;
 import io.stoker.protocol.proto.TellGang;
 import io.stoker.protocol.proto.ToAgent;
+import io.stoker.protocol.proto.Witness;
 import java.util.List;
 
 /// Orders as agents read them.
@@ -27,6 +29,17 @@ final class OrderWire {
                 access.jobToken(o.jobId(), o.epoch()).ifPresent(start::setApiToken);
                 out.setStart(start);
             }
+            case Order.AssignWitnesses o ->
+                    out.getAssignWitnessesBuilder()
+                            .setVersion(o.version())
+                            .setContact(o.contact())
+                            .addAllCurrent(witnesses(o.current(), o.nodeId()))
+                            .addAllProposed(witnesses(o.proposed(), o.nodeId()));
+            case Order.QueryWitness o ->
+                    out.getQueryWitnessBuilder()
+                            .setSubject(o.subject())
+                            .setAskedAt(o.askedAt())
+                            .setRevoke(o.revoke());
             case Order.TellGang o ->
                     out.setTellGang(
                             TellGang.newBuilder()
@@ -55,6 +68,19 @@ final class OrderWire {
                                     .setGraceMillis(o.graceMillis()));
         }
         return out.build();
+    }
+
+    /// A node never sees a witness's own key.
+    private static List<Witness> witnesses(List<Order.Witness> witnesses, int nodeId) {
+        return witnesses.stream()
+                .map(one ->
+                        WitnessContact.encode(one).toBuilder()
+                                .setContact(
+                                        WitnessContact.parse(one.contact())
+                                                .map(own -> own.forNode(nodeId).text())
+                                                .orElse(""))
+                                .build())
+                .toList();
     }
 
     private static StartWorker.Builder start(Order.StartWorker o) {

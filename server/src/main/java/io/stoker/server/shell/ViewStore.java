@@ -170,6 +170,7 @@ public final class ViewStore implements Views {
             case Event.NodeReturned e -> touchedNodes.add(e.nodeId());
             case Event.NodeSuspected e -> touchedNodes.add(e.nodeId());
             case Event.NodeCleared e -> touchedNodes.add(e.nodeId());
+            case Event.NodeLeaseChanged e -> touchedNodes.add(e.lease().nodeId());
             case Event.NodeLost e -> touchedNodes.add(e.nodeId());
             case Event.NodeDrained e -> touchedNodes.add(e.nodeId());
             case Event.NodeUndrained e -> touchedNodes.add(e.nodeId());

@@ -214,6 +214,7 @@ public final class SimulatedFleet implements Fleet {
         switch (order) {
             case Order.StartWorker start -> workers.start(index, node, start);
             case Order.StopWorker stop -> workers.stop(node, stop);
+            case Order.AssignWitnesses _, Order.QueryWitness _ -> {} // For real agents only.
             case Order.TellGang _ -> {} // Its workers share their work anyway.
             case Order.AskToSave _ -> {} // They save by rules, not by signals.
         }

@@ -1,0 +1,99 @@
+package io.stoker.agent.witness;
+
+import com.google.protobuf.InvalidProtocolBufferException;
+import io.stoker.agent.core.WitnessState;
+import io.stoker.model.NodeLease;
+import io.stoker.protocol.WitnessContact;
+import io.stoker.protocol.proto.WitnessFile;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/// Keeps a [WitnessState] in one file. The file is synced, because other nodes rely on this node's
+/// extensions also after it lost power.
+///
+/// @param bootId this boot of the machine; stored times mean nothing in another one
+public record WitnessStore(Path file, String bootId) {
+
+    /// {@return the stored state, or that of a first start}
+    public WitnessState load(long now) throws IOException {
+        WitnessFile stored;
+        try {
+            stored = WitnessFile.parseFrom(Files.readAllBytes(file));
+        } catch (NoSuchFileException first) {
+            return WitnessState.fresh("");
+        } catch (InvalidProtocolBufferException damaged) {
+            throw new IOException(
+                    file + " is damaged; delete it, and the leader assigns witnesses again",
+                    damaged);
+        }
+        boolean sameBoot = stored.getBootId().equals(bootId);
+        long longest = now + NodeLease.PLANNED_STOP_MILLIS;
+        List<WitnessState.Grant> grants =
+                stored.getGrantsList().stream()
+                        .map(m ->
+                                new WitnessState.Grant(
+                                        m.getNodeId(),
+                                        m.getSerial(),
+                                        sameBoot ? Math.min(m.getUntil(), longest) : longest))
+                        .toList();
+        return new WitnessState(
+                stored.getContact(),
+                stored.getNodeId(),
+                stored.getVersion(),
+                WitnessContact.decode(stored.getCurrentList()),
+                Optional.of(WitnessContact.decode(stored.getProposedList()))
+                        .filter(_ -> stored.getHasProposal()),
+                stored.getShortMillis(),
+                grants);
+    }
+
+    /// Replaces the file in one step.
+    public void save(WitnessState state) throws IOException {
+        WitnessFile.Builder out =
+                WitnessFile.newBuilder()
+                        .setBootId(bootId)
+                        .setContact(state.contact())
+                        .setNodeId(state.nodeId())
+                        .setVersion(state.version())
+                        .setHasProposal(state.proposed().isPresent())
+                        .setShortMillis(state.shortMillis());
+        state.current().forEach(one -> out.addCurrent(WitnessContact.encode(one)));
+        state.proposed()
+                .orElse(List.of())
+                .forEach(one -> out.addProposed(WitnessContact.encode(one)));
+        for (WitnessState.Grant grant : state.grants()) {
+            out.addGrantsBuilder()
+                    .setNodeId(grant.nodeId())
+                    .setSerial(grant.serial())
+                    .setUntil(grant.until());
+        }
+        Path next = file.resolveSibling(file.getFileName() + ".new");
+        Files.deleteIfExists(next);
+        try (FileChannel channel =
+                FileChannel.open(
+                        next,
+                        Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE),
+                        PosixFilePermissions.asFileAttribute(
+                                PosixFilePermissions.fromString("rw-------")))) {
+            ByteBuffer bytes = ByteBuffer.wrap(out.build().toByteArray());
+            while (bytes.hasRemaining()) {
+                channel.write(bytes);
+            }
+            channel.force(true);
+        }
+        Files.move(next, file, StandardCopyOption.ATOMIC_MOVE);
+        try (FileChannel folder = FileChannel.open(file.toAbsolutePath().getParent())) {
+            folder.force(true);
+        }
+    }
+}

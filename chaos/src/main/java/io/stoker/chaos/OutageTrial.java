@@ -1,0 +1,111 @@
+package io.stoker.chaos;
+
+import io.stoker.chaos.Happening.Kind;
+import io.stoker.model.Cause;
+import io.stoker.model.Draws;
+import io.stoker.model.JobImage;
+import io.stoker.model.JobSpec;
+import io.stoker.model.NodeState;
+import io.stoker.model.StateImage;
+import io.stoker.model.TimeRules;
+import io.stoker.model.Workload;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/// Every tenth trial: long jobs go through the outages that must not touch them, and at the end one
+/// node loses power and must be found in time.
+final class OutageTrial {
+
+    /// Maximum time from a node's death until its jobs are given away.
+    static final long DEAD_NODE_MILLIS = 10_000;
+
+    private static final int EVERY = 10;
+    private static final int OUTAGES = 6;
+    private static final int MAX_NODES = 10;
+    private static final int MAX_SPLIT_NODES = 8;
+    private static final long CALM_MILLIS = 45_000;
+    private static final long HOUR_MILLIS = 3_600_000;
+    private static final int AGENT_STOP_MILLIS = 890_000;
+
+    private OutageTrial() {}
+
+    static boolean is(long seed) {
+        return seed % EVERY == 0;
+    }
+
+    static JobSpec job(int number) {
+        return JobSpec.named("job" + number)
+                .withWorkload(new Workload.Exec(List.of("train")))
+                .withTime(new TimeRules(0, 0, 0, 24 * HOUR_MILLIS));
+    }
+
+    static Trial of(long seed) {
+        Draws draws = Draws.stream(seed, "outages");
+        int controllers = draws.happens(0.5) ? 1 : 3;
+        int nodes = 1 + draws.below(MAX_NODES);
+        int jobs = 3 * nodes;
+        List<Happening> steps = new ArrayList<>();
+        for (int job = 0; job < jobs; job++) {
+            steps.add(new Happening(10_000, Kind.SUBMIT, job, 0, 0));
+        }
+        long at = CALM_MILLIS;
+        for (int outage = 0; outage < OUTAGES; outage++) {
+            at += add(steps, draws, at, controllers, nodes) + CALM_MILLIS;
+        }
+        if (nodes > 1) {
+            steps.add(new Happening(at, Kind.POWER_CUT, draws.below(nodes), 0, CALM_MILLIS));
+        }
+        for (int job = 0; job < jobs; job++) {
+            steps.add(new Happening(at + CALM_MILLIS, Kind.CANCEL, job, 0, 0));
+        }
+        return new Trial(seed, controllers, nodes, steps);
+    }
+
+    /// {@return how long the outage lasts}
+    private static long add(
+            List<Happening> steps, Draws draws, long at, int controllers, int nodes) {
+        int node = draws.below(nodes);
+        long millis = draws.happens(0.05) ? HOUR_MILLIS : 10_000 + draws.below(100_000);
+        long stopMillis = draws.happens(0.1) ? AGENT_STOP_MILLIS : draws.below(60_000);
+        int kind = draws.below(6);
+        if (kind == 0 && nodes >= 3 && nodes <= MAX_SPLIT_NODES) {
+            // The controllers are left with one node; the majority of nodes has no leader.
+            int side = (1 << controllers) - 1 | 1 << (controllers + node);
+            steps.add(new Happening(at, Kind.SPLIT, 0, side, millis));
+            return millis;
+        }
+        if (kind == 1) {
+            steps.add(new Happening(at, Kind.AGENT_STOPPED, node, 0, stopMillis));
+            return stopMillis;
+        }
+        if (kind == 2) {
+            steps.add(new Happening(at, Kind.AGENT_KILLED, node, 0, 3_000));
+            return 3_000;
+        }
+        steps.add(new Happening(at, Kind.CONTROLLERS_AWAY, 0, draws.below(3), millis));
+        long during = draws.below((int) millis);
+        if (kind == 3) {
+            steps.add(new Happening(at + during, Kind.AGENT_STOPPED, node, 0, stopMillis));
+        } else if (kind == 4) {
+            steps.add(new Happening(at + during, Kind.AGENT_KILLED, node, 0, 2_000));
+        }
+        return Math.max(millis, during + stopMillis);
+    }
+
+    static void requireNoRestart(StateImage state) {
+        for (JobImage job : state.jobs()) {
+            if (job.attempts().stream()
+                    .anyMatch(one -> one.cause().equals(Optional.of(Cause.NODE)))) {
+                throw new Violation("outages: job %d was restarted".formatted(job.id()));
+            }
+        }
+    }
+
+    static void requireLost(StateImage state, int node) {
+        if (state.nodes().stream().noneMatch(one -> one.state() == NodeState.LOST)) {
+            throw new Violation(
+                    "outages: node %d is not lost 10 s after its death".formatted(node));
+        }
+    }
+}

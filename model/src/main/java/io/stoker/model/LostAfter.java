@@ -1,0 +1,37 @@
+package io.stoker.model;
+
+import java.util.TreeMap;
+
+/// How long a job keeps running on a node whose lease has expired, and is not started elsewhere.
+/// The value is stored as a label, so that controllers of every version store the job unchanged.
+public final class LostAfter {
+
+    /// The label; its value is in milliseconds.
+    public static final String LABEL = "stoker.io/lost-after-millis";
+
+    /// Maximum value: 30 days.
+    public static final long MAX_MILLIS = 30 * 86_400_000L;
+
+    private LostAfter() {}
+
+    /// {@return the job's value in milliseconds; 0 when it has none, or the label is no number}
+    public static long millis(JobSpec job) {
+        String text = job.labels().get(LABEL);
+        try {
+            return text == null ? 0 : Math.clamp(Long.parseLong(text), 0, MAX_MILLIS);
+        } catch (NumberFormatException noNumber) {
+            return 0;
+        }
+    }
+
+    /// {@return the job with this value}
+    public static JobSpec with(JobSpec job, long millis) {
+        if (millis < 0 || millis > MAX_MILLIS) {
+            throw new IllegalArgumentException(
+                    "lostAfter: expected 0 to 30 days, found %d ms".formatted(millis));
+        }
+        var labels = new TreeMap<>(job.labels());
+        labels.put(LABEL, Long.toString(millis));
+        return job.withLabels(labels);
+    }
+}
