@@ -1,0 +1,101 @@
+#!/bin/bash
+# Real processes with default settings: jobs keep their processes through outages of the controller and the agents.
+# OUTAGES (default 6) is their number, LONGEST (default 12) the seconds that the first one lasts.
+# needs: jq jq
+set -euo pipefail
+cd "$(dirname "${BASH_SOURCE[0]}")/.."
+command -v jq >/dev/null || { echo "skipped: no jq"; exit 77; }
+stoker=${STOKER:-$PWD/stoker} bare_path=$PATH outages=${OUTAGES:-6} seconds=${LONGEST:-12}
+unset STOKER_LEASE
+work=$(mktemp -d)
+# shellcheck source=system/package/cluster.sh
+. system/package/cluster.sh
+
+clean_up() {
+  touch "$work/stop"
+  kill -CONT "${pids[@]}" 2>/dev/null || true
+  kill "${pids[@]}" 2>/dev/null || true
+  wait
+  rm -rf "$work"
+}
+trap clean_up EXIT
+
+# Each start of the job adds "PID NODE" to the file NAME; it ends once NAME.end or `stop` exists.
+submit() {
+  cat >"$work/$1.yaml" <<YAML
+name: $1
+gpus: ${2:-0}
+run: echo \$\$ \$STOKER_NODE >>$work/$1; while [ -d $work ] && [ ! -e $work/stop ] && [ ! -e $work/$1.end ]; do sleep 0.2; done
+${3:-}
+YAML
+  job=$(cli submit "$work/$1.yaml" --parsable)
+  await "the start of job $1" job_is "$job" "RUNNING 1"
+  await "the process of job $1" test -s "$work/$1"
+}
+
+first_pid() { cut -d' ' -f1 "$work/$1" | head -1; }
+runs() { [[ $(cut -d' ' -f3 "/proc/$(first_pid "$1")/stat" 2>/dev/null) = [RSD] ]]; }
+gone() { ! runs "$1"; }
+starts() { [[ $(wc -l <"$work/$1") = "$2" ]]; }
+crash() { kill -KILL "${pids[$1]}"; wait "${pids[$1]}" 2>/dev/null || true; }
+
+# A node that reconnects logs it; only then is the next outage a separate one.
+registrations() { grep -c 'registered as node' "$cluster/$1.out" || true; }
+registered_since() { (($(registrations "$1") > $2)); }
+
+outage() {
+  local before1 before2
+  before1=$(registrations n1) before2=$(registrations n2)
+  case $1 in
+    0) crash controller; sleep "$2"; start_controller ;;
+    1) kill -STOP "${pids[controller]}"; sleep "$2"; kill -CONT "${pids[controller]}" ;;
+    2) stop n1; sleep "$2"; start_agent n1; before1=0 before2=-1 ;;
+    3) crash n2; start_agent n2; before1=-1 before2=0 ;;
+    4) stop controller; stop n2; sleep "$2"; start_agent n2; start_controller; before2=0 ;;
+    5) stop controller; stop n1; stop n2; sleep "$2"; start_controller; start_agent n1; start_agent n2; before1=0 before2=0 ;;
+  esac
+  await "agent n1" registered_since n1 "$before1"
+  await "agent n2" registered_since n2 "$before2"
+  await_both_nodes
+  sleep 3
+}
+
+kinds=("controller killed" "controller frozen" "agent stopped" "agent killed and restarted"
+  "controller and one agent stopped" "everything stopped")
+new_cluster outages
+start_controller
+start_agent n1
+start_agent n2
+await_both_nodes
+submit first 1
+submit second 1
+for ((done = 0; done < outages; done++)); do
+  outage $((done % 6)) "$seconds"
+  for name in first second; do
+    if gone $name || ! starts $name 1; then fail "job $name lost its process: ${kinds[done % 6]}"; fi
+  done
+  if ! job_is 1 "RUNNING 1" || ! job_is 2 "RUNNING 1"; then fail "a job was restarted: ${kinds[done % 6]}"; fi
+  echo "ok: ${kinds[done % 6]} ($seconds s)"
+  seconds=12
+done
+
+submit finishes 0 "time: {limit: 15s}" && finishes=$job
+submit overruns 0 "time: {limit: 15s}" && overruns=$job
+crash controller
+touch "$work/finishes.end"
+await "the time limit without a controller" gone overruns
+start_controller
+await "the exit during the outage" job_is "$finishes" "COMPLETED 1"
+await "the timeout during the outage" job_is "$overruns" "TIMED_OUT 1"
+echo "ok: an exit and a time limit during an outage"
+
+touch "$work/second.end"
+await "a free GPU" job_is 2 "COMPLETED 1"
+await_both_nodes
+sleep 3
+node=$(cut -d' ' -f2 "$work/first")
+frozen_at=$(date +%s%3N)
+kill -STOP "${pids[$node]}"
+await "the job on the other node" starts first 2
+gone first || fail "the job runs twice"
+echo "ok: the job of a frozen node runs elsewhere after $(($(date +%s%3N) - frozen_at)) ms"
