@@ -10,7 +10,7 @@ rounds=${1:-20} queued=${2:-1000} running=${3:-30} limit=${4:-5}
 command -v jq >/dev/null && command -v curl >/dev/null || { echo "kill9: needs jq and curl" >&2; exit 2; }
 
 folder=$(mktemp -d "${TMPDIR:-/tmp}/stoker-kill9.XXXXXX")
-free_port() { local p; while p=$((20000 + RANDOM % 20000)); do (exec 3<>/dev/tcp/127.0.0.1/$p) 2>/dev/null || { echo $p; return; }; done; }
+free_port() { local p; while p=$((20000 + RANDOM % 10000)); do (exec 3<>/dev/tcp/127.0.0.1/$p) 2>/dev/null || { echo $p; return; }; done; }
 http=$(free_port) raft=$(free_port) agents=$(free_port)
 url="http://127.0.0.1:$http"
 ./stoker version --client >/dev/null || exit 2   # builds when needed

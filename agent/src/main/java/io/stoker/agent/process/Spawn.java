@@ -22,7 +22,7 @@ import java.util.concurrent.CompletableFuture;
 final class Spawn {
 
     // From spawn.h and fcntl.h, as they are on x86-64 and AArch64.
-    private static final short SET_SESSION_AND_MASK = 0x80 | 0x08;
+    private static final short SET_SESSION_MASK_AND_DEFAULTS = 0x80 | 0x08 | 0x04;
     private static final int APPEND_OR_CREATE = 0x1 | 0x40 | 0x400;
     private static final int FOR_ALL_BUT_UMASK = 0666;
 
@@ -40,6 +40,8 @@ final class Spawn {
     private final MethodHandle endActions = function(ACTIONS + "destroy", ADDRESS);
     private final MethodHandle beginAttributes = function("posix_spawnattr_init", ADDRESS);
     private final MethodHandle setFlags = function("posix_spawnattr_setflags", ADDRESS, JAVA_SHORT);
+    private final MethodHandle setDefaults =
+            function("posix_spawnattr_setsigdefault", ADDRESS, ADDRESS);
     private final MethodHandle spawn =
             function("posix_spawn", ADDRESS, ADDRESS, ADDRESS, ADDRESS, ADDRESS, ADDRESS);
     private final MethodHandle reap = function("waitpid", JAVA_INT, ADDRESS, JAVA_INT);
@@ -106,6 +108,8 @@ final class Spawn {
         MemorySegment actions = arena.allocate(STRUCTURE_BYTES, Long.BYTES);
         MemorySegment attributes = arena.allocate(STRUCTURE_BYTES, Long.BYTES);
         MemorySegment pid = arena.allocate(JAVA_INT);
+        // An agent started with nohup or & ignores HUP or INT; its workers must still get them.
+        MemorySegment allSignals = arena.allocate(STRUCTURE_BYTES, Long.BYTES).fill((byte) -1);
         boolean started =
                 (int) beginActions.invokeExact(actions) == 0
                         && (int) open.invokeExact(actions, 0, arena.allocateFrom("/dev/null"), 0, 0)
@@ -125,7 +129,9 @@ final class Spawn {
                                                 actions, arena.allocateFrom(directory.toString()))
                                 == 0
                         && (int) beginAttributes.invokeExact(attributes) == 0
-                        && (int) setFlags.invokeExact(attributes, SET_SESSION_AND_MASK) == 0
+                        && (int) setFlags.invokeExact(attributes, SET_SESSION_MASK_AND_DEFAULTS)
+                                == 0
+                        && (int) setDefaults.invokeExact(attributes, allSignals) == 0
                         && (int)
                                         spawn.invokeExact(
                                                 pid,

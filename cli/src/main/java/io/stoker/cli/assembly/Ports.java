@@ -1,6 +1,7 @@
 package io.stoker.cli.assembly;
 
 import io.stoker.cli.config.Address;
+import io.stoker.protocol.net.FreePorts;
 import java.io.IOException;
 import java.net.ServerSocket;
 
@@ -12,6 +13,10 @@ final class Ports {
     static Address chosen(Address address) throws IOException {
         if (address.port() != 0) {
             return address;
+        }
+        if (address.loopback()) {
+            // The kernel may give an ephemeral port to a connection before the server binds it.
+            return new Address(address.host(), FreePorts.next());
         }
         try (ServerSocket socket = new ServerSocket()) {
             socket.bind(address.socketAddress());

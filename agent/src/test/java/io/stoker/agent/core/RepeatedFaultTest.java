@@ -1,0 +1,41 @@
+package io.stoker.agent.core;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.stoker.agent.core.AgentAction.Message;
+import io.stoker.model.FeatureLevel;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class RepeatedFaultTest {
+    private final AgentCore core = new AgentCore(AgentCore.Settings.DEFAULT, 0, Predecessor.NONE);
+
+    private List<Message.GpuFault> faults(long now, AgentInput input) {
+        return core.step(now, input).stream()
+                .filter(action -> action instanceof AgentAction.Say(Message.GpuFault _))
+                .map(action -> (Message.GpuFault) ((AgentAction.Say) action).message())
+                .toList();
+    }
+
+    private List<Message.GpuFault> failThenRegister(int featureLevel) {
+        core.step(0, new AgentInput.Begin());
+        assertThat(faults(1, new AgentInput.GpuFailed(2, "Xid 79"))).isEmpty();
+        return faults(2, new AgentInput.Registered(1, 0, 1_000, "c", List.of(), featureLevel));
+    }
+
+    @Test
+    void repeatsAFaultFromAnOutageUntilItIsAcknowledged() {
+        List<Message.GpuFault> first = failThenRegister(FeatureLevel.WITNESSES);
+
+        assertThat(first).extracting(Message.GpuFault::message).containsExactly("Xid 79");
+        assertThat(faults(4_000, new AgentInput.Tick())).isEqualTo(first);
+        core.step(4_001, new AgentInput.ReportSeen(first.getFirst().report()));
+        assertThat(faults(9_000, new AgentInput.Tick())).isEmpty();
+    }
+
+    @Test
+    void sendsItOnceToAControllerThatDoesNotAcknowledgeFaults() {
+        assertThat(failThenRegister(0)).hasSize(1);
+        assertThat(faults(4_000, new AgentInput.Tick())).isEmpty();
+    }
+}
