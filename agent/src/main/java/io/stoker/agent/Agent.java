@@ -487,6 +487,9 @@ public final class Agent implements AutoCloseable {
             tell(new AgentInput.StopOrdered(key, Cause.CANCELLED, graceMillis));
         }
         await(running::isEmpty, graceMillis + 2_000);
+        if (!lease.state().current().isEmpty()) {
+            prepareStop(false); // Other nodes may need this one's extensions.
+        }
         close();
     }
 

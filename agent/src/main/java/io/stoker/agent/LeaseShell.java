@@ -28,7 +28,7 @@ final class LeaseShell implements AutoCloseable {
     private final Path data;
     private final WitnessStore store;
     private final WitnessSocket socket;
-    private WitnessState state;
+    private volatile WitnessState state;
     private boolean stateUnsaved;
     private boolean guardOutdated;
     private boolean oldLeaseIsForgotten;

@@ -26,7 +26,7 @@ final class RandomCommands extends RandomCluster {
 
     private Command command() {
         long at = number();
-        return switch (draws.below(47)) {
+        return switch (draws.below(51)) {
             case 0 -> new Command.SubmitJob(at, job(), maybe(this::key));
             case 1 -> new Command.CancelJob(at, number(), text(0, 9), text(0, 30));
             case 2 -> new Command.HoldJob(at, number(), text(0, 9));
@@ -86,6 +86,11 @@ final class RandomCommands extends RandomCluster {
             case 44 -> new Command.RevokeToken(at, text(0, 20), text(0, 9));
             case 45 -> new Command.SetSigningKey(at, signingKey());
             case 46 -> new Command.RaiseFeatureLevel(at, whole());
+            case 47 ->
+                    new Command.SetWitnesses(
+                            at, whole(), number(), text(0, 70), list(7, this::whole));
+            case 48 -> new Command.AnnounceStop(at, whole(), text(0, 20), number());
+            case 49 -> new Command.LoseWorkers(at, whole(), text(0, 20), number());
             default -> new Command.SetGenerator(at, generator(), text(0, 9));
         };
     }

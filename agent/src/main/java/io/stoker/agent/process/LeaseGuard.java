@@ -202,7 +202,7 @@ public final class LeaseGuard {
         return text.toString();
     }
 
-    private static String script() throws IOException {
+    static String script() throws IOException {
         try (InputStream in =
                 Objects.requireNonNull(LeaseGuard.class.getResourceAsStream("guard.sh"))) {
             return new String(in.readAllBytes(), StandardCharsets.UTF_8);

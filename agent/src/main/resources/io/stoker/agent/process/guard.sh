@@ -52,7 +52,7 @@ while sleep "$pause"; do
   # A directory that was deleted or replaced leaves the last known times in force.
   [ -n "$end" ] || exit 0
   read -r up _ </proc/uptime
-  up=${up%.*}${up#*.} pause=0.5 spare='' due=''
+  up=${up%.*}${up#*.} pause=0.5 spare='' outlive='' due=''
   # shellcheck disable=SC2086 # The fields are meant to be split.
   set -- $end $limits
   # The agent is about to end them. Should it die first, half a second is too long.
@@ -74,10 +74,11 @@ while sleep "$pause"; do
       echo killed >"$dir/timed-out"
       due="$due $1"
     fi
-    [ "$up" -lt "$2" ] && spare="$spare $1"
+    [ "$up" -lt "$2" ] && outlive="$outlive $1"
     shift 4
   done
-  for one in $due; do (spare='' && kill_workers "$one/"); done
+  for worker in $due; do kill_workers "$worker/"; done
+  spare=$outlive
   if [ "$up" -ge "$end" ]; then
     kill_workers ''
     [ -n "$spare" ] || exit 0

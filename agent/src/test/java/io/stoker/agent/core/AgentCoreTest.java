@@ -3,6 +3,7 @@ package io.stoker.agent.core;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.stoker.agent.core.AgentAction.Message;
+import io.stoker.agent.core.AgentAction.Message.Hello;
 import io.stoker.agent.core.AgentAction.Stage;
 import io.stoker.model.Allocation;
 import io.stoker.model.Cause;
@@ -102,7 +103,7 @@ class AgentCoreTest {
         List<AgentAction> third = at(wakeAt, new AgentInput.Tick());
 
         assertThat(first).startsWith(new AgentAction.OpenStream("controller"));
-        assertThat(said(first)).containsExactly(new Message.Hello(List.of(), 1, List.of()));
+        assertThat(said(first)).containsExactly(new Hello(List.of(), 1, List.of()));
         assertThat(said(second)).containsExactly(new Message.Heartbeat(1));
         assertThat(wakeAt).isEqualTo(1_500);
         assertThat(said(third)).containsExactly(new Message.Heartbeat(2));
@@ -175,8 +176,7 @@ class AgentCoreTest {
         List<AgentAction> hello = at(core.wakeAt(), new AgentInput.Tick());
         List<AgentAction> registered = step(new AgentInput.Registered(1, LEASE, 1_000));
 
-        assertThat(said(hello))
-                .containsExactly(new Message.Hello(List.of(WORKER), 2, List.of(WORKER)));
+        assertThat(said(hello)).containsExactly(new Hello(List.of(WORKER), 2, List.of(WORKER)));
         assertThat(said(registered)).contains(new Message.Exited(WORKER, WorkerExit.SUCCESS, 2));
     }
 
@@ -542,7 +542,7 @@ class AgentCoreTest {
                         new AgentInput.StartOrdered(
                                 order(new WorkerKey(7, 2, 0), JobSpec.named("job"))));
 
-        assertThat(said(hello)).containsExactly(new Message.Hello(List.of(WORKER), 50, List.of()));
+        assertThat(said(hello)).containsExactly(new Hello(List.of(WORKER), 50, List.of()));
         assertThat(said(registered)).contains(new Message.Started(WORKER, 99, 50));
         assertThat(said(older)).isEmpty();
         assertThat(told(step(new AgentInput.StopOrdered(WORKER, Cause.PREEMPTED, 60_000))))
