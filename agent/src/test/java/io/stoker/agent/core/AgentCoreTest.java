@@ -568,8 +568,7 @@ class AgentCoreTest {
                     at(now + 137, new AgentInput.StopOrdered(key, Cause.CANCELLED, 400))
                             .toString());
             trace.add(at(core.wakeAt(), new AgentInput.Tick()).toString());
-            trace.add(
-                    step(new AgentInput.WorkerDown(key, WorkerExit.ofCode((int) job))).toString());
+            trace.add("" + step(new AgentInput.WorkerDown(key, WorkerExit.ofCode((int) job))));
         }
         return trace;
     }
