@@ -126,6 +126,9 @@ final class LeaseLoop implements Loop {
         heard(now, nodeId);
         contact.heartbeat(now, nodeId);
         NodeLease lease = state.leases.get(nodeId);
+        if (lease != null) {
+            heardAt[nodeId] = now; // It is back, so a new leader's grace for it is over.
+        }
         if (lease != null && lease.stopMillis() > 0) {
             if (lease.stoppedIn().equals(node.incarnation)) {
                 return; // The heartbeat was sent before the stop was announced.

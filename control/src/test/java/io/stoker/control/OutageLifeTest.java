@@ -71,6 +71,19 @@ class OutageLifeTest {
     }
 
     @Test
+    void aNodeThatDiesSoonAfterARestartOfTheControllerIsLostInTime() {
+        run(JOB);
+        witnesses(1);
+        t = new Theatre(StateRestorer.restore(t.state().image()), t.now);
+        t.step(new Input.Heartbeat(node));
+
+        t.pass(9_000);
+        answer(1, -60_000);
+
+        assertThat(state()).isEqualTo(NodeState.LOST);
+    }
+
+    @Test
     void keepsTheJobsOfALoneNodeUntilItIsIdle() {
         long job = run(JOB);
         witnesses();
