@@ -19,9 +19,6 @@ final class Faults {
 
     private static final long SAVE_MILLIS = 3_000;
 
-    /// Longer than an agent takes to stop.
-    private static final long STOP_MILLIS = 3_500;
-
     private final World world;
     private final People people;
     private final Timeline time;
@@ -95,10 +92,7 @@ final class Faults {
                             world.node(who).startAgent();
                         });
             }
-            case AGENT_STOPPED -> {
-                world.node(who).stopAgent();
-                time.after(STOP_MILLIS + millis, () -> world.node(who).startAgent());
-            }
+            case AGENT_STOPPED -> world.node(who).stopAgent(millis);
             case CONTROLLERS_AWAY -> {
                 Kind kind =
                         List.of(Kind.CONTROLLER_KILLED, Kind.CONTROLLER_FROZEN, Kind.CUT_OFF)

@@ -162,15 +162,15 @@ final class Node implements NodeAgent.Dial {
         peers = all;
     }
 
-    /// The agent gets TERM, as `Agent.prepareStop` handles it.
-    void stopAgent() {
+    /// The agent gets TERM, as `Agent.prepareStop` handles it, and starts again later.
+    void stopAgent(long awayMillis) {
         agent.ifPresent(old -> {
             old.tell(new AgentInput.PrepareStop());
-            exitWhenReady(old, PREPARE_STOP_MILLIS);
+            exitWhenReady(old, PREPARE_STOP_MILLIS, awayMillis);
         });
     }
 
-    private void exitWhenReady(NodeAgent old, long leftMillis) {
+    private void exitWhenReady(NodeAgent old, long leftMillis, long awayMillis) {
         boolean ready = old.readyToStop() || leftMillis <= 0;
         old.program.after(
                 LINGER_MILLIS,
@@ -178,8 +178,9 @@ final class Node implements NodeAgent.Dial {
                     if (ready) {
                         guardedUntil = old.leaseEndsAt() - EARLY_MILLIS;
                         killAgent();
+                        time.after(awayMillis, this::startAgent);
                     } else {
-                        exitWhenReady(old, leftMillis - LINGER_MILLIS);
+                        exitWhenReady(old, leftMillis - LINGER_MILLIS, awayMillis);
                     }
                 });
     }
