@@ -1,4 +1,5 @@
-# Settings of stoker-agent.service. Restart it after a change; running jobs are not affected.
+# Settings of stoker-agent.service. Restart it after a change. Running jobs go on, unless the node's GPUs, name,
+# labels, rack, address or lease change: then the agent stops its workers.
 # `stoker config view --origin --config FILE` lists every setting.
 
 # This node's key, and the logs, outputs and checkpoints of its jobs.
