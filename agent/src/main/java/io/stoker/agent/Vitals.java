@@ -3,9 +3,7 @@ package io.stoker.agent;
 import io.stoker.agent.gpu.GpuReading;
 import io.stoker.agent.gpu.Gpus;
 import io.stoker.agent.gpu.XidMeaning;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -44,25 +42,17 @@ final class Vitals implements AutoCloseable {
         Wire.Vitals before = last;
         List<GpuReading> readings = gpus.read();
         last = new Wire.Vitals(readings, host.usage());
+        for (Gpus.XidEvent event : gpus.drainXids()) {
+            XidMeaning.failure(event.xid())
+                    .ifPresent(
+                            text -> hearer.failed(event.gpu(), "Xid " + event.xid() + ": " + text));
+        }
         for (int i = 0; i < readings.size() && i < before.gpus().size(); i++) {
-            for (String failure : failures(before.gpus().get(i), readings.get(i))) {
-                hearer.failed(i, failure);
+            long errors = readings.get(i).eccUncorrected() - before.gpus().get(i).eccUncorrected();
+            if (errors > 0) {
+                hearer.failed(i, errors + " uncorrectable memory errors");
             }
         }
-    }
-
-    static List<String> failures(GpuReading before, GpuReading now) {
-        List<String> failures = new ArrayList<>();
-        if (now.xid() != before.xid()) {
-            Optional<String> meaning = XidMeaning.failure(now.xid());
-            meaning.ifPresent(text -> failures.add("Xid " + now.xid() + ": " + text));
-        }
-        if (now.eccUncorrected() > before.eccUncorrected()) {
-            failures.add(
-                    "%d uncorrectable memory errors"
-                            .formatted(now.eccUncorrected() - before.eccUncorrected()));
-        }
-        return failures;
     }
 
     @Override

@@ -19,6 +19,16 @@ public interface Gpus extends AutoCloseable {
     /// {@return what they measure now, in index order}
     List<GpuReading> read();
 
+    /// An error event of the driver.
+    ///
+    /// @param gpu the GPU's index
+    record XidEvent(int gpu, long xid) {}
+
+    /// {@return the events that [#read] collected since the last call, oldest first}
+    default List<XidEvent> drainXids() {
+        return List.of();
+    }
+
     @Override
     void close();
 

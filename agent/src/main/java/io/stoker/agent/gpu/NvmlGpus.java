@@ -7,8 +7,10 @@ import io.stoker.model.MigDevice;
 import io.stoker.model.MigProfile;
 import java.lang.foreign.MemorySegment;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /// Real GPUs, through NVIDIA's management library.
 public final class NvmlGpus implements Gpus {
@@ -19,6 +21,7 @@ public final class NvmlGpus implements Gpus {
     private final List<GpuSpec> specs;
     private final Optional<MemorySegment> events;
     private final long[] xids;
+    private final Set<XidEvent> undrained = new LinkedHashSet<>();
 
     private NvmlGpus(Nvml nvml, List<Nvml.Device> devices) {
         this.nvml = nvml;
@@ -93,6 +96,14 @@ public final class NvmlGpus implements Gpus {
         return readings;
     }
 
+    /// Repeats of one Xid on one GPU since the last call are one event.
+    @Override
+    public List<XidEvent> drainXids() {
+        List<XidEvent> drained = List.copyOf(undrained);
+        undrained.clear();
+        return drained;
+    }
+
     private void collectXids() {
         for (int n = 0; n < MOST_EVENTS_AT_ONCE && events.isPresent(); n++) {
             Optional<Nvml.XidSeen> seen = nvml.nextXid(events.get());
@@ -102,6 +113,7 @@ public final class NvmlGpus implements Gpus {
             for (int i = 0; i < xids.length; i++) {
                 if (devices.get(i).handle().address() == seen.get().device().address()) {
                     xids[i] = seen.get().xid();
+                    undrained.add(new XidEvent(i, xids[i]));
                 }
             }
         }
