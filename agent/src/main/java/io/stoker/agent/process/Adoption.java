@@ -7,6 +7,7 @@ import io.stoker.model.Cause;
 import io.stoker.model.WorkerExit;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
@@ -50,7 +51,9 @@ record Adoption(Path workers, Cgroups cgroups, Leftovers leftovers, String bootI
             return new Fate.Alive(found);
         }
         WorkerExit exit = Ends.of(directory, spec.get(), cell, Optional.empty());
-        leftovers.sweep(found);
+        if (!leftovers.sweep(found, List.of()).isEmpty()) {
+            return new Fate.Alive(found); // Its GPUs are in use until the last process is gone.
+        }
         leftovers.remove(cell);
         return new Fate.Ended(exit);
     }

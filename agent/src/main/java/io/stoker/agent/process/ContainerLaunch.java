@@ -9,6 +9,7 @@ import io.stoker.agent.gpu.DriverFiles;
 import io.stoker.model.Order;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -33,6 +34,17 @@ record ContainerLaunch(Engine engine, Path images, String searchPath) {
 
     private static final List<Path> NAMES_OF_HOSTS =
             List.of(Path.of("/etc/hosts"), Path.of("/etc/resolv.conf"), Path.of("/etc/hostname"));
+
+    /// A container ends with its first process. During a stop this one waits for the others: in the
+    /// container's process namespace, `kill -0 -1` succeeds while any of them exists.
+    private static final String INIT =
+            """
+            stopped=$1; shift
+            trap : TERM
+            (exec "$@"); code=$?
+            while [ -e "$stopped" ] && kill -0 -1; do sleep 0.05 || sleep 1; done 2>/dev/null
+            exit "$code"
+            """;
 
     /// {@return the image that a job asks for}
     Image image(Order.StartWorker order, boolean asAnotherUser)
@@ -89,12 +101,18 @@ record ContainerLaunch(Engine engine, Path images, String searchPath) {
         adapt(order, image, variables, directory, devices.size());
         // The engine would make and enter it as root.
         boolean entersItself = user.isPresent() && !work.equals(directory.work());
+        List<String> command = new ArrayList<>();
+        if (Files.exists(image.root().resolve("bin/sh"), LinkOption.NOFOLLOW_LINKS)) {
+            String stopFile = directory.stopFile().toString();
+            command.addAll(List.of("/bin/sh", "-c", INIT, "stoker-init", stopFile));
+        }
+        command.addAll(entersItself ? Handover.command(work, argv) : argv);
         return of(directory)
                 .prepare(
                         engine,
                         image,
                         new Container.Inside(
-                                entersItself ? Handover.command(work, argv) : argv,
+                                command,
                                 variables,
                                 entersItself ? directory.work() : work,
                                 mounts,

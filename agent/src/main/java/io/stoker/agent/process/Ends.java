@@ -44,7 +44,7 @@ final class Ends {
         if (filledDisk.isPresent()) {
             return new WorkerExit(128 + Signals.KILL, Cause.USER_ERROR, filledDisk.get());
         }
-        Optional<Integer> code = directory.exitCode().or(() -> status);
+        Optional<Integer> code = directory.programCode().or(() -> status);
         if (code.isPresent()) {
             boolean killedInContainer =
                     code.get() == 128 + Signals.KILL

@@ -3,6 +3,8 @@ package io.stoker.agent.process;
 import io.stoker.agent.cgroup.Cell;
 import io.stoker.agent.container.Engine;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -22,34 +24,27 @@ final class Leftovers {
         this.timer = timer;
     }
 
-    /// Ends what a worker left behind when its shim could not do so itself.
-    void sweep(LiveWorker worker) {
+    /// Kills what is left of a worker whose shim has ended.
+    ///
+    /// @param seen processes that were found earlier; a dying one has no environment any more
+    /// @return the processes that were still alive, and may hold a GPU
+    List<ProcessStat> sweep(LiveWorker worker, Collection<ProcessStat> seen) {
         worker.cell().stopForks();
-        long group = worker.shim().pid();
-        if (worker.directory().exitCode().isEmpty()) {
-            List<ProcessStat> members = ProcessStat.ofGroup(group);
-            boolean another =
-                    members.stream()
-                            .anyMatch(member ->
-                                    member.pid() == group
-                                            && member.startTicks() != worker.shim().startTicks());
-            if (!members.isEmpty() && !another) {
-                signals.toGroup(group, Signals.KILL);
-            }
+        // The usual end needs no scan of /proc.
+        if (seen.isEmpty()
+                && !worker.cell().directories().isEmpty()
+                && worker.cell().members().isEmpty()
+                && !Files.isDirectory(worker.directory().container())) {
+            return List.of();
         }
-        worker.steps().forEach(step -> signals.toGroup(step.pid(), Signals.KILL));
-        worker.cell().members().forEach(pid -> signals.toProcess(pid, Signals.KILL));
+        List<ProcessStat> left = WorkerProcesses.withOrphans(worker, ProcessStat.all(), seen).all();
+        left.forEach(process -> signals.toProcess(process.pid(), Signals.KILL));
         try {
             ContainerLaunch.of(worker.directory()).sweep(engine);
         } catch (IOException noEngine) {
             // Its empty groups stay; they hold nothing.
         }
-        if (worker.directory().stopped().isPresent()) {
-            // Ranks in sessions of their own outlive a launcher that did not have the time to end
-            // them.
-            WorkerProcesses.marked(worker)
-                    .forEach(process -> signals.toProcess(process.pid(), Signals.KILL));
-        }
+        return left;
     }
 
     /// Removes a worker's control groups as soon as its last process is gone.

@@ -44,12 +44,14 @@ record ProcessStat(long pid, long parent, char state, long group, long startTick
         if (rest.length < 20) {
             return Optional.empty();
         }
+        // The main thread can end before the others, which keep the process's devices open.
+        boolean threadsLeft = rest[0].equals("Z") && !rest[17].matches("[01]");
         try {
             return Optional.of(
                     new ProcessStat(
                             Long.parseLong(line.substring(0, open).strip()),
                             Long.parseLong(rest[1]),
-                            rest[0].charAt(0),
+                            threadsLeft ? 'D' : rest[0].charAt(0),
                             Long.parseLong(rest[2]),
                             Long.parseLong(rest[19])));
         } catch (NumberFormatException notAStatLine) {
@@ -140,6 +142,16 @@ record ProcessStat(long pid, long parent, char state, long group, long startTick
             return words.length() <= 120 ? words : words.substring(0, 120) + "...";
         } catch (IOException gone) {
             return "";
+        }
+    }
+
+    /// {@return a process's arguments, the program first; none when it is gone}
+    static List<String> arguments(long pid) {
+        try {
+            byte[] bytes = Files.readAllBytes(PROC.resolve(Long.toString(pid)).resolve("cmdline"));
+            return List.of(new String(bytes, StandardCharsets.UTF_8).split("\0"));
+        } catch (IOException gone) {
+            return List.of();
         }
     }
 

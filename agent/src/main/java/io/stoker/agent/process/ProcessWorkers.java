@@ -14,16 +14,21 @@ import io.stoker.model.WorkerExit;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -38,6 +43,8 @@ public final class ProcessWorkers implements AutoCloseable {
 
     private static final long ADOPTED_POLL_MILLIS = 100;
     private static final long LIFE_POLL_MILLIS = 500;
+    private static final long STOP_POLL_MILLIS = 50;
+    private static final long MAX_SWEEP_PAUSE_MILLIS = 1_000;
 
     /// What an agent finds of a worker that one before it started.
     public sealed interface Found {
@@ -67,6 +74,11 @@ public final class ProcessWorkers implements AutoCloseable {
 
     /// Apart from the launchers: an end frees GPUs, and must not wait behind a thousand starts.
     private final ExecutorService finishers;
+
+    /// Not the shared timer: reading the environment of a stuck process can block.
+    private final ScheduledExecutorService stopPoller =
+            Executors.newSingleThreadScheduledExecutor(
+                    Thread.ofPlatform().daemon().name("stoker-stops").factory());
 
     /// @param timer runs short tasks at a time
     public ProcessWorkers(
@@ -98,8 +110,7 @@ public final class ProcessWorkers implements AutoCloseable {
         this.adoption = new Adoption(directories.workers(), cgroups, leftovers, bootId);
         this.stops = new StopSignals(signals);
         this.disk = new DiskWatch(directories.workers(), stops);
-        this.steps =
-                new StepProcesses(key -> Optional.ofNullable(live.get(key)), signals, enclosure);
+        this.steps = new StepProcesses(key -> Optional.ofNullable(live.get(key)), stops, enclosure);
         this.listener = listener;
         this.launchers = pool("stoker-launch-");
         this.finishers = pool("stoker-finish-");
@@ -110,6 +121,28 @@ public final class ProcessWorkers implements AutoCloseable {
                 TimeUnit.MILLISECONDS);
         timer.scheduleWithFixedDelay(
                 this::lookForLife, LIFE_POLL_MILLIS, LIFE_POLL_MILLIS, TimeUnit.MILLISECONDS);
+        pollStopsEvery(STOP_POLL_MILLIS, stops::stopping);
+        pollStopsEvery(LIFE_POLL_MILLIS, worker -> !stops.stopping(worker));
+    }
+
+    private void pollStopsEvery(long millis, Predicate<LiveWorker> selected) {
+        Runnable poll =
+                () -> {
+                    List<ProcessStat> listing = new ArrayList<>();
+                    Supplier<List<ProcessStat>> all =
+                            () -> {
+                                if (listing.isEmpty()) {
+                                    listing.addAll(ProcessStat.all());
+                                }
+                                return listing;
+                            };
+                    live.forEach((key, worker) -> {
+                        if (selected.test(worker)) {
+                            attempt(key, () -> stops.poll(worker, all));
+                        }
+                    });
+                };
+        stopPoller.scheduleWithFixedDelay(poll, millis, millis, TimeUnit.MILLISECONDS);
     }
 
     private static ExecutorService pool(String name) {
@@ -201,6 +234,7 @@ public final class ProcessWorkers implements AutoCloseable {
     public Found adopt(WorkerKey key) throws IOException {
         return switch (adoption.look(key)) {
             case Adoption.Fate.Alive(LiveWorker found) -> {
+                stops.resume(found);
                 enter(key, found);
                 adopted.put(key, found);
                 yield new Found.Alive(
@@ -290,8 +324,38 @@ public final class ProcessWorkers implements AutoCloseable {
     private void finish(WorkerKey key, LiveWorker worker) {
         Optional<Integer> status = worker.child().map(child -> child.code().join());
         WorkerExit exit = Ends.of(worker.directory(), worker.spec(), worker.cell(), status);
-        attempt(key, () -> leftovers.sweep(worker));
+        sweep(key, worker, exit, stops.forget(worker), 1);
+    }
+
+    /// Reports the exit, which frees the worker's GPUs, only after its last process has gone.
+    private void sweep(
+            WorkerKey key,
+            LiveWorker worker,
+            WorkerExit exit,
+            Collection<ProcessStat> seen,
+            long pauseMillis) {
+        List<ProcessStat> left = new ArrayList<>();
+        attempt(key, () -> left.addAll(leftovers.sweep(worker, seen)));
+        if (left.isEmpty()) {
+            release(key, worker, exit);
+            return;
+        }
+        long next = Math.min(MAX_SWEEP_PAUSE_MILLIS, 2 * pauseMillis);
+        if (next == MAX_SWEEP_PAUSE_MILLIS && pauseMillis < next) {
+            LOG.warn(
+                    "{}: process {} is still alive after KILL; the GPUs stay allocated until it ends",
+                    key,
+                    left.getFirst().pid());
+        }
+        stopPoller.schedule(
+                () -> finishers.execute(() -> sweep(key, worker, exit, left, next)),
+                pauseMillis,
+                TimeUnit.MILLISECONDS);
+    }
+
+    private void release(WorkerKey key, LiveWorker worker, WorkerExit exit) {
         live.remove(key);
+        stops.forget(worker);
         attempt(key, () -> use.ended(key, worker.directory()));
         attempt(key, () -> DiskWatch.clear(worker.directory()));
         asking.remove(key);
@@ -314,5 +378,6 @@ public final class ProcessWorkers implements AutoCloseable {
     public void close() {
         launchers.shutdown();
         finishers.shutdown();
+        stopPoller.shutdown();
     }
 }

@@ -13,6 +13,10 @@ import java.util.List;
 /// it used into `cpu` and the code into `exit`, and ends whatever the program left behind in the
 /// group, itself included. Signals to the group reach the program; the shim only survives them. The
 /// program's words arrive as arguments: nothing is ever pasted into shell text.
+///
+/// During a stop, other processes may still be saving when the program ends. The shim then writes
+/// `code` instead of `exit` and pauses until [StopSignals] kills it. While it exists, the group id
+/// cannot be reused, and the lease guard and a new agent treat the worker as running.
 final class Shim {
     private static final String TEXT =
             """
@@ -31,6 +35,9 @@ final class Shim {
             trap stop=1 TERM
             if [ -z "$stop" ]; then "$@"; code=$?; else code=143; fi
             times > "$dir/cpu"
+            if [ -n "$stop" ] || [ -e "$dir/stopped" ]; then
+              printf '%s\\n' "$code" > "$dir/code" && while :; do kill -STOP $$; done
+            fi
             printf '%s\\n' "$code" > "$dir/exit"
             kill -KILL 0
             """;

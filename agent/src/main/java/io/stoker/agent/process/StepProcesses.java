@@ -83,17 +83,17 @@ public final class StepProcesses {
     private record Started(WorkerKey worker, int step) {}
 
     private final Function<WorkerKey, Optional<LiveWorker>> workers;
-    private final Signals signals;
+    private final StopSignals stops;
     private final Enclosure enclosure;
     private final Map<Started, Process> children = new ConcurrentHashMap<>();
 
     StepProcesses(
             Function<WorkerKey, Optional<LiveWorker>> workers,
-            Signals signals,
+            StopSignals stops,
             Enclosure enclosure) {
         this.workers = workers;
         this.enclosure = enclosure;
-        this.signals = signals;
+        this.stops = stops;
     }
 
     /// {@return the variables that a worker was started with; empty when it does not run here}
@@ -190,6 +190,12 @@ public final class StepProcesses {
             return new Standing.Unknown();
         }
         WorkerDirectory directory = found.get();
+        if (directory.shimPaused()) {
+            directory
+                    .shim()
+                    .filter(ProcessStat::alive)
+                    .ifPresent(shim -> stops.pollStep(directory, shim));
+        }
         Process child = children.get(new Started(key, step));
         boolean runs =
                 child != null
@@ -200,18 +206,20 @@ public final class StepProcesses {
         if (code.isPresent()) {
             return new Standing.Ended(code.get());
         }
-        return runs ? new Standing.Running() : new Standing.Ended(128 + Signals.KILL);
+        return runs
+                ? new Standing.Running()
+                : new Standing.Ended(directory.programCode().orElse(128 + Signals.KILL));
     }
 
     /// Tells a part to end, or ends it.
     public void stop(WorkerKey key, int step, boolean kill) {
         workers.apply(key)
-                .flatMap(worker -> worker.directory().step(step).shim())
-                .filter(ProcessStat::alive)
-                .ifPresent(shim -> {
-                    signals.toGroup(shim.pid(), kill ? Signals.KILL : Signals.TERM);
-                    signals.toGroup(shim.pid(), Signals.CONT);
-                });
+                .map(worker -> worker.directory().step(step))
+                .ifPresent(directory ->
+                        directory
+                                .shim()
+                                .filter(ProcessStat::alive)
+                                .ifPresent(shim -> stops.stopStep(directory, shim, kill)));
     }
 
     /// {@return GPUs that running steps have to themselves}

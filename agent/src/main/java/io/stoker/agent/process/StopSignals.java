@@ -1,68 +1,250 @@
 package io.stoker.agent.process;
 
 import io.stoker.agent.core.AgentAction.Stage;
+import io.stoker.agent.process.WorkerDirectory.StopStage;
 import io.stoker.model.Cause;
 import io.stoker.model.SaveReason;
 import java.io.IOException;
-import java.nio.file.Files;
+import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Collectors;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Asks a worker to save, and tells it that it is to stop: by a notice, then by TERM, then by KILL.
-record StopSignals(Signals signals) {
+///
+/// The grace period lasts until the worker's last process has ended. Each stage is signalled once,
+/// also across agent restarts, because a second signal would interrupt the save that the first one
+/// began. Safe to call from any thread.
+final class StopSignals {
     private static final Logger LOG = LoggerFactory.getLogger(StopSignals.class);
+
+    /// Maximum time from TERM to KILL after a notice, as the agent's core schedules it.
+    private static final long NOTICE_TERM_MILLIS = 5_000;
+
+    /// The core sends KILL on time. The stored deadline is for stops that a new agent inherits.
+    private static final long DEADLINE_MARGIN_MILLIS = 500;
+
+    /// A stop in progress.
+    private static final class Stop {
+        final Set<ProcessStat> seen = ConcurrentHashMap.newKeySet();
+
+        /// Processes that get TERM only if their launcher, the value, exits before them.
+        final Map<ProcessStat, ProcessStat> deferred = new ConcurrentHashMap<>();
+
+        volatile long killAt = Long.MAX_VALUE;
+    }
+
+    private final Signals signals;
+    private final Map<WorkerDirectory, Stop> stops = new ConcurrentHashMap<>();
+
+    StopSignals(Signals signals) {
+        this.signals = signals;
+    }
 
     /// Tells a worker one stage of its stop.
     ///
     /// @param leftMillis time until the next stage
     /// @return whether there was somebody to hear it
     boolean tell(LiveWorker worker, Stage stage, Cause cause, long leftMillis) {
-        try {
-            worker.directory().stopped(cause);
-        } catch (IOException diskFull) {
-            LOG.warn(
-                    "{}: the cause of its stop could not be written: {}",
-                    worker.directory().path().getFileName(),
-                    diskFull.toString());
-        }
+        markStopped(worker.directory(), cause);
         if (!worker.alive()) {
             return true;
         }
-        switch (stage) {
-            case NOTICE -> {
-                if (cause == Cause.HANG) {
-                    new StackRequest(signals).send(worker);
-                    return true;
+        Stop stop = stops.computeIfAbsent(worker.directory(), _ -> new Stop());
+        worker.directory().steps().stream()
+                .filter(step -> step.programCode().isEmpty())
+                .forEach(step -> markStopped(step, cause));
+        WorkerProcesses processes = find(worker, ProcessStat.all(), stop);
+        Optional<Stage> sent =
+                worker.directory()
+                        .stopStage()
+                        .map(StopStage::stage)
+                        .filter(before -> before.compareTo(stage) >= 0);
+        boolean heard = true;
+        if (stage == Stage.KILL) {
+            kill(worker, processes);
+        } else if (sent.isEmpty() && stage == Stage.TERM) {
+            term(worker, processes, stop);
+        } else if (sent.isEmpty()) {
+            heard = notice(worker, cause, leftMillis);
+        }
+        long graceMillis = leftMillis + (stage == Stage.NOTICE ? NOTICE_TERM_MILLIS : 0);
+        stop.killAt = now() + graceMillis + DEADLINE_MARGIN_MILLIS;
+        // After the signal: a crash in between must repeat it rather than lose it.
+        record(worker.directory(), new StopStage(sent.orElse(stage), stop.killAt));
+        return heard;
+    }
+
+    /// Continues the stop of an adopted worker, if the previous agent had begun one.
+    void resume(LiveWorker worker) {
+        worker.directory()
+                .stopStage()
+                .ifPresent(stored -> {
+                    stops.computeIfAbsent(worker.directory(), _ -> new Stop()).killAt =
+                            stored.killAt();
+                });
+    }
+
+    /// {@return whether this agent is stopping a worker}
+    boolean stopping(LiveWorker worker) {
+        return stops.containsKey(worker.directory());
+    }
+
+    /// Ends a worker whose last process has ended, or whose grace period is over.
+    ///
+    /// @param all the machine's processes, read only when needed
+    void poll(LiveWorker worker, Supplier<List<ProcessStat>> all) {
+        Stop stop = stops.get(worker.directory());
+        if (stop != null) {
+            stop.deferred.forEach((process, launcher) -> {
+                if (!launcher.alive() && stop.deferred.remove(process) != null && process.alive()) {
+                    term(process);
                 }
-                NoticeFile.saveAndExit(worker.directory(), cause, leftMillis);
-                return signalRanks(worker);
-            }
-            case TERM -> {
-                List<ProcessStat> steps = worker.steps();
-                if (steps.isEmpty()) {
-                    toAll(worker, Signals.TERM);
-                    toAll(worker, Signals.CONT);
-                    toContainer(worker, Signals.TERM);
-                }
-                // The script that waits for its steps goes on, and may save or requeue.
-                for (ProcessStat step : steps) {
-                    signals.toGroup(step.pid(), Signals.TERM);
-                    signals.toGroup(step.pid(), Signals.CONT);
-                }
-            }
-            case KILL -> {
-                worker.steps().forEach(step -> signals.toGroup(step.pid(), Signals.KILL));
-                toAll(worker, Signals.KILL);
-                // Not before: an engine that gets no thread any more ends by itself, with a code.
-                worker.cell().stopForks();
-                worker.cell().members().forEach(pid -> signals.toProcess(pid, Signals.KILL));
+            });
+        }
+        boolean overdue = stop != null && now() >= stop.killAt;
+        if (!(overdue || worker.directory().shimPaused()) || !worker.alive()) {
+            return;
+        }
+        Stop known = stop == null ? new Stop() : stop;
+        boolean ordered = stop != null;
+        // A shared listing can miss a process that was forked just now, so a fresh one decides.
+        if (overdue || !waits(find(worker, all.get(), known), ordered)) {
+            WorkerProcesses processes = find(worker, ProcessStat.all(), known);
+            if (overdue || !waits(processes, ordered)) {
+                kill(worker, processes);
             }
         }
-        return true;
+    }
+
+    /// Without a stop order, TERM came from inside the job, and only the rank starter's timer
+    /// bounds the wait.
+    private static boolean waits(WorkerProcesses processes, boolean ordered) {
+        return processes.hasUserProcess() && (ordered || processes.hasRankTimer());
+    }
+
+    /// Forgets a worker whose shim has ended.
+    ///
+    /// @return the processes that were seen during its stop
+    Collection<ProcessStat> forget(LiveWorker worker) {
+        Stop stop = stops.remove(worker.directory());
+        return stop == null ? List.of() : stop.seen;
+    }
+
+    /// Sends TERM, once, or KILL to every process of one step.
+    void stopStep(WorkerDirectory step, ProcessStat shim, boolean kill) {
+        WorkerProcesses processes = WorkerProcesses.ofSteps(List.of(shim), ProcessStat.all());
+        if (kill) {
+            signals.toGroup(shim.pid(), Signals.KILL);
+            processes.outsideGroups().forEach(one -> signals.toProcess(one.pid(), Signals.KILL));
+        } else {
+            termStep(step, shim, processes, new HashMap<>());
+        }
+    }
+
+    /// Ends the paused shim of a step whose last process has ended.
+    void pollStep(WorkerDirectory step, ProcessStat shim) {
+        boolean ordered = step.stopStage().isPresent() || step.stopped().isPresent();
+        if (!waits(WorkerProcesses.ofSteps(List.of(shim), ProcessStat.all()), ordered)) {
+            signals.toGroup(shim.pid(), Signals.KILL);
+        }
+    }
+
+    private static WorkerProcesses find(LiveWorker worker, List<ProcessStat> all, Stop stop) {
+        WorkerProcesses processes = WorkerProcesses.withOrphans(worker, all, stop.seen);
+        stop.seen.addAll(processes.all());
+        stop.seen.removeIf(process -> !process.alive());
+        return processes;
+    }
+
+    private boolean notice(LiveWorker worker, Cause cause, long leftMillis) {
+        if (cause == Cause.HANG) {
+            new StackRequest(signals).send(worker);
+            return true;
+        }
+        NoticeFile.saveAndExit(worker.directory(), cause, leftMillis);
+        return signalRanks(worker);
+    }
+
+    /// A batch script that waits for its steps gets no TERM: it goes on, and may save or requeue.
+    private void term(LiveWorker worker, WorkerProcesses processes, Stop stop) {
+        boolean steps = false;
+        for (WorkerDirectory step : worker.directory().steps()) {
+            Optional<ProcessStat> shim = step.shim().filter(ProcessStat::alive);
+            if (shim.isPresent() && step.exitCode().isEmpty()) {
+                steps = true;
+                WorkerProcesses own = WorkerProcesses.ofSteps(List.of(shim.get()), processes.all());
+                termStep(step, shim.get(), own, stop.deferred);
+            }
+        }
+        if (!steps) {
+            termAll(worker.shim(), processes, stop.deferred);
+        }
+    }
+
+    private void termStep(
+            WorkerDirectory step,
+            ProcessStat shim,
+            WorkerProcesses processes,
+            Map<ProcessStat, ProcessStat> deferred) {
+        if (step.stopStage().isEmpty()) {
+            record(step, new StopStage(Stage.TERM, Long.MAX_VALUE));
+            termAll(shim, processes, deferred);
+        }
+    }
+
+    private void termAll(
+            ProcessStat shim, WorkerProcesses processes, Map<ProcessStat, ProcessStat> deferred) {
+        // Launchers are identified first: TERM may end them.
+        Map<ProcessStat, Optional<ProcessStat>> outside = new HashMap<>();
+        processes.outsideGroups().forEach(one -> outside.put(one, processes.forwarderOf(one)));
+        toAll(shim, Signals.TERM);
+        toAll(shim, Signals.CONT);
+        outside.forEach((process, launcher) ->
+                launcher.ifPresentOrElse(one -> deferred.put(process, one), () -> term(process)));
+    }
+
+    private void term(ProcessStat process) {
+        signals.toProcess(process.pid(), Signals.TERM);
+        signals.toProcess(process.pid(), Signals.CONT);
+    }
+
+    private void kill(LiveWorker worker, WorkerProcesses processes) {
+        worker.steps().forEach(step -> signals.toGroup(step.pid(), Signals.KILL));
+        toAll(worker.shim(), Signals.KILL);
+        // Not before: an engine that gets no thread any more ends by itself, with a code.
+        worker.cell().stopForks();
+        processes.outsideGroups().forEach(one -> signals.toProcess(one.pid(), Signals.KILL));
+    }
+
+    private static void markStopped(WorkerDirectory directory, Cause cause) {
+        try {
+            directory.stopped(cause);
+        } catch (IOException diskFull) {
+            LOG.warn(
+                    "{}: cannot write the stop's cause: {}", directory.path(), diskFull.toString());
+        }
+    }
+
+    private static void record(WorkerDirectory directory, StopStage stage) {
+        try {
+            directory.stopStage(stage);
+        } catch (IOException diskFull) {
+            LOG.warn(
+                    "{}: cannot write the stop's stage: {}", directory.path(), diskFull.toString());
+        }
+    }
+
+    /// On Linux all processes of one boot share this clock.
+    private static long now() {
+        return TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
     }
 
     /// Asks a worker to save and go on.
@@ -74,29 +256,11 @@ record StopSignals(Signals signals) {
     }
 
     /// A shim that has not made its own group yet is told alone.
-    private void toAll(LiveWorker worker, int signal) {
-        long pid = worker.shim().pid();
+    private void toAll(ProcessStat shim, int signal) {
+        long pid = shim.pid();
         if (!signals.toGroup(pid, signal)) {
             signals.toProcess(pid, signal);
         }
-    }
-
-    /// Programs in a container have a session of their own. Its engine tells the first of them.
-    private void toContainer(LiveWorker worker, int signal) {
-        if (!Files.isDirectory(worker.directory().container())) {
-            return;
-        }
-        long group = worker.shim().pid();
-        List<ProcessStat> programs = WorkerProcesses.of(worker).programs();
-        Set<Long> engine =
-                programs.stream()
-                        .filter(program -> program.group() == group)
-                        .map(ProcessStat::pid)
-                        .collect(Collectors.toSet());
-        programs.stream()
-                .filter(program -> !engine.contains(program.pid()))
-                .filter(program -> !engine.contains(program.parent()))
-                .forEach(program -> signals.toProcess(program.pid(), signal));
     }
 
     /// {@return whether a rank handles the signal, or needs none}

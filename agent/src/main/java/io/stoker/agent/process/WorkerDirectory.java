@@ -1,5 +1,6 @@
 package io.stoker.agent.process;
 
+import io.stoker.agent.core.AgentAction.Stage;
 import io.stoker.agent.core.WorkerKey;
 import io.stoker.model.Cause;
 import java.io.IOException;
@@ -23,6 +24,8 @@ import java.util.function.Function;
 /// | `stdout.log` | worker | stdout and stderr |
 /// | `stdout.times`, `stdout.gap` | agent | when it grew, what was dropped: see `agent.logs` |
 /// | `exit` | shim | the exit code and a line end |
+/// | `code` | shim | the exit code during a stop, while other processes may still run |
+/// | `stage` | agent | the last stage of the stop that was signalled, and its deadline |
 /// | `cpu` | shim | processor time it used, as `times` prints it |
 /// | `disk` | agent | how much disk it may fill, or that it filled more, as [DiskNote] says |
 /// | `promised` | agent | what it must leave in its job's output directory: see [OutputPromise] |
@@ -200,7 +203,21 @@ record WorkerDirectory(Path path) {
 
     /// {@return the exit code, once the shim has written all of it}
     Optional<Integer> exitCode() {
-        return read("exit")
+        return code("exit");
+    }
+
+    /// {@return the program's exit code, also while the shim waits for other processes}
+    Optional<Integer> programCode() {
+        return exitCode().or(() -> code("code"));
+    }
+
+    /// {@return whether the program has ended and the shim waits for other processes}
+    boolean shimPaused() {
+        return code("code").isPresent();
+    }
+
+    private Optional<Integer> code(String file) {
+        return read(file)
                 .filter(text -> text.matches("\\d{1,3}\n"))
                 .map(text -> Integer.parseInt(text.strip()));
     }
@@ -228,10 +245,32 @@ record WorkerDirectory(Path path) {
     }
 
     void stopped(Cause cause) throws IOException {
-        if (!Files.isRegularFile(stopFile())) {
-            Files.deleteIfExists(stopFile()); // Writing to a named pipe would wait for ever.
+        write(stopFile(), cause.name());
+    }
+
+    /// How far a stop has come.
+    ///
+    /// @param killAt end of the grace period on the machine's monotonic clock, milliseconds
+    record StopStage(Stage stage, long killAt) {}
+
+    void stopStage(StopStage reached) throws IOException {
+        write(path.resolve("stage"), reached.stage() + " " + reached.killAt() + "\n");
+    }
+
+    Optional<StopStage> stopStage() {
+        return read(
+                "stage",
+                text -> {
+                    String[] words = text.substring(0, text.indexOf('\n')).split(" ");
+                    return new StopStage(Stage.valueOf(words[0]), Long.parseLong(words[1]));
+                });
+    }
+
+    private static void write(Path file, String text) throws IOException {
+        if (!Files.isRegularFile(file)) {
+            Files.deleteIfExists(file); // Writing to a named pipe would wait for ever.
         }
-        Files.writeString(stopFile(), cause.name());
+        Files.writeString(file, text);
     }
 
     Optional<Cause> stopped() {

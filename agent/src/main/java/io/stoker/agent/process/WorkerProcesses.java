@@ -1,13 +1,16 @@
 package io.stoker.agent.process;
 
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 
 /// The processes of one worker as they stood at one moment, and who started whom. Those count too
 /// that left the worker's session, as the ranks of `torchrun` do.
@@ -41,29 +44,116 @@ final class WorkerProcesses {
 
     /// @param all the machine's processes
     static WorkerProcesses of(LiveWorker worker, List<ProcessStat> all) {
+        Set<Long> inCell = new LinkedHashSet<>(worker.cell().members());
+        return find(shims(worker), all, process -> inCell.contains(process.pid()));
+    }
+
+    /// {@return the processes of some steps}
+    static WorkerProcesses ofSteps(List<ProcessStat> shims, List<ProcessStat> all) {
+        return find(shims, all, _ -> false);
+    }
+
+    /// {@return every process of a worker} Without cgroups, an orphan outside the worker's process
+    /// group is found by its environment, or because it was seen before.
+    ///
+    /// @param seen processes that were found earlier
+    static WorkerProcesses withOrphans(
+            LiveWorker worker, List<ProcessStat> all, Collection<ProcessStat> seen) {
+        String mark = worker.directory().notifications().toString();
+        Set<Long> known = new LinkedHashSet<>(worker.cell().members());
+        seen.stream().filter(ProcessStat::alive).forEach(process -> known.add(process.pid()));
+        List<ProcessStat> shims = shims(worker);
+        // The id of an empty group may have been given to an unrelated process since.
+        boolean reused =
+                ProcessStat.of(worker.shim().pid())
+                        .map(now -> now.startTicks() != worker.shim().startTicks())
+                        .orElse(
+                                worker.child().isEmpty()
+                                        && worker.directory().exitCode().isPresent());
+        return find(
+                reused ? shims.subList(1, shims.size()) : shims,
+                all,
+                process ->
+                        known.contains(process.pid())
+                                || process.startTicks() >= worker.shim().startTicks()
+                                        && ProcessStat.environment(process.pid())
+                                                .containsValue(mark));
+    }
+
+    private static List<ProcessStat> shims(LiveWorker worker) {
+        List<ProcessStat> shims = new ArrayList<>(List.of(worker.shim()));
+        shims.addAll(worker.steps());
+        return shims;
+    }
+
+    private static WorkerProcesses find(
+            List<ProcessStat> shims, List<ProcessStat> all, Predicate<ProcessStat> alsoMember) {
         WorkerProcesses found = new WorkerProcesses();
-        found.shims.add(worker.shim().pid());
-        worker.steps().forEach(step -> found.shims.add(step.pid()));
+        shims.forEach(shim -> found.shims.add(shim.pid()));
         for (ProcessStat process : all) {
             found.children.computeIfAbsent(process.parent(), _ -> new ArrayList<>()).add(process);
         }
-        Set<Long> inCell = new LinkedHashSet<>(worker.cell().members());
         for (ProcessStat process : all) {
-            if (found.shims.contains(process.group()) || inCell.contains(process.pid())) {
+            if (found.shims.contains(process.group()) || alsoMember.test(process)) {
                 found.add(process);
             }
         }
         return found;
     }
 
-    /// {@return the living processes that have the environment of a worker, whatever session they
-    /// moved to and whoever took them over}
-    static List<ProcessStat> marked(LiveWorker worker) {
-        String mark = worker.directory().notifications().toString();
-        return ProcessStat.all().stream()
-                .filter(process -> process.startTicks() >= worker.shim().startTicks())
-                .filter(process -> ProcessStat.environment(process.pid()).containsValue(mark))
-                .toList();
+    /// {@return all of them, shims included}
+    List<ProcessStat> all() {
+        return List.copyOf(members.values());
+    }
+
+    /// {@return whether anything is left but Stoker's own shell wrappers and their timers}
+    boolean hasUserProcess() {
+        return programs().stream()
+                .anyMatch(process -> wrapperName(process.pid()).isEmpty() && !isTimer(process));
+    }
+
+    /// {@return whether the rank starter still times a grace period, after a rank has failed}
+    boolean hasRankTimer() {
+        return programs().stream()
+                .anyMatch(process ->
+                        isTimer(process) && wrapperName(process.parent()).equals("stoker-ranks"));
+    }
+
+    private static boolean isTimer(ProcessStat process) {
+        List<String> arguments = ProcessStat.arguments(process.pid());
+        return arguments.indexOf("sleep") == 0 && !wrapperName(process.parent()).isEmpty();
+    }
+
+    /// Stoker runs each of its wrappers as `/bin/sh -c TEXT stoker-NAME`.
+    private static String wrapperName(long pid) {
+        List<String> words = ProcessStat.arguments(pid);
+        boolean wrapper =
+                words.size() > 3
+                        && words.subList(0, 2).equals(List.of("/bin/sh", "-c"))
+                        && words.get(3).startsWith("stoker-");
+        return wrapper ? words.get(3) : "";
+    }
+
+    /// {@return the programs that a signal to the shims' process groups does not reach}
+    List<ProcessStat> outsideGroups() {
+        return programs().stream().filter(process -> !shims.contains(process.group())).toList();
+    }
+
+    /// {@return the process that is expected to forward TERM to this one} A launcher such as
+    /// `torchrun` signals each rank's process group; a container engine signals its child only.
+    Optional<ProcessStat> forwarderOf(ProcessStat process) {
+        ProcessStat leader = members.get(process.group());
+        ProcessStat parent = leader == null ? null : members.get(leader.parent());
+        if (leader == null
+                || parent == null
+                || !wrapperName(parent.pid()).isEmpty()
+                || !ProcessStat.catches(parent.pid(), Signals.TERM)) {
+            return Optional.empty();
+        }
+        SortedMap<String, String> identity = identity(ProcessStat.environment(parent.pid()));
+        boolean forwards =
+                identity.containsKey(ENGINE) ? process.equals(leader) : isAnother(leader, identity);
+        return forwards ? Optional.of(parent) : Optional.empty();
     }
 
     private void add(ProcessStat process) {
@@ -115,6 +205,7 @@ final class WorkerProcesses {
         boolean handles =
                 !shims.contains(process.pid())
                         && ProcessStat.catches(process.pid(), signal)
+                        && wrapperName(process.pid()).isEmpty()
                         && !launches(process, identity(ProcessStat.environment(process.pid())));
         if (handles) {
             ranks.add(process);
