@@ -144,7 +144,7 @@ enum ProblemCode {
     GANG_TOO_LARGE(
             422,
             "The gang could never run on this cluster",
-            "Ask for at most as many workers as the detail says would fit, or add nodes first."),
+            "Ask for smaller or fewer workers, or add nodes; `stoker nodes` shows their sizes."),
     IDEMPOTENCY_KEY_REUSED(
             422,
             "The Idempotency-Key came before with another request",
