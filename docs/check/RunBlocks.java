@@ -1,5 +1,7 @@
 import java.io.IOException;
 import java.io.InputStream;
+import java.net.BindException;
+import java.net.DatagramSocket;
 import java.net.HttpURLConnection;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -34,7 +36,7 @@ import java.util.stream.Stream;
 /// follow. `<!-- run soon -->` repeats each command until it prints what it should.
 ///
 /// Each file gets ports and a data directory of its own: `localhost:8000` in a command means its
-/// port, and `127.0.0.1:8001` to `8099` stand for other free ones.
+/// port, and `127.0.0.1:8001` to `8099` stand for other free ones. No other setting is made for it.
 ///
 /// usage, in the project's root: `java docs/check/RunBlocks.java FILE.md...`
 final class RunBlocks {
@@ -47,6 +49,16 @@ final class RunBlocks {
     private static final Pattern EXPORT = Pattern.compile("export (?<name>\\w+)=(?<value>\\S+)");
     private static final Pattern ADDRESS = Pattern.compile("127\\.0\\.0\\.1:80\\d\\d\\b");
     private static final long SOON_SECONDS = 60;
+
+    /// Where the traces are, and how the launcher builds.
+    private static final List<String> INHERITED =
+            List.of("STOKER_TRACES", "STOKER_MAVEN", "STOKER_TRAIN");
+
+    private static final int FIRST_PORT = 10_000;
+    private static final int LAST_PORT = 19_999;
+
+    /// Keeps the sockets that reserve ports open until this program ends.
+    private static final List<DatagramSocket> RESERVATIONS = new ArrayList<>();
 
     /// For each address on the page, the one that is used.
     private final Map<String, String> addresses = new LinkedHashMap<>();
@@ -69,8 +81,6 @@ final class RunBlocks {
         environment.put("STOKER_RAFT", here("127.0.0.1:8001"));
         environment.put("STOKER_AGENTS", here("127.0.0.1:8002"));
         environment.put("STOKER_DATA_DIR", folder.resolve("data").toString());
-        environment.put("STOKER_VIRTUAL_GPUS", "4");
-        environment.put("NO_COLOR", "1");
     }
 
     /// What to run and what to expect.
@@ -288,9 +298,10 @@ final class RunBlocks {
     private Process launch(String text, Path output) throws IOException {
         ProcessBuilder builder =
                 new ProcessBuilder("bash", "-c", here(text)).directory(workplace.toFile());
-        // Whoever runs this may have a token of another cluster.
-        builder.environment().remove("STOKER_TOKEN");
-        builder.environment().remove("STOKER_TOKEN_FILE");
+        // A page must work without the caller's settings, such as a token of another cluster.
+        builder.environment()
+                .keySet()
+                .removeIf(name -> name.startsWith("STOKER_") && !INHERITED.contains(name));
         builder.environment().putAll(environment);
         builder.redirectErrorStream(true).redirectOutput(output.toFile());
         builder.redirectInput(ProcessBuilder.Redirect.from(Path.of("/dev/null").toFile()));
@@ -373,10 +384,27 @@ final class RunBlocks {
         return name.matches("\\d+") ? name : "-";
     }
 
+    /// Follows the rule of the tests' `FreePorts`, which a single source file cannot import: a port
+    /// outside the kernel's ephemeral range, reserved by holding the UDP port of the same number.
     private static int freePort() throws IOException {
-        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return socket.getLocalPort();
+        Path range = Path.of("/proc/sys/net/ipv4/ip_local_port_range");
+        String[] bounds = Files.readAllLines(range).getFirst().strip().split("\\s+");
+        int low = Integer.parseInt(bounds[0]);
+        int high = Integer.parseInt(bounds[1]);
+        boolean noneOutside = low <= FIRST_PORT && high >= LAST_PORT;
+        InetAddress loopback = InetAddress.getLoopbackAddress();
+        for (int port = FIRST_PORT; port <= LAST_PORT; port++) {
+            if (noneOutside || port < low || port > high) {
+                try {
+                    RESERVATIONS.add(new DatagramSocket(port, loopback));
+                    new ServerSocket(port, 1, loopback).close();
+                    return port;
+                } catch (BindException taken) {
+                    // Try the next one.
+                }
+            }
         }
+        throw new IOException("no free port from %d to %d".formatted(FIRST_PORT, LAST_PORT));
     }
 
     private void stopBackground() throws InterruptedException {

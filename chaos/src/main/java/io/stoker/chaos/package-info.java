@@ -9,6 +9,9 @@
 ///
 /// A replica here is what `LiveShell` and `AgentSession` are in production, a node's agent what
 /// `Agent` is: they carry out what the step functions want, and decide nothing.
+///
+/// New decisions belong in a step function, where trials reach them. Planted bugs are written into
+/// classes as a separate loader reads them, so production code has no hooks.
 @NullMarked
 package io.stoker.chaos;
 

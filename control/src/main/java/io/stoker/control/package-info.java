@@ -11,6 +11,10 @@
 ///
 /// One thread at a time calls [Brain#step]. Nothing here holds a thread, socket, file, clock or
 /// random source.
+///
+/// Idempotency keys, task ids and retries are part of the state, so they survive a restart.
+/// `Advisor` and `ForecastRun` work on a fork of the state: a remedy that `why` suggests has been
+/// tried there.
 @NullMarked
 package io.stoker.control;
 

@@ -14,6 +14,10 @@
 /// run on disk, `live` drives the same fleet by the wall clock.
 ///
 /// `whatif` is core too, and stands apart: it asks what becomes of a cluster that is there.
+///
+/// A long run is saved object by object. So no field that outlives a step may hold a lambda, unless
+/// it is `transient` and set again, and constants are compared by value. Methods named `prefetch`
+/// change no state.
 @NullMarked
 package io.stoker.simulator;
 

@@ -8,6 +8,9 @@
 ///
 /// Nodes read each other's checkpoints and never write: who shall have a copy is told by the
 /// controller, and fetches it.
+///
+/// The locations of copies are soft state of the controller, which trusts the node that saved, and
+/// other nodes only with a leader's signature.
 @NullMarked
 package io.stoker.agent.checkpoints;
 

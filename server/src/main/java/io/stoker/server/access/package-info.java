@@ -4,6 +4,8 @@
 /// [io.stoker.server.access.Tokens] says who asks. [io.stoker.server.access.EndpointRules] says
 /// which role a call needs, `CommandRules` which wishes about which jobs and queues are granted,
 /// and `GuardedViews` shows each caller what he may see. What no rule allows is refused.
+///
+/// Routes get only a `GuardedController`, so none can skip these checks.
 @NullMarked
 package io.stoker.server.access;
 
