@@ -253,6 +253,25 @@ class GracePeriodTest {
     }
 
     @Test
+    void aSaveThatTheLeaseGuardBeganSurvivesTheAgentsReturn() throws Exception {
+        start(job(": > hold; sh saver"));
+        long shim = controller.awaitStarted(1, 1, 0).getPid();
+        agent.close();
+        // What the guard does at a time limit; it leaves an agent in a live JVM alone.
+        Files.createFile(work("../timed-out"));
+        new ProcessBuilder("sh", "-c", "kill -TERM -" + shim).start().waitFor();
+        startAgent();
+        Processes.await(
+                () -> controller.said().stream().filter(FromAgent::hasHeartbeat).count() > 10);
+        controller.stop(1, 1, 0, Cause.TIMEOUT, GRACE_MILLIS);
+        Processes.await(() -> Files.exists(work("../stage")) || agent.running().isEmpty());
+
+        Files.delete(work("hold"));
+
+        stopAndExpectSave(Cause.TIMEOUT);
+    }
+
+    @Test
     void theGracePeriodEndsAfterARestartWithoutANewOrder() throws IOException {
         start(job(": > hold; sh saver & echo $! > child; wait"));
         controller.stop(1, 1, 0, Cause.CANCELLED, 1_500);

@@ -39,10 +39,12 @@ record ContainerLaunch(Engine engine, Path images, String searchPath) {
     /// container's process namespace, `kill -0 -1` succeeds while any of them exists.
     private static final String INIT =
             """
-            stopped=$1; shift
+            stopped=$1 timed_out=$2; shift 2
             trap : TERM
             (exec "$@"); code=$?
-            while [ -e "$stopped" ] && kill -0 -1; do sleep 0.05 || sleep 1; done 2>/dev/null
+            if [ -e "$stopped" ] || [ -e "$timed_out" ]; then
+              while kill -0 -1; do sleep 0.05 || sleep 1; done 2>/dev/null
+            fi
             exit "$code"
             """;
 
@@ -104,7 +106,8 @@ record ContainerLaunch(Engine engine, Path images, String searchPath) {
         List<String> command = new ArrayList<>();
         if (Files.exists(image.root().resolve("bin/sh"), LinkOption.NOFOLLOW_LINKS)) {
             String stopFile = directory.stopFile().toString();
-            command.addAll(List.of("/bin/sh", "-c", INIT, "stoker-init", stopFile));
+            String timedOutFile = directory.timedOutFile().toString();
+            command.addAll(List.of("/bin/sh", "-c", INIT, "stoker-init", stopFile, timedOutFile));
         }
         command.addAll(entersItself ? Handover.command(work, argv) : argv);
         return of(directory)

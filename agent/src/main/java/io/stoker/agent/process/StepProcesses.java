@@ -191,10 +191,10 @@ public final class StepProcesses {
         }
         WorkerDirectory directory = found.get();
         if (directory.shimPaused()) {
-            directory
-                    .shim()
-                    .filter(ProcessStat::alive)
-                    .ifPresent(shim -> stops.pollStep(directory, shim));
+            Optional<ProcessStat> shim = directory.shim().filter(ProcessStat::alive);
+            workers.apply(key)
+                    .ifPresent(worker ->
+                            shim.ifPresent(one -> stops.pollStep(worker, directory, one)));
         }
         Process child = children.get(new Started(key, step));
         boolean runs =

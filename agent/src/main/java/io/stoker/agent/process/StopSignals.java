@@ -63,10 +63,7 @@ final class StopSignals {
                 .forEach(step -> markStopped(step, cause));
         WorkerProcesses processes = find(worker, ProcessStat.all(), stop);
         Optional<Stage> sent =
-                worker.directory()
-                        .stopStage()
-                        .map(StopStage::stage)
-                        .filter(before -> before.compareTo(stage) >= 0);
+                lastSent(worker.directory()).filter(before -> before.compareTo(stage) >= 0);
         boolean heard = true;
         if (stage == Stage.KILL) {
             kill(worker, processes);
@@ -80,6 +77,12 @@ final class StopSignals {
         // After the signal: a crash in between must repeat it rather than lose it.
         record(worker.directory(), new StopStage(sent.orElse(stage), stop.killAt));
         return heard;
+    }
+
+    private static Optional<Stage> lastSent(WorkerDirectory directory) {
+        return directory.timedOut()
+                ? Optional.of(Stage.TERM)
+                : directory.stopStage().map(StopStage::stage);
     }
 
     /// Continues the stop of an adopted worker, if the previous agent had begun one.
@@ -114,7 +117,7 @@ final class StopSignals {
             return;
         }
         Stop known = stop == null ? new Stop() : stop;
-        boolean ordered = stop != null;
+        boolean ordered = stop != null || worker.directory().timedOut();
         // A shared listing can miss a process that was forked just now, so a fresh one decides.
         if (overdue || !waits(find(worker, all.get(), known), ordered)) {
             WorkerProcesses processes = find(worker, ProcessStat.all(), known);
@@ -150,8 +153,11 @@ final class StopSignals {
     }
 
     /// Ends the paused shim of a step whose last process has ended.
-    void pollStep(WorkerDirectory step, ProcessStat shim) {
-        boolean ordered = step.stopStage().isPresent() || step.stopped().isPresent();
+    void pollStep(LiveWorker worker, WorkerDirectory step, ProcessStat shim) {
+        boolean ordered =
+                step.stopStage().isPresent()
+                        || step.stopped().isPresent()
+                        || worker.directory().timedOut();
         if (!waits(WorkerProcesses.ofSteps(List.of(shim), ProcessStat.all()), ordered)) {
             signals.toGroup(shim.pid(), Signals.KILL);
         }

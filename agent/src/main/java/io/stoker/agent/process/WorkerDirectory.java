@@ -248,6 +248,15 @@ record WorkerDirectory(Path path) {
         write(stopFile(), cause.name());
     }
 
+    /// {@return the file that exists once the lease guard has sent TERM at the time limit}
+    Path timedOutFile() {
+        return path.resolve("timed-out");
+    }
+
+    boolean timedOut() {
+        return Files.exists(timedOutFile());
+    }
+
     /// How far a stop has come.
     ///
     /// @param killAt end of the grace period on the machine's monotonic clock, milliseconds
