@@ -59,11 +59,14 @@ class CheckpointsIT {
             await(shell, train, "on n1, n2");
             shell.run("cancel", other);
 
+            assertThat(shell.run("mark-lost", "n2").err()).contains("n2 is up");
             cluster.loseSecond();
             long worker = Long.parseLong(Files.readString(folder.resolve("pid")).strip());
             ProcessHandle.of(worker).ifPresent(ProcessHandle::destroyForcibly);
             // Both nodes are on one disk here: what n2 had must not be found there.
             Files.move(folder.resolve("n2"), folder.resolve("gone"));
+            // Its agent announced the stop, so the leader would wait for it.
+            assertThat(shell.run("mark-lost", "n2").out()).contains("node n2 is lost");
 
             await(shell, train, "COMPLETED");
             assertThat(shell.run("logs", train).out()).contains("on n1 from step 7 of n2");
