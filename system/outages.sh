@@ -99,3 +99,13 @@ kill -STOP "${pids[$node]}"
 await "the job on the other node" starts first 2
 gone first || fail "the job runs twice"
 echo "ok: the job of a frozen node runs elsewhere after $(($(date +%s%3N) - frozen_at)) ms"
+
+kill -CONT "${pids[$node]}"
+sed -i 1d "$work/first"
+node=$(cut -d' ' -f2 "$work/first")
+await_both_nodes
+stop "$node"
+start_agent "$node" 2
+await "the next attempt" starts first 2
+gone first || fail "the worker outlived the change of its node's GPUs"
+echo "ok: an agent that returns with other GPUs stops its workers first"

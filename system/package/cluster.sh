@@ -52,12 +52,12 @@ start_controller() {
   await "the controller" grep -q 'Stoker is up' "$cluster/controller.out"
 }
 
-# Runs the printed join line, and the same line again at each restart.
+# Runs the printed join line, and the same line again at each restart: start_agent NAME [GPUS]
 start_agent() {
   local words
   [[ -d $cluster/$1 ]] || joins[$1]=$(cli certs join --name "$1" --address "127.0.0.1:$agents" 2>/dev/null)
   read -r -a words <<<"${joins[$1]}"
-  "${environment[@]}" "$stoker" "${words[@]:1}" --gpus 1 --data-dir "$cluster/$1" >"$cluster/$1.out" 2>&1 &
+  "${environment[@]}" "$stoker" "${words[@]:1}" --gpus "${2:-1}" --data-dir "$cluster/$1" >"$cluster/$1.out" 2>&1 &
   pids[$1]=$!
   await "agent $1" grep -q "^node $1" "$cluster/$1.out"
 }
