@@ -70,7 +70,7 @@ public final class RankStarter {
             done
             if [ -n "$printers" ]; then
               # What ranks left running may keep their output open for ever.
-              (sleep 2; kill -KILL $printers) >/dev/null 2>&1 &
+              [ -e "$stopped" ] || (sleep 2; kill -KILL $printers) >/dev/null 2>&1 &
               wait $printers
             fi
             exit "$worst"

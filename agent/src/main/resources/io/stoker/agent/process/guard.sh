@@ -69,7 +69,8 @@ while sleep "$pause"; do
     if [ -e "$dir/exit" ]; then
       :
     elif [ "$up" -ge "$3" ] && [ ! -e "$dir/timed-out" ] && true >"$dir/timed-out"; then
-      for found in $(processes "$1/"); do kill -TERM "$found"; done
+      # A second TERM could interrupt a save that the agent's TERM began.
+      grep -qs '^TERM' "$dir/stage" || for found in $(processes "$1/"); do kill -TERM "$found"; done
     elif [ "$up" -ge "$4" ] && [ ! -s "$dir/timed-out" ]; then
       echo killed >"$dir/timed-out"
       due="$due $1"
