@@ -68,7 +68,7 @@ final class OutageTrial {
         int node = draws.below(nodes);
         long millis = draws.happens(0.05) ? HOUR_MILLIS : 10_000 + draws.below(100_000);
         long stopMillis = draws.happens(0.1) ? AGENT_STOP_MILLIS : draws.below(60_000);
-        int kind = draws.below(6);
+        int kind = draws.below(8);
         if (kind == 0 && nodes >= 3 && nodes <= MAX_SPLIT_NODES) {
             // The controllers are left with one node; the majority of nodes has no leader.
             int side = (1 << controllers) - 1 | 1 << (controllers + node);
@@ -79,11 +79,32 @@ final class OutageTrial {
             steps.add(new Happening(at, Kind.AGENT_STOPPED, node, 0, stopMillis));
             return stopMillis;
         }
+        if (kind == 6) {
+            // Only the leader hears of this stop.
+            for (int other = 0; other < nodes; other++) {
+                steps.add(
+                        new Happening(
+                                at, Kind.ONE_WAY, controllers + node, controllers + other, 5_000));
+            }
+            steps.add(new Happening(at, Kind.AGENT_STOPPED, node, 0, stopMillis));
+            return stopMillis;
+        }
         if (kind == 2) {
             steps.add(new Happening(at, Kind.AGENT_KILLED, node, 0, 3_000));
             return 3_000;
         }
         steps.add(new Happening(at, Kind.CONTROLLERS_AWAY, 0, draws.below(3), millis));
+        if (kind == 7) {
+            // Only the witnesses hear of this stop, and each of them restarts before a leader asks.
+            long awayMillis = Math.min(millis + CALM_MILLIS, AGENT_STOP_MILLIS);
+            steps.add(new Happening(at + 1_000, Kind.AGENT_STOPPED, node, 0, awayMillis));
+            for (int other = 1; other < nodes; other++) {
+                steps.add(
+                        new Happening(
+                                at + 5_000, Kind.AGENT_KILLED, (node + other) % nodes, 0, 500));
+            }
+            return millis + CALM_MILLIS;
+        }
         long during = draws.below((int) millis);
         if (kind == 3) {
             steps.add(new Happening(at + during, Kind.AGENT_STOPPED, node, 0, stopMillis));
