@@ -1,0 +1,61 @@
+package io.stoker.rules;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/// The Java API of the last release stays: removals and changes fail, additions pass. A release
+/// replaces `released-api.txt` by the file of that name in `rules/target`.
+class ReleasedApiTest {
+
+    private static final Path RULES = Tidy.repository().resolve("rules");
+
+    /// Stands for a released interface.
+    public interface Sample {
+        int size(List<String> names);
+
+        default void close() {}
+    }
+
+    private static final String SAMPLE = ReleasedApi.describe(Sample.class);
+
+    @Test
+    void theReleasedApiIsUnchanged() throws IOException {
+        Files.write(
+                RULES.resolve("target/released-api.txt"),
+                ReleasedApi.describeAll(Tidy.repository()));
+        List<String> released =
+                Files.readAllLines(RULES.resolve("src/test/resources/released-api.txt"));
+
+        assertThat(released).hasSizeGreaterThan(400);
+        assertThat(released.stream().flatMap(line -> ReleasedApi.breaks(line).stream())).isEmpty();
+    }
+
+    @Test
+    void anAddedDefaultMethodPasses() {
+        assertThat(SAMPLE).contains("; void close()");
+        assertThat(ReleasedApi.breaks(SAMPLE.replace("; void close()", ""))).isEmpty();
+    }
+
+    @Test
+    void aRemovedTypeOrChangedMemberFails() {
+        assertThat(ReleasedApi.breaks("io.stoker.model.Gone; class"))
+                .containsExactly("io.stoker.model.Gone: removed, or no longer public");
+        assertThat(ReleasedApi.breaks(SAMPLE.replace("close()", "close(int)")))
+                .singleElement()
+                .asString()
+                .endsWith("removed or changed: void close(int)");
+    }
+
+    @Test
+    void anAddedAbstractMethodFails() {
+        assertThat(ReleasedApi.breaks(SAMPLE.replace("; abstract int size(List<String>)", "")))
+                .singleElement()
+                .asString()
+                .endsWith("implementers lack: abstract int size(List<String>)");
+    }
+}
