@@ -32,6 +32,10 @@ final class Door implements AutoCloseable {
                         injector);
     }
 
+    Door(TestServer server) {
+        this.server = server;
+    }
+
     /// {@return a token that never ends}
     String let(String user, AccessRole role, String... queues) {
         return let(user, role, 0, queues);

@@ -26,16 +26,24 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongFunction;
+import java.util.function.UnaryOperator;
 
 /// A live controller over a journal in memory and nodes whose workers run until a test ends them.
 public final class TestCluster implements AutoCloseable {
 
     private final LiveShell shell;
+    private final UnaryOperator<Command> stamp;
     private volatile Members members = Members.ALONE;
     final Map<String, String> logs = new ConcurrentHashMap<>();
 
     public TestCluster() {
-        shell = LiveShell.start(ShellConfig.DEFAULT, InstantSource.system());
+        this(InstantSource.system(), UnaryOperator.identity());
+    }
+
+    /// @param stamp changes each command on its way into the journal
+    TestCluster(InstantSource clock, UnaryOperator<Command> stamp) {
+        this.stamp = stamp;
+        shell = LiveShell.start(ShellConfig.DEFAULT, clock);
         shell.attach(new MemoryJournal());
         shell.attach(new TestFleet());
         shell.attach(new TestLogs());
@@ -154,7 +162,7 @@ public final class TestCluster implements AutoCloseable {
 
         @Override
         public CompletableFuture<?> append(List<Command> commands, long[] requestIds) {
-            shell.committed(nextIndex, commands, requestIds);
+            shell.committed(nextIndex, commands.stream().map(stamp).toList(), requestIds);
             nextIndex += commands.size();
             return CompletableFuture.completedFuture(null);
         }

@@ -17,8 +17,8 @@ import java.util.function.Predicate;
 /// The faces of a [TestCluster] on a free port, and a client for them.
 final class TestServer implements AutoCloseable {
 
-    final TestCluster cluster = new TestCluster();
-    final Metrics metrics = Metrics.of(cluster.controller(), "1.2.3");
+    final TestCluster cluster;
+    final Metrics metrics;
     private final HttpFaces faces;
     private final HttpClient client = HttpClient.newHttpClient();
 
@@ -27,6 +27,12 @@ final class TestServer implements AutoCloseable {
     }
 
     TestServer(HttpConfig config, Optional<FaultInjector> injector) {
+        this(new TestCluster(), config, injector);
+    }
+
+    TestServer(TestCluster cluster, HttpConfig config, Optional<FaultInjector> injector) {
+        this.cluster = cluster;
+        this.metrics = Metrics.of(cluster.controller(), "1.2.3");
         try {
             faces = HttpFaces.start(config, cluster.controller(), injector, metrics);
         } catch (IOException failed) {
