@@ -25,9 +25,9 @@ final class Boards {
         }
     }
 
-    Boards(NodeTable nodes, NodeClasses classes) {
-        this.nodes = nodes;
-        this.classes = classes;
+    Boards(FreeIndex free) {
+        this.nodes = free.table();
+        this.classes = free.classes();
         this.line = new FillOrder(nodes);
         this.fragments = new Fragments(WorkMix.NONE, classes);
     }

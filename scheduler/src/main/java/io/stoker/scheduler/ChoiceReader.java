@@ -62,7 +62,7 @@ final class ChoiceReader {
         int freeGpus = Long.bitCount(free.table().usable(worker.nodeId()));
         if (placement instanceof ScoredPlacement scored) {
             for (List<NodePool> tier : target.tiers()) {
-                Board board = free.boards().of(scored, request, tier);
+                Board board = state.boards().of(scored, request, tier);
                 int score = board.scoreAt(worker.nodeId());
                 if (score != Board.NO_ROOM) {
                     return new Choice(

@@ -68,7 +68,9 @@ final class Cycle {
         this.growth = new ElasticGrowth(free, elastic, placer, gate, view, now);
         this.defragmentation =
                 Policies.defragments(policy)
-                        ? Optional.of(new Defragmentation(this))
+                        ? Optional.of(
+                                new Defragmentation(
+                                        state, policy, placer, gate, view, now, this::claim))
                         : Optional.empty();
     }
 
@@ -130,6 +132,18 @@ final class Cycle {
             free.rollback(mark);
             keep(claim.workers(), claim.job().spec().topology());
         }
+    }
+
+    /// {@return whether gangs may move: only in a cycle that stops and shrinks none}
+    boolean mayMove() {
+        return preemption.filter(by -> !by.evictions().isEmpty()).isEmpty()
+                && shrink.shrunk().isEmpty()
+                && placements.size() < mostPlacements;
+    }
+
+    private void claim(PendingJob job, List<Allocation> place) {
+        claims.add(new GangPlacement(job.jobId(), place));
+        keep(place, job.spec().topology());
     }
 
     /// Keeps what is free of a place; the rest is awaited.

@@ -2,8 +2,8 @@ package io.stoker.scheduler;
 
 import io.stoker.model.Allocation;
 import io.stoker.model.Eviction;
-import io.stoker.model.GangPlacement;
 import io.stoker.model.GpuRequest;
+import io.stoker.model.PolicySpec;
 import io.stoker.model.Realm;
 import java.util.ArrayList;
 import java.util.List;
@@ -47,17 +47,38 @@ final class Defragmentation {
     /// either.
     static final long UNKNOWN_MILLIS = 3_600_000;
 
-    /// A search that came to nothing.
-    record Sought(long jobId, long at) {}
+    /// Takes a place for a gang that starts once others have left.
+    interface Claimer {
+        void claim(PendingJob job, List<Allocation> place);
+    }
 
-    private final Cycle cycle;
+    private final SchedulerState state;
+    private final Placer placer;
+    private final QueueGate gate;
+    private final WindowView view;
+    private final StartSizes sizes;
+    private final long now;
+    private final Claimer claimer;
     private final MovableGangs movable;
     private final List<Eviction> evictions = new ArrayList<>();
     private int steps;
 
-    Defragmentation(Cycle cycle) {
-        this.cycle = cycle;
-        this.movable = new MovableGangs(cycle.queue, cycle.free, cycle.policy, cycle.now);
+    Defragmentation(
+            SchedulerState state,
+            PolicySpec policy,
+            Placer placer,
+            QueueGate gate,
+            WindowView view,
+            long now,
+            Claimer claimer) {
+        this.state = state;
+        this.placer = placer;
+        this.gate = gate;
+        this.view = view;
+        this.now = now;
+        this.claimer = claimer;
+        this.sizes = new StartSizes(placer, gate, policy.elastic());
+        this.movable = new MovableGangs(state.pending(), state.free(), policy, now);
     }
 
     /// {@return the gangs that move; their new places are claims of the cycle}
@@ -68,15 +89,9 @@ final class Defragmentation {
     /// Makes a place for one of a realm's waiting jobs, if that is worth it.
     ///
     /// @param first the job that others may not pass: room is made for it or for nobody
-    void run(Realm realm, Optional<QueuedJob> first) {
-        boolean stops = cycle.preemption.filter(by -> !by.evictions().isEmpty()).isPresent();
-        if (stops
-                || !cycle.shrink.shrunk().isEmpty()
-                || cycle.placements.size() >= cycle.mostPlacements) {
-            return;
-        }
+    void run(Realm realm, Optional<QueuedJob> first, PromisedPlaces promised) {
         for (QueuedJob job : first.map(List::of).orElseGet(() -> waiting(realm))) {
-            if (steps > MOST_STEPS || makesPlace(job)) {
+            if (steps > MOST_STEPS || makesPlace(job, promised)) {
                 return;
             }
         }
@@ -85,10 +100,10 @@ final class Defragmentation {
     /// {@return the first jobs in order that were refused, one of each kind}
     private List<QueuedJob> waiting(Realm realm) {
         List<QueuedJob> heads = new ArrayList<>();
-        for (Demand demand : cycle.queue.demands(realm)) {
+        for (Demand demand : state.pending().demands(realm)) {
             for (Shape shape : demand.resting()) {
                 if (!shape.placed.atEnd()
-                        && !cycle.queue.paused(shape.key.queue())
+                        && !state.pending().paused(shape.key.queue())
                         && mayGain(shape.head())) {
                     heads.add(shape.head());
                 }
@@ -100,32 +115,32 @@ final class Defragmentation {
 
     /// Enough is free in all, and nobody has looked just now.
     private boolean mayGain(QueuedJob job) {
-        Shape.Key least = cycle.sizes.leastOf(job.shape.key);
-        long wanted = cycle.sizes.gpuMilli(job.job.spec(), least.workers());
+        Shape.Key least = sizes.leastOf(job.shape.key);
+        long wanted = sizes.gpuMilli(job.job.spec(), least.workers());
         boolean again =
                 job.shape
                         .sought
                         .filter(last ->
-                                last.jobId() == job.job.jobId()
-                                        && cycle.now - last.at() < PAUSE_MILLIS)
+                                last.jobId() == job.job.jobId() && now - last.at() < PAUSE_MILLIS)
                         .isEmpty();
         return again
                 && wanted > 0
                 && !least.worker().gpus().wantsMig()
-                && cycle.free.freeGpuMilli(least.realm()) >= wanted;
+                && state.free().freeGpuMilli(least.realm()) >= wanted;
     }
 
-    private boolean makesPlace(QueuedJob job) {
+    private boolean makesPlace(QueuedJob job, PromisedPlaces promised) {
         if (!mayGain(job)
-                || cycle.sizes.refuses(job).isPresent()
-                || cycle.view.refuses(job.job, cycle.now).isPresent()) {
+                || sizes.refuses(job).isPresent()
+                || view.refuses(job.job, now).isPresent()) {
             return false;
         }
-        job.shape.sought = Optional.of(new Sought(job.job.jobId(), cycle.now));
-        Shape.Key gang = cycle.sizes.leastOf(job.shape.key.at(job.job, cycle.now));
-        MoveSearch search = new MoveSearch(cycle, movable, cycle.view, MOST_STEPS - steps);
+        job.shape.setSought(Optional.of(new FailedMove(job.job.jobId(), now)));
+        Shape.Key gang = sizes.leastOf(job.shape.key.at(job.job, now));
+        MoveSearch search =
+                new MoveSearch(state, placer, promised, movable, view, now, MOST_STEPS - steps);
         Optional<MoveSearch.Moves> moves = search.find(job.job, gang);
-        cycle.view.clear();
+        view.clear();
         steps += search.steps();
         if (moves.isEmpty() || gainGpuMillis(job, moves.get()) <= moves.get().lostGpuMillis()) {
             return false;
@@ -154,35 +169,23 @@ final class Defragmentation {
     /// {@return how long the job waits if nobody moves; `Long.MAX_VALUE` when no end is known}
     private long expectedWaitMillis(QueuedJob job) {
         Realm realm = job.shape.key.realm();
-        RunningJobs running = cycle.state.running();
+        RunningJobs running = state.running();
         GuardRoom room =
-                new GuardRoom(
-                        realm,
-                        cycle.queue,
-                        cycle.free,
-                        running,
-                        cycle.placer,
-                        cycle.view,
-                        cycle.now);
-        KeptPlace later = new KeptPlace(room, new ExpectedEnds(running, realm, cycle.now));
-        long until = job.shape.key.waitsUntil(job.job, cycle.now);
-        long wait = later.keep(job) ? later.startAt() - cycle.now : Long.MAX_VALUE;
-        return until == 0 ? wait : Math.min(wait, until - cycle.now);
+                new GuardRoom(realm, state.pending(), state.free(), running, placer, view, now);
+        KeptPlace later = new KeptPlace(room, new ExpectedEnds(running, realm, now));
+        long until = job.shape.key.waitsUntil(job.job, now);
+        long wait = later.keep(job) ? later.startAt() - now : Long.MAX_VALUE;
+        return until == 0 ? wait : Math.min(wait, until - now);
     }
 
     private void take(QueuedJob job, MoveSearch.Moves moves) {
         long wanted = job.job.jobId();
-        claim(job.job, moves.place());
-        cycle.gate.placed(job.job, cycle.sizes.gpuMilli(job.job.spec(), moves.place().size()));
+        claimer.claim(job.job, moves.place());
+        gate.placed(job.job, sizes.gpuMilli(job.job.spec(), moves.place().size()));
         for (MoveSearch.Moved each : moves.moved()) {
             RunningGang gang = each.gang();
             evictions.add(new Eviction(gang.jobId(), gang.epoch(), Eviction.Why.MIGRATION, wanted));
-            claim(gang.job(), each.place());
+            claimer.claim(gang.job(), each.place());
         }
-    }
-
-    private void claim(PendingJob job, List<Allocation> place) {
-        cycle.claims.add(new GangPlacement(job.jobId(), place));
-        cycle.keep(place, job.spec().topology());
     }
 }

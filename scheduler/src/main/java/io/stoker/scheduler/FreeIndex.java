@@ -36,7 +36,6 @@ public final class FreeIndex {
     private final Listing listing = roster.listing();
     private final RoomTables rooms = new RoomTables(nodes, classes, roster.domains());
     private final MostTogether mostTogether = new MostTogether(nodes, classes, roster.domains());
-    private final Boards boards = new Boards(nodes, classes);
     private int openMarks;
     private long allocatedSum;
 
@@ -407,9 +406,8 @@ public final class FreeIndex {
         return allocatedSum;
     }
 
-    /// {@return the scores of nodes, for placements that score}
-    Boards boards() {
-        return boards;
+    NodeClasses classes() {
+        return classes;
     }
 
     int classCount() {

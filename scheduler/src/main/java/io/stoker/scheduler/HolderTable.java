@@ -123,7 +123,7 @@ final class HolderTable {
             gangs[node] = Arrays.copyOf(gangs[node], Math.max(8, size * 2));
             rows[node] = Arrays.copyOf(rows[node], gangs[node].length * WIDTH);
         }
-        PendingJob job = ranks.order().moves() ? Rivalry.asWaiting(gang, now) : gang.job();
+        PendingJob job = ranks.order().moves() ? gang.asWaiting(now) : gang.job();
         long major = ranks.order().major(job);
         long minor = ranks.order().minor(job);
         int at = size;
@@ -140,7 +140,7 @@ final class HolderTable {
         row[from + ORDER_MINOR] = minor;
         row[from + PRIORITY_QUEUE_GPUS] =
                 (long) job.priority() << 32 | (long) queueNumber(job.spec().queue()) << GPU_BITS;
-        row[from + MAY_STOP_AT] = Rivalry.mayStopAt(gang);
+        row[from + MAY_STOP_AT] = gang.mayStopAt();
         boolean grows = gang.heldGpuMilli > 0 && LostWork.grows(gang, now);
         row[from + RATE] = grows ? gang.heldGpuMilli : 0;
         row[from + SINCE] =

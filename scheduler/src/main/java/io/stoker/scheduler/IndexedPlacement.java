@@ -16,21 +16,27 @@ enum IndexedPlacement implements Placement {
     /// The node with the fewest free GPUs. A share of a GPU goes to the shared GPU with the least
     /// that fits, then to a whole one: keeps whole nodes and whole GPUs free for those that need
     /// them.
-    BEST_FIT("best-fit"),
+    BEST_FIT("best-fit", Fit.BEST),
     /// The lowest node number.
-    FIRST_FIT("first-fit"),
+    FIRST_FIT("first-fit", Fit.FIRST),
     /// The node with the most free GPUs (for workers without GPUs: the most free CPU). A share goes
     /// to a whole GPU as long as there is one: keeps workers out of each other's way.
-    SPREAD("spread");
+    SPREAD("spread", Fit.SPREAD);
 
     private final String word;
+    private final Fit fit;
 
-    IndexedPlacement(String word) {
+    IndexedPlacement(String word, Fit fit) {
+        this.fit = fit;
         this.word = word;
     }
 
     @Override
     public String word() {
         return word;
+    }
+
+    Fit fit() {
+        return fit;
     }
 }

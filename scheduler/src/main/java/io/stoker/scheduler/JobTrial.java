@@ -86,7 +86,7 @@ final class JobTrial {
     }
 
     static void pause(Demand demand, Shape shape) {
-        shape.reason = new PendingReason.QueuePaused(shape.key.queue());
+        shape.setReason(new PendingReason.QueuePaused(shape.key.queue()));
         demand.move(shape, Shape.Rest.PAUSED);
     }
 
@@ -107,7 +107,7 @@ final class JobTrial {
         }
         Optional<PendingReason> closed = sizes.refuses(head);
         if (closed.isPresent()) {
-            shape.limitedAt = cycle.state.running().tenants().version(shape.key.queue());
+            shape.setLimitedAt(cycle.state.running().tenants().version(shape.key.queue()));
             if (closed.get() instanceof PendingReason.BudgetExhausted exhausted) {
                 queue.alarms().set(shape, exhausted.fitsAt());
             }
@@ -205,7 +205,7 @@ final class JobTrial {
             demand.exhausted(shortage);
         }
         Shape.Key least = sizes.leastOf(shape.key);
-        PendingReason reason = shortage.reason(least, outcome);
+        PendingReason reason = outcome.reason(least, shortage);
         long until = shape.key.waitsUntil(shape.head().job, now);
         if (until != 0) {
             queue.alarms().set(shape, until);
@@ -215,7 +215,7 @@ final class JobTrial {
     }
 
     private void rest(Demand demand, Shape shape, PendingReason reason, Shape.Rest where) {
-        shape.reason = reason;
+        shape.setReason(reason);
         if (cycle.refusals.size() < CycleReport.MOST_REFUSALS) {
             cycle.refusals.add(
                     new CycleReport.Refusal(

@@ -1,8 +1,6 @@
 package io.stoker.scheduler;
 
 import io.stoker.model.Allocation;
-import io.stoker.model.PolicySpec;
-import io.stoker.model.Realm;
 import java.util.List;
 import java.util.Optional;
 
@@ -12,20 +10,6 @@ import java.util.Optional;
 /// A shape that [#next] gave is out of its line until [#again] or [#leaves] says what becomes of
 /// it.
 interface Line {
-
-    /// {@return the turns of a policy; empty when one order ranks all jobs}
-    static Optional<Line> of(PolicySpec policy, SchedulerState state, Realm realm, long now) {
-        Tenants tenants = state.running().tenants();
-        return switch (policy.order()) {
-            case Policies.FAIR -> Optional.of(new FairLine(realm, state.free(), tenants, now));
-            case Policies.MULTIFACTOR ->
-                    Optional.of(new RankedLine(Optional.of(new SharePoints(realm, tenants, now))));
-            default ->
-                    state.pending().hasOwnOrders()
-                            ? Optional.of(new RankedLine(Optional.empty()))
-                            : Optional.empty();
-        };
-    }
 
     /// A shape that has a job stands in line.
     void add(Shape shape);

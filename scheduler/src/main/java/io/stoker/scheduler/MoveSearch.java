@@ -44,12 +44,19 @@ final class MoveSearch {
 
     /// @param view which nodes a job may see; the caller clears it in the end
     /// @param mostSteps nodes and workers looked at, and places tried, at most
-    MoveSearch(Cycle cycle, MovableGangs movable, WindowView view, int mostSteps) {
-        this.free = cycle.free;
-        this.running = cycle.state.running();
-        this.placer = cycle.placer;
-        this.promised = cycle.promised();
-        this.now = cycle.now;
+    MoveSearch(
+            SchedulerState state,
+            Placer placer,
+            PromisedPlaces promised,
+            MovableGangs movable,
+            WindowView view,
+            long now,
+            int mostSteps) {
+        this.free = state.free();
+        this.running = state.running();
+        this.placer = placer;
+        this.promised = promised;
+        this.now = now;
         this.movable = movable;
         this.view = view;
         this.mostSteps = mostSteps;

@@ -84,15 +84,15 @@ final class NodePool {
 
     /// {@return the node this placement likes best, as its rank above 32 bits of node number: the
     /// least over several pools is the best of them all; [#NOTHING] when no node has room}
-    long find(IndexedPlacement placement, WorkerRequest request) {
+    long find(Fit placement, WorkerRequest request) {
         GpuRequest gpus = request.gpus();
         boolean part = gpus.fractional();
         return switch (placement) {
-            case BEST_FIT ->
+            case BEST ->
                     part
                             ? tightestShare(gpus.milliEach(), request)
                             : fewestFree(gpus.count(), request, 0);
-            case FIRST_FIT ->
+            case FIRST ->
                     part ? lowestShare(gpus.milliEach(), request) : lowest(gpus.count(), request);
             case SPREAD ->
                     gpus.count() == 0
@@ -185,21 +185,20 @@ final class NodePool {
     }
 
     /// {@return the GPUs of the node that such a worker gets; the node must have room}
-    long gpusFor(IndexedPlacement placement, GpuRequest gpus, int node) {
+    long gpusFor(Fit placement, GpuRequest gpus, int node) {
         long allowed = gpus.wantsMig() ? nodes.specials.migGpus(node, gpus, mask) : mask;
         long free = nodes.usable(node) & allowed;
         if (!gpus.fractional()) {
             return lowestBits(free, gpus.count());
         }
-        if (placement == IndexedPlacement.SPREAD && free != 0) {
+        if (placement == Fit.SPREAD && free != 0) {
             return Long.lowestOneBit(free);
         }
         long best = 0;
-        int bestMilli = placement == IndexedPlacement.SPREAD ? 0 : GpuRequest.WHOLE_MILLI;
+        int bestMilli = placement == Fit.SPREAD ? 0 : GpuRequest.WHOLE_MILLI;
         for (long left = nodes.sharable(node) & allowed; left != 0; left &= left - 1) {
             int milli = nodes.freeMilli(node, Long.numberOfTrailingZeros(left));
-            boolean better =
-                    placement == IndexedPlacement.SPREAD ? milli > bestMilli : milli < bestMilli;
+            boolean better = placement == Fit.SPREAD ? milli > bestMilli : milli < bestMilli;
             if (milli >= gpus.milliEach() && better) {
                 best = Long.lowestOneBit(left);
                 bestMilli = milli;

@@ -37,11 +37,7 @@ public final class Obstacles {
     /// does}
     public List<PendingReason> of(PendingJob job) {
         QueueGate gate = new QueueGate(state.running(), now, false);
-        Placer placer =
-                new Placer(
-                        free,
-                        Policies.placement(policy.place()).orElseThrow(),
-                        name -> Policies.placement(state.running().tenants().placeOf(name)));
+        Placer placer = Placer.of(state, policy);
         StartSizes sizes = new StartSizes(placer, gate, policy.elastic());
         Shape.Key least = sizes.leastOf(Shape.Key.of(job.spec(), job.avoidNodes(), false));
         List<PendingReason> found = new ArrayList<>();
@@ -74,7 +70,7 @@ public final class Obstacles {
         Placer.Outcome outcome = placer.place(jobId, gang, target);
         free.rollback(mark);
         return outcome.workers().isEmpty()
-                ? Optional.of(target.shortage().reason(gang, outcome))
+                ? Optional.of(outcome.reason(gang, target.shortage()))
                 : Optional.empty();
     }
 

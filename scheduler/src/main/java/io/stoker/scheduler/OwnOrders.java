@@ -41,11 +41,11 @@ final class OwnOrders {
     }
 
     private Order made(String name, ServiceHistory history) {
-        return Policies.order(policy.toBuilder().order(name).build())
+        return OrderTable.order(policy.toBuilder().order(name).build())
                 .orElseThrow(() ->
                         new IllegalArgumentException(
                                 "queue.order: expected one of %s, found %s"
-                                        .formatted(Policies.ownOrderNames(), name)))
+                                        .formatted(OrderTable.ownNames(), name)))
                 .learned(history);
     }
 

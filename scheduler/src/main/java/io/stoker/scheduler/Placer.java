@@ -25,16 +25,20 @@ final class Placer {
     private final PowerGate power;
 
     Placer(FreeIndex free, Placement placement) {
-        this(free, placement, _ -> Optional.empty());
+        this(free, new Boards(free), placement, _ -> Optional.empty());
     }
 
     /// @param ofQueue the placement of a queue that has one of its own
-    Placer(FreeIndex free, Placement placement, Function<String, Optional<Placement>> ofQueue) {
+    private Placer(
+            FreeIndex free,
+            Boards boards,
+            Placement placement,
+            Function<String, Optional<Placement>> ofQueue) {
         this.free = free;
         this.ofQueue = ofQueue;
         this.placement = placement;
         this.power = new PowerGate(free);
-        this.scoredFill = new ScoredFill(free, power);
+        this.scoredFill = new ScoredFill(free, boards, power);
     }
 
     /// {@return a placer that does as the policy says, and as queues with a placement of their own
@@ -45,6 +49,7 @@ final class Placer {
         Tenants tenants = state.running().tenants();
         return new Placer(
                 state.free(),
+                state.boards(),
                 Policies.placement(policy.place())
                         .orElseThrow(() ->
                                 new IllegalArgumentException(
@@ -63,6 +68,15 @@ final class Placer {
     record Outcome(int fitted, List<Allocation> workers, Optional<PendingReason> why) {
         Outcome(int fitted, List<Allocation> workers) {
             this(fitted, workers, Optional.empty());
+        }
+
+        /// {@return why a gang of this kind does not start}
+        PendingReason reason(Shape.Key gang, Shortage shortage) {
+            boolean enough = shortage.fitting() >= gang.workers() || !gang.roles().isEmpty();
+            if (why.isPresent() && shortage.anyOpen() && enough) {
+                return why.get();
+            }
+            return shortage.reason(gang.workers(), gang.worker(), fitted);
         }
     }
 
@@ -247,7 +261,7 @@ final class Placer {
         long best = NodePool.NOTHING;
         int bestPool = -1;
         for (int i = 0; i < tier.size(); i++) {
-            long found = tier.get(i).find(indexed, request);
+            long found = tier.get(i).find(indexed.fit(), request);
             if (found < best) {
                 best = found;
                 bestPool = i;
@@ -258,7 +272,7 @@ final class Placer {
         }
         int node = (int) best;
         GpuRequest gpus = request.gpus();
-        long mask = gpus.count() == 0 ? 0 : tier.get(bestPool).gpusFor(indexed, gpus, node);
+        long mask = gpus.count() == 0 ? 0 : tier.get(bestPool).gpusFor(indexed.fit(), gpus, node);
         return Optional.of(free.asTaken(rank, node, mask, request));
     }
 }

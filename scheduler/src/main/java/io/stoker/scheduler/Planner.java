@@ -53,7 +53,7 @@ public final class Planner {
         PendingQueue queue = state.pending();
         queue.begin(state.free(), state.running().tenants(), queuePaused);
         queue.ring(now);
-        state.free().boards().mix(queue.mix());
+        state.boards().mix(queue.mix());
     }
 
     /// Plans one cycle over a cluster of which nothing is known but who waits and what is free.

@@ -9,52 +9,29 @@ import java.util.Optional;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 
-/// The one list of orders and placements. To add one, add a line.
+/// The names in a policy, and the one list of placements. Orders are listed in [OrderTable].
 public final class Policies {
 
     /// More points an hour than this age no faster: keys must stay within 64 bits.
-    public static final int MOST_AGEING_PER_HOUR = 1_000_000;
-
-    /// Queues take turns by their dominant shares; inside a queue, priority and ageing decide.
-    static final String FAIR = "fair";
+    public static final int MOST_AGEING_PER_HOUR = OrderTable.MAX_AGEING_PER_HOUR;
 
     /// Whoever the order puts behind makes room.
     static final String BY_ORDER = "order";
-
-    /// Priority, ageing and the points that queues have for their shares, added up.
-    static final String MULTIFACTOR = "multifactor";
 
     private static final String ENERGY = "energy";
 
     /// The placement that looks at what nodes measure.
     private static final String INTELLIGENT = "intelligent";
 
-    private static final Map<String, Function<PolicySpec, Order>> ORDERS = orders();
     private static final Map<String, Placement> PLACEMENTS = placements();
 
     private static final List<String> BACKFILLS = List.of("none", "easy", "conservative");
     private static final List<String> PRIORITY_ORDERS =
-            List.of("priority", "deadline", FAIR, MULTIFACTOR);
+            List.of("priority", "deadline", OrderTable.FAIR, OrderTable.MULTIFACTOR);
     private static final List<String> PREEMPTIONS = List.of("off", "priority", BY_ORDER);
     private static final List<String> DEFRAGMENTS = List.of("off", "on");
 
     private Policies() {}
-
-    private static Map<String, Function<PolicySpec, Order>> orders() {
-        Map<String, Function<PolicySpec, Order>> orders = new LinkedHashMap<>();
-        orders.put("fifo", _ -> new Orders.Fifo());
-        orders.put("priority", Policies::byPriority);
-        orders.put("deadline", policy -> new Orders.Deadline(byPriority(policy)));
-        orders.put("edf", policy -> new Orders.EarliestDeadline(byPriority(policy)));
-        orders.put("sjf", _ -> new ShortestJob());
-        orders.put("srtf", _ -> new ShortestRemainingTime());
-        orders.put("srsf", _ -> new ShortestRemainingService());
-        orders.put("las", policy -> new LeastAttainedService(ageing(policy)));
-        orders.put("gittins", _ -> GittinsIndex.empty());
-        orders.put(FAIR, Policies::byPriority);
-        orders.put(MULTIFACTOR, Policies::byPriority);
-        return orders;
-    }
 
     private static Map<String, Placement> placements() {
         Map<String, Placement> all = new LinkedHashMap<>();
@@ -101,22 +78,14 @@ public final class Policies {
         return new ScoredPlacement(word, true, ScoredPlacement.Ties.FIRST, 0, maker);
     }
 
-    private static Orders.Priority byPriority(PolicySpec policy) {
-        return new Orders.Priority(ageing(policy));
-    }
-
-    static int ageing(PolicySpec policy) {
-        return Math.min(policy.ageingPerHour(), MOST_AGEING_PER_HOUR);
-    }
-
     /// {@return whether queues, not only jobs, decide who is next under this order}
     static boolean takesTurns(String order) {
-        return order.equals(FAIR) || order.equals(MULTIFACTOR);
+        return order.equals(OrderTable.FAIR) || order.equals(OrderTable.MULTIFACTOR);
     }
 
     /// {@return the order a policy names}
     public static Optional<Order> order(PolicySpec policy) {
-        return Optional.ofNullable(ORDERS.get(policy.order())).map(make -> make.apply(policy));
+        return OrderTable.order(policy);
     }
 
     /// {@return the placement of this name}
@@ -168,14 +137,12 @@ public final class Policies {
 
     /// {@return the names of the orders}
     public static List<String> orderNames() {
-        return List.copyOf(ORDERS.keySet());
+        return OrderTable.names();
     }
 
     /// {@return the names of the orders that a queue may have for its own jobs}
     public static List<String> ownOrderNames() {
-        return ORDERS.keySet().stream()
-                .filter(name -> !name.equals(FAIR) && !name.equals(MULTIFACTOR))
-                .toList();
+        return OrderTable.ownNames();
     }
 
     /// {@return the names of the placements}

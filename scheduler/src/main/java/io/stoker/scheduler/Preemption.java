@@ -35,22 +35,6 @@ final class Preemption {
     /// Pause before a cycle goes on that had no steps left for some jobs.
     private static final long GO_ON_MILLIS = 50;
 
-    /// What a search without result is good for.
-    ///
-    /// @param running version of what runs
-    /// @param free version of what is free
-    /// @param untilAt when to search again in any case
-    /// @param kept version of what is kept
-    /// @param queues version of what queues hold and may
-    record Memory(
-            PendingJob job,
-            PolicySpec policy,
-            long running,
-            long free,
-            long kept,
-            long queues,
-            long untilAt) {}
-
     private final FreeIndex free;
     private final RunningJobs running;
     private final Claims kept;
@@ -176,11 +160,12 @@ final class Preemption {
 
     /// What was found after this cycle took something holds only if it is carried out.
     private void remember(Shape shape, long untilAt) {
-        shape.searched = claims.isEmpty() ? Optional.of(memory(shape, untilAt)) : Optional.empty();
+        shape.setSearched(
+                claims.isEmpty() ? Optional.of(memory(shape, untilAt)) : Optional.empty());
     }
 
-    private Memory memory(Shape shape, long untilAt) {
-        return new Memory(
+    private FailedEviction memory(Shape shape, long untilAt) {
+        return new FailedEviction(
                 shape.head().job,
                 policy,
                 running.version(),

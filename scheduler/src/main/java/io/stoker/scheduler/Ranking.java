@@ -47,12 +47,11 @@ final class Ranking {
     void set(PolicySpec policy) {
         own.policy(policy, history);
         set(
-                Policies.order(policy)
+                OrderTable.order(policy)
                         .orElseThrow(() ->
                                 new IllegalArgumentException(
                                         "policy.order: expected one of %s, found %s"
-                                                .formatted(
-                                                        Policies.orderNames(), policy.order()))));
+                                                .formatted(OrderTable.names(), policy.order()))));
     }
 
     /// Gives the jobs of one queue an order of their own, or takes it away with an empty name.

@@ -20,7 +20,7 @@ final class RealmPass {
     RealmPass(Cycle cycle, Realm realm) {
         this.cycle = cycle;
         this.realm = realm;
-        this.turns = Line.of(cycle.policy, cycle.state, realm, cycle.now);
+        this.turns = cycle.state.turns(cycle.policy, realm, cycle.now);
         GuardRoom room =
                 new GuardRoom(
                         realm,
@@ -51,7 +51,11 @@ final class RealmPass {
             new DemandWalk(cycle, realm, guard, trial).run();
         }
         cycle.preemption.ifPresent(Preemption::forgetDisplaced);
-        cycle.defragmentation.ifPresent(by -> by.run(realm, guard.head().or(trial::unpassed)));
+        if (cycle.defragmentation.isPresent() && cycle.mayMove()) {
+            cycle.defragmentation
+                    .get()
+                    .run(realm, guard.head().or(trial::unpassed), cycle.promised());
+        }
         if (cycle.mayGrow(realm)) {
             boolean all = cycle.policy.elastic();
             cycle.grown.addAll(cycle.growth.grow(realm, all, waiting(), cycle.shrink.shrunk()));

@@ -208,23 +208,6 @@ final class Rivalry {
                 && holder.leaving.isEmpty()
                 && !stopped.contains(holder.epoch())
                 && holder.job().spec().preemption().preemptible()
-                && mayStopAt(holder) <= now;
-    }
-
-    /// {@return from when on the gang has run for its minimum time, epoch ms; far in the future
-    /// while it has not started}
-    static long mayStopAt(RunningGang holder) {
-        long least = holder.job().spec().preemption().minRunMillis();
-        if (least == 0) {
-            return 0;
-        }
-        return holder.startedAt() == 0 ? Long.MAX_VALUE : holder.startedAt() + least;
-    }
-
-    /// {@return the job of a running gang as orders rank it}
-    static PendingJob asWaiting(RunningGang holder, long now) {
-        return holder.startedAt() == 0
-                ? holder.job()
-                : holder.job().afterRunning(holder.runsSince(now), now);
+                && holder.mayStopAt() <= now;
     }
 }

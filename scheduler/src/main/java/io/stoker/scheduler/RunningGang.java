@@ -226,4 +226,53 @@ public final class RunningGang {
         long size = Math.max(1, size());
         return Math.max(from, resizedAt) + (Math.max(0, left) + size - 1) / size;
     }
+
+    void restoreResize(long at, int nextRank, long doneWorkerMillis) {
+        this.resizedAt = at;
+        this.nextRank = nextRank;
+        this.doneWorkerMillis = doneWorkerMillis;
+    }
+
+    void setJob(PendingJob job) {
+        this.job = job;
+    }
+
+    void setStartedAt(long startedAt) {
+        this.startedAt = startedAt;
+    }
+
+    void setEndingAt(long endingAt) {
+        this.endingAt = endingAt;
+    }
+
+    void setCheckpointAt(long checkpointAt) {
+        this.checkpointAt = checkpointAt;
+    }
+
+    void setNextRank(int nextRank) {
+        this.nextRank = nextRank;
+    }
+
+    void setFinishing(boolean finishing) {
+        this.finishing = finishing;
+    }
+
+    void setHeldGpuMilli(long heldGpuMilli) {
+        this.heldGpuMilli = heldGpuMilli;
+    }
+
+    /// {@return from when on the gang has run for its minimum time, epoch ms; far in the future
+    /// while it has not started}
+    long mayStopAt() {
+        long least = job().spec().preemption().minRunMillis();
+        if (least == 0) {
+            return 0;
+        }
+        return startedAt() == 0 ? Long.MAX_VALUE : startedAt() + least;
+    }
+
+    /// {@return the job of a running gang as orders rank it}
+    PendingJob asWaiting(long now) {
+        return startedAt() == 0 ? job() : job().afterRunning(runsSince(now), now);
+    }
 }

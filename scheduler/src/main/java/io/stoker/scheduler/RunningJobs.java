@@ -78,7 +78,7 @@ public final class RunningJobs {
     public void started(long epoch, long at) {
         RunningGang gang = changing(epoch);
         if (gang != null) {
-            gang.startedAt = at;
+            gang.setStartedAt(at);
             changed(gang);
         }
     }
@@ -96,7 +96,7 @@ public final class RunningJobs {
             tenants.stopping();
         }
         earlyEnds += gang.expectedEndAt() > at ? 1 : 0;
-        gang.endingAt = at;
+        gang.setEndingAt(at);
         changed(gang);
         forgetJob(gang);
     }
@@ -137,7 +137,7 @@ public final class RunningJobs {
 
     /// It acknowledged a checkpoint.
     public void checkpointed(long epoch, long at) {
-        change(epoch, gang -> gang.checkpointAt = at);
+        change(epoch, gang -> gang.setCheckpointAt(at));
     }
 
     /// Its job changed while it runs, such as its priority.
@@ -150,7 +150,7 @@ public final class RunningJobs {
                     if (live) {
                         rank(gang, -1);
                     }
-                    gang.job = job;
+                    gang.setJob(job);
                     if (live) {
                         rank(gang, 1);
                     }
@@ -168,7 +168,7 @@ public final class RunningJobs {
                     gang.resized(at);
                     for (Allocation worker : joining) {
                         gang.holds(worker);
-                        gang.nextRank = worker.rank() + 1;
+                        gang.setNextRank(worker.rank() + 1);
                         hold(gang, worker);
                     }
                 });
@@ -194,16 +194,14 @@ public final class RunningJobs {
         change(
                 epoch,
                 gang -> {
-                    gang.resizedAt = at;
-                    gang.nextRank = nextRank;
+                    gang.restoreResize(at, nextRank, doneWorkerMillis);
                     gang.leaves(leaving);
-                    gang.doneWorkerMillis = doneWorkerMillis;
                 });
     }
 
     /// One of its members ended: its size does not change any more.
     public void finishing(long epoch) {
-        change(epoch, gang -> gang.finishing = true);
+        change(epoch, gang -> gang.setFinishing(true));
     }
 
     /// One of its workers gave back what it held.
@@ -218,7 +216,7 @@ public final class RunningJobs {
             gang.leaving.remove(worker.rank());
         }
         if (gang.gaveBack(worker.rank())) {
-            gang.heldGpuMilli -= worker.gpuMilli();
+            gang.setHeldGpuMilli(gang.heldGpuMilli - worker.gpuMilli());
             tenants.release(gang.job.spec(), worker);
         }
         if (keepsNodes) {
@@ -273,7 +271,7 @@ public final class RunningJobs {
 
     private void hold(RunningGang gang, Allocation worker) {
         version++;
-        gang.heldGpuMilli += worker.gpuMilli();
+        gang.setHeldGpuMilli(gang.heldGpuMilli + worker.gpuMilli());
         tenants.hold(gang.job.spec(), worker);
         nodeLimit = Math.max(nodeLimit, worker.nodeId() + 1);
         if (keepsNodes) {

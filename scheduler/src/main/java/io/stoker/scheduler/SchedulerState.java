@@ -3,10 +3,12 @@ package io.stoker.scheduler;
 import io.stoker.model.Allocation;
 import io.stoker.model.PolicySpec;
 import io.stoker.model.QueueSpec;
+import io.stoker.model.Realm;
 import io.stoker.model.ReservationImage;
 import io.stoker.model.TopologyRules;
 import io.stoker.model.UsageImage;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 
 /// The scheduler's indexes over the cluster's state, kept by the state's one writer and read by the
@@ -18,13 +20,15 @@ import java.util.Set;
 /// @param claims what is kept for whom
 /// @param promised what is kept for jobs whose deadline was promised
 /// @param windows which nodes are reserved when
+/// @param boards cached node scores over `free`
 public record SchedulerState(
         PendingQueue pending,
         FreeIndex free,
         RunningJobs running,
         Claims claims,
         PromisedPlaces promised,
-        Windows windows) {
+        Windows windows,
+        Boards boards) {
 
     /// A cluster where nothing waits and nothing is.
     public static SchedulerState empty(Order order) {
@@ -139,6 +143,21 @@ public record SchedulerState(
                 new RunningJobs(),
                 new Claims(),
                 new PromisedPlaces(),
-                new Windows());
+                new Windows(),
+                new Boards(free));
+    }
+
+    /// {@return the turns of a policy; empty when one order ranks all jobs}
+    Optional<Line> turns(PolicySpec policy, Realm realm, long now) {
+        Tenants tenants = running().tenants();
+        return switch (policy.order()) {
+            case OrderTable.FAIR -> Optional.of(new FairLine(realm, free(), tenants, now));
+            case OrderTable.MULTIFACTOR ->
+                    Optional.of(new RankedLine(Optional.of(new SharePoints(realm, tenants, now))));
+            default ->
+                    pending().hasOwnOrders()
+                            ? Optional.of(new RankedLine(Optional.empty()))
+                            : Optional.empty();
+        };
     }
 }

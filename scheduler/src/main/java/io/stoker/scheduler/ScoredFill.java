@@ -11,10 +11,12 @@ import java.util.List;
 final class ScoredFill {
 
     private final FreeIndex free;
+    private final Boards boards;
     private final PowerGate power;
     private long jobId;
 
-    ScoredFill(FreeIndex free, PowerGate power) {
+    ScoredFill(FreeIndex free, Boards boards, PowerGate power) {
+        this.boards = boards;
         this.free = free;
         this.power = power;
     }
@@ -39,7 +41,7 @@ final class ScoredFill {
             List<NodePool> pools,
             List<Allocation> workers) {
         WorkerRequest request = gang.worker();
-        Board board = free.boards().of(placement, request, pools);
+        Board board = boards.of(placement, request, pools);
         while (workers.size() < gang.workers()) {
             long draw = draw(placement, workers.size());
             int node = board.best(draw);

@@ -214,10 +214,10 @@ final class Shape extends IndexedHeap.Item<Shape> {
     PendingReason reason = NOT_EVALUATED;
 
     /// The last search for gangs to stop for its head, if it found none.
-    Optional<Preemption.Memory> searched = Optional.empty();
+    Optional<FailedEviction> searched = Optional.empty();
 
     /// The last search for gangs to move for its head, if it came to nothing.
-    Optional<Defragmentation.Sought> sought = Optional.empty();
+    Optional<FailedMove> sought = Optional.empty();
 
     private Optional<PendingReason> refusal = Optional.empty();
 
@@ -267,5 +267,21 @@ final class Shape extends IndexedHeap.Item<Shape> {
     @Override
     boolean before(Shape other) {
         return head().before(other.head());
+    }
+
+    void setReason(PendingReason reason) {
+        this.reason = reason;
+    }
+
+    void setLimitedAt(long limitedAt) {
+        this.limitedAt = limitedAt;
+    }
+
+    void setSearched(Optional<FailedEviction> searched) {
+        this.searched = searched;
+    }
+
+    void setSought(Optional<FailedMove> sought) {
+        this.sought = sought;
     }
 }

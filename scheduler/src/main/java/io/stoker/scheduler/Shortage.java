@@ -30,17 +30,6 @@ record Shortage(
         int largestFree,
         long fenced) {
 
-    /// {@return why a gang of this kind does not start}
-    ///
-    /// @param outcome what came of trying
-    PendingReason reason(Shape.Key gang, Placer.Outcome outcome) {
-        boolean enough = fitting >= gang.workers() || !gang.roles().isEmpty();
-        if (outcome.why().isPresent() && anyOpen && enough) {
-            return outcome.why().get();
-        }
-        return reason(gang.workers(), gang.worker(), outcome.fitted());
-    }
-
     /// {@return why a gang does not start}
     ///
     /// @param workers its size

@@ -61,7 +61,7 @@ public record Standing(
         }
         String own = state.running().tenants().spec(name).order();
         long ageing =
-                Policies.ageing(policy)
+                OrderTable.ageing(policy)
                         * Math.max(0, now - job.queuedAt())
                         / (Orders.MILLIS_PER_HOUR / 1_000);
         SharePoints points = new SharePoints(job.spec().realm(), state.running().tenants(), now);
@@ -73,7 +73,7 @@ public record Standing(
                         job.priority(),
                         ageing,
                         points.milliPoints(name),
-                        policy.order().equals(Policies.MULTIFACTOR),
+                        policy.order().equals(OrderTable.MULTIFACTOR),
                         inQueue,
                         overall,
                         line.size()));
@@ -82,7 +82,7 @@ public record Standing(
     /// {@return the jobs in the order in which they would start if every one fitted}
     static List<PendingJob> line(SchedulerState state, PolicySpec policy, PendingJob of, long now) {
         Line turns =
-                Line.of(policy, state, of.spec().realm(), now)
+                state.turns(policy, of.spec().realm(), now)
                         .orElseGet(() -> new RankedLine(Optional.empty()));
         List<Shape> shapes = state.pending().shapes(of.spec().realm());
         shapes.forEach(turns::add);

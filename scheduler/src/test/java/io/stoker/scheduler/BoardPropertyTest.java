@@ -16,6 +16,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class BoardPropertyTest {
 
     private final FreeIndex free = new FreeIndex();
+    private final Boards boards = new Boards(free);
     private final List<Allocation> held = new ArrayList<>();
 
     private void anyStep(Draws draws) {
@@ -90,12 +91,12 @@ class BoardPropertyTest {
         for (int step = 0; step < 6_000; step++) {
             anyStep(draws);
             if (draws.happens(0.1)) {
-                free.boards().mix(draws.happens(0.02) ? WorkMix.of(requests) : mix);
+                boards.mix(draws.happens(0.02) ? WorkMix.of(requests) : mix);
                 WorkerRequest request = requests.get(draws.below(requests.size()));
                 ScoredPlacement placement = placements.get(draws.below(placements.size()));
                 List<NodePool> pools = pools(request);
-                Board board = free.boards().of(placement, request, pools);
-                Board fresh = free.boards().fresh(placement, request, pools);
+                Board board = boards.of(placement, request, pools);
+                Board fresh = boards.fresh(placement, request, pools);
                 String where = "seed %d step %d %s %s".formatted(seed, step, placement, request);
 
                 int best = board.best(step);

@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.stoker.model.Realm;
 import io.stoker.model.WorkerRequest;
+import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /// What a board does not do: score a state twice. Counted, not timed.
@@ -35,12 +37,14 @@ class BoardTest {
                                 }
                             });
 
+private final Map<FreeIndex, Boards> boards = new IdentityHashMap<>();
+
     private Board board(FreeIndex free) {
         List<NodePool> pools =
                 free.target(Realm.SIMULATED, ONE.gpus()).tiers().stream()
                         .flatMap(List::stream)
                         .toList();
-        return free.boards().of(counting, ONE, pools);
+        return boards.computeIfAbsent(free, Boards::new).of(counting, ONE, pools);
     }
 
     @Test

@@ -27,6 +27,7 @@ class ScoredPlacementTest {
             new WorkerRequest(GpuRequest.whole(1), 8_000, 0);
 
     private final FreeIndex free = new FreeIndex();
+    private final Boards boards = new Boards(free);
 
     private void add(int id, int gpuCount, int cores) {
         free.addNode(id, node(gpus(gpuCount, "G2", 0), cores * 1_000, 0));
@@ -46,7 +47,7 @@ class ScoredPlacementTest {
                 free.target(Realm.SIMULATED, request.gpus()).tiers().stream()
                         .flatMap(List::stream)
                         .toList();
-        return free.boards().of(placement, request, pools);
+        return boards.of(placement, request, pools);
     }
 
     private Allocation place(String placement, WorkerRequest request) {
@@ -127,7 +128,7 @@ class ScoredPlacementTest {
         add(2, 2, 64);
         free.allocate(shareOn(1, 0, 500));
         WorkMix mix = WorkMix.of(List.of(WorkerRequest.gpus(1), WorkerRequest.gpus(2)));
-        free.boards().mix(mix);
+        boards.mix(mix);
 
         assertThat(score("fgd", share(500), 1)).isEqualTo(62);
         assertThat(score("fgd", share(500), 2)).isEqualTo(26);
@@ -175,7 +176,7 @@ class ScoredPlacementTest {
                         List.of(
                                 ONE_GPU_EIGHT_CORES,
                                 new WorkerRequest(GpuRequest.whole(1), 16_000, 0)));
-        free.boards().mix(mix);
+        boards.mix(mix);
 
         assertThat(score("stoker", sixteenCores, 1)).isEqualTo(-183_400);
         assertThat(score("stoker", sixteenCores, 2)).isEqualTo(-25_000);

@@ -76,6 +76,6 @@ class WorkMixTest {
                                 2));
 
         assertThat(free.hasNodes(Realm.SIMULATED)).isTrue();
-        assertThat(free.boards().fragmentOf(0, new WorkMix(kinds))).isEqualTo(3_200);
+        assertThat(new Boards(free).fragmentOf(0, new WorkMix(kinds))).isEqualTo(3_200);
     }
 }
