@@ -6,9 +6,9 @@ import io.stoker.model.PolicySpec;
 import io.stoker.model.QueueSpec;
 import io.stoker.model.Realm;
 import io.stoker.model.WorkerRequest;
-import io.stoker.scheduler.PendingJob;
 import io.stoker.scheduler.Planner;
-import io.stoker.scheduler.SchedulerState;
+import io.stoker.scheduler.job.PendingJob;
+import io.stoker.scheduler.state.SchedulerState;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
@@ -72,7 +72,8 @@ final class FairBenchmark implements Benchmark {
     /// {@return jobs of many queues that wait beside as many free GPUs}
     static SchedulerState waiting(int jobs, int queues, PolicySpec policy) {
         SchedulerState state =
-                SchedulerState.empty(io.stoker.scheduler.Policies.order(policy).orElseThrow());
+                SchedulerState.empty(
+                        io.stoker.scheduler.state.Policies.order(policy).orElseThrow());
         state.setPolicy(policy);
         for (int node = 0; node * GPUS_PER_NODE < jobs; node++) {
             state.free().addNode(node, NodeSpec.simulated("n" + node, GPUS_PER_NODE, "H100"));

@@ -3,7 +3,7 @@ package io.stoker.bench;
 import io.stoker.model.JobSpec;
 import io.stoker.model.Order;
 import io.stoker.model.PolicySpec;
-import io.stoker.scheduler.Policies;
+import io.stoker.scheduler.state.Policies;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;

@@ -8,7 +8,7 @@ import io.stoker.model.Realm;
 import io.stoker.model.TopologyRules;
 import io.stoker.model.WorkerRequest;
 import io.stoker.scheduler.Planner;
-import io.stoker.scheduler.SchedulerState;
+import io.stoker.scheduler.state.SchedulerState;
 import java.util.ArrayDeque;
 import java.util.Optional;
 

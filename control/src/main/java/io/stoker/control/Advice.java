@@ -2,7 +2,7 @@ package io.stoker.control;
 
 import io.stoker.model.Allocation;
 import io.stoker.model.PendingReason;
-import io.stoker.scheduler.Obstacles;
+import io.stoker.scheduler.explain.Obstacles;
 import java.util.List;
 import java.util.Optional;
 

@@ -6,7 +6,7 @@ import io.stoker.model.ArrayTask;
 import io.stoker.model.GpuTime;
 import io.stoker.model.JobState;
 import io.stoker.model.Places;
-import io.stoker.scheduler.WaitingTasks;
+import io.stoker.scheduler.job.WaitingTasks;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;

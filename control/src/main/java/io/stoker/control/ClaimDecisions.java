@@ -8,7 +8,7 @@ import io.stoker.model.GangPlacement;
 import io.stoker.model.NodeState;
 import io.stoker.model.Plan;
 import io.stoker.model.Rejection;
-import io.stoker.scheduler.Claims;
+import io.stoker.scheduler.reservation.Claims;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;

@@ -17,13 +17,13 @@ import io.stoker.model.ScheduleImage;
 import io.stoker.model.SigningKey;
 import io.stoker.model.StateImage;
 import io.stoker.model.StateImage.KeyImage;
-import io.stoker.scheduler.Claims;
-import io.stoker.scheduler.EmptyCluster;
-import io.stoker.scheduler.Endings;
-import io.stoker.scheduler.FreeIndex;
-import io.stoker.scheduler.PendingQueue;
-import io.stoker.scheduler.Policies;
-import io.stoker.scheduler.SchedulerState;
+import io.stoker.scheduler.capacity.FreeIndex;
+import io.stoker.scheduler.job.Endings;
+import io.stoker.scheduler.placement.EmptyCluster;
+import io.stoker.scheduler.queue.PendingQueue;
+import io.stoker.scheduler.reservation.Claims;
+import io.stoker.scheduler.state.Policies;
+import io.stoker.scheduler.state.SchedulerState;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -339,7 +339,7 @@ public final class ClusterState {
         return present;
     }
 
-    private static io.stoker.scheduler.Order orderOf(PolicySpec policy) {
+    private static io.stoker.scheduler.order.Order orderOf(PolicySpec policy) {
         return Policies.order(policy)
                 .orElseThrow(
                         () -> new IllegalStateException("no order is named " + policy.order()));

@@ -5,7 +5,7 @@ import io.stoker.model.Command;
 import io.stoker.model.Event;
 import io.stoker.model.JobState;
 import io.stoker.model.Rejection;
-import io.stoker.scheduler.Policies;
+import io.stoker.scheduler.state.Policies;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -9,7 +9,7 @@ import io.stoker.model.NodeState;
 import io.stoker.model.PowerBudget;
 import io.stoker.model.StateImage.KeyImage;
 import io.stoker.model.WorkerState;
-import io.stoker.scheduler.Claims;
+import io.stoker.scheduler.reservation.Claims;
 import java.util.Optional;
 
 /// Applies events to the state: changes, and chooses nothing. An event that reaches this point

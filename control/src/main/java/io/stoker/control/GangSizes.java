@@ -10,7 +10,7 @@ import io.stoker.model.Rejection;
 import io.stoker.model.Role;
 import io.stoker.model.TopologyRules;
 import io.stoker.model.WorkerRequest;
-import io.stoker.scheduler.FreeIndex;
+import io.stoker.scheduler.capacity.FreeIndex;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;

@@ -4,7 +4,7 @@ import io.stoker.model.Allocation;
 import io.stoker.model.GpuPower;
 import io.stoker.model.GpuSpec;
 import io.stoker.model.NodeSpec;
-import io.stoker.scheduler.FreeIndex;
+import io.stoker.scheduler.capacity.FreeIndex;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -5,7 +5,7 @@ import io.stoker.model.DependencyRules.Kind;
 import io.stoker.model.JobState;
 import io.stoker.model.NodeState;
 import io.stoker.model.WorkerState;
-import io.stoker.scheduler.PromisedPlace;
+import io.stoker.scheduler.reservation.PromisedPlace;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;

@@ -1,6 +1,6 @@
 package io.stoker.control;
 
-import io.stoker.scheduler.Endings;
+import io.stoker.scheduler.job.Endings;
 import java.util.Iterator;
 import org.jspecify.annotations.Nullable;
 

@@ -2,7 +2,7 @@ package io.stoker.control;
 
 import io.stoker.model.Command;
 import io.stoker.model.Event;
-import io.stoker.scheduler.PromisedPlaces;
+import io.stoker.scheduler.reservation.PromisedPlaces;
 
 /// Has promises looked at again when capacity came or went, and when a place that was kept was not
 /// taken in time.

@@ -2,7 +2,7 @@ package io.stoker.control;
 
 import io.stoker.model.JobState;
 import io.stoker.model.Promise;
-import io.stoker.scheduler.PromisedPlace;
+import io.stoker.scheduler.reservation.PromisedPlace;
 import java.util.List;
 
 /// Applies what was promised about deadlines: the job remembers it, and while the job waits its

@@ -6,7 +6,7 @@ import io.stoker.model.JobSpec;
 import io.stoker.model.QueueSpec;
 import io.stoker.model.Rejection;
 import io.stoker.model.ScheduleImage;
-import io.stoker.scheduler.Policies;
+import io.stoker.scheduler.state.Policies;
 import java.util.Optional;
 
 /// Decisions about queues. Whatever is set holds for starts from now on; nothing that runs is

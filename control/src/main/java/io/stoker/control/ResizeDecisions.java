@@ -6,7 +6,7 @@ import io.stoker.model.Event;
 import io.stoker.model.Plan;
 import io.stoker.model.Rejection;
 import io.stoker.model.Resize;
-import io.stoker.scheduler.RunningGang;
+import io.stoker.scheduler.job.RunningGang;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

@@ -4,7 +4,7 @@ import io.stoker.model.Allocation;
 import io.stoker.model.AttemptImage;
 import io.stoker.model.Event;
 import io.stoker.model.WorkerState;
-import io.stoker.scheduler.RunningJobs;
+import io.stoker.scheduler.running.RunningJobs;
 import java.util.ArrayList;
 
 /// Applies events about the size of running gangs.

@@ -5,8 +5,8 @@ import io.stoker.model.Event;
 import io.stoker.model.Plan;
 import io.stoker.scheduler.CyclePlan;
 import io.stoker.scheduler.Planner;
-import io.stoker.scheduler.PromisedPlaces;
 import io.stoker.scheduler.Stillness;
+import io.stoker.scheduler.reservation.PromisedPlaces;
 import java.util.OptionalLong;
 
 /// Plans when something changed that may let a job start. While a plan is on its way through the

@@ -3,7 +3,7 @@ package io.stoker.control;
 import io.stoker.model.Allocation;
 import io.stoker.model.Event;
 import io.stoker.model.WorkerState;
-import io.stoker.scheduler.Claims;
+import io.stoker.scheduler.reservation.Claims;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;

@@ -16,7 +16,7 @@ import io.stoker.model.RetryRules;
 import io.stoker.model.WorkerExit;
 import io.stoker.model.WorkerRequest;
 import io.stoker.model.WorkerState;
-import io.stoker.scheduler.Policies;
+import io.stoker.scheduler.state.Policies;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -15,7 +15,7 @@ import io.stoker.model.Role;
 import io.stoker.model.TimeRules;
 import io.stoker.model.WorkerExit;
 import io.stoker.model.WorkerRequest;
-import io.stoker.scheduler.Progress;
+import io.stoker.scheduler.job.Progress;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;

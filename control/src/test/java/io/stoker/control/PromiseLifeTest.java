@@ -14,7 +14,7 @@ import io.stoker.model.StopRules;
 import io.stoker.model.TimeRules;
 import io.stoker.model.WorkerExit;
 import io.stoker.model.WorkerRequest;
-import io.stoker.scheduler.PromisedPlace;
+import io.stoker.scheduler.reservation.PromisedPlace;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

@@ -1,5 +1,10 @@
 package io.stoker.scheduler;
 
+import io.stoker.scheduler.capacity.FreeIndex;
+import io.stoker.scheduler.capacity.Target;
+import io.stoker.scheduler.queue.Demand;
+import io.stoker.scheduler.queue.QueuedJob;
+
 /// A job that others of its realm may not pass.
 ///
 /// @param head the job

@@ -9,6 +9,26 @@ import io.stoker.model.PolicySpec;
 import io.stoker.model.Realm;
 import io.stoker.model.Resize;
 import io.stoker.model.TopologyRules;
+import io.stoker.scheduler.capacity.Fingerprint;
+import io.stoker.scheduler.capacity.FreeIndex;
+import io.stoker.scheduler.defrag.Defragmentation;
+import io.stoker.scheduler.elastic.ElasticGrowth;
+import io.stoker.scheduler.elastic.ElasticShrink;
+import io.stoker.scheduler.job.PendingJob;
+import io.stoker.scheduler.placement.Placer;
+import io.stoker.scheduler.placement.StartSizes;
+import io.stoker.scheduler.preemption.Preemption;
+import io.stoker.scheduler.queue.PendingQueue;
+import io.stoker.scheduler.queue.Reasons;
+import io.stoker.scheduler.queue.Shape;
+import io.stoker.scheduler.quota.QueueGate;
+import io.stoker.scheduler.reservation.Claims;
+import io.stoker.scheduler.reservation.PromisedPlace;
+import io.stoker.scheduler.reservation.PromisedPlaces;
+import io.stoker.scheduler.reservation.WindowView;
+import io.stoker.scheduler.running.ElasticGangs;
+import io.stoker.scheduler.state.Policies;
+import io.stoker.scheduler.state.SchedulerState;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -227,37 +247,37 @@ final class Cycle {
 
     /// Makes the shape's next job its head; a shape without one leaves the heaps for this cycle.
     void pass(Shape shape) {
-        if (shape.placed.passed() == 0) {
+        if (shape.placed().passed() == 0) {
             served.add(shape);
         }
-        shape.placed.step();
+        shape.placed().step();
         afterPassing(shape);
     }
 
     private static void afterPassing(Shape shape) {
-        if (shape.placed.atEnd()) {
-            shape.demand.remove(shape);
+        if (shape.placed().atEnd()) {
+            shape.demand().remove(shape);
         } else {
-            shape.demand.headChanged(shape);
+            shape.demand().headChanged(shape);
         }
     }
 
     /// The same for all tasks of an array that are alike: none of them would do.
     void skip(Shape shape) {
-        if (shape.placed.passed() == 0) {
+        if (shape.placed().passed() == 0) {
             served.add(shape);
         }
-        shape.placed.skip();
+        shape.placed().skip();
         afterPassing(shape);
     }
 
     private static void putBack(Shape shape) {
-        boolean left = shape.placed.atEnd();
-        shape.placed.reset();
+        boolean left = shape.placed().atEnd();
+        shape.placed().reset();
         if (left) {
-            shape.demand.add(shape);
+            shape.demand().add(shape);
         } else {
-            shape.demand.headChanged(shape);
+            shape.demand().headChanged(shape);
         }
     }
 }

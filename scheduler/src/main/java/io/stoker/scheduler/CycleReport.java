@@ -2,6 +2,7 @@ package io.stoker.scheduler;
 
 import io.stoker.model.JobSpec;
 import io.stoker.model.PendingReason;
+import io.stoker.scheduler.queue.Reasons;
 import java.util.List;
 import java.util.Optional;
 

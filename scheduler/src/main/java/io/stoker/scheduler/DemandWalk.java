@@ -1,6 +1,12 @@
 package io.stoker.scheduler;
 
 import io.stoker.model.Realm;
+import io.stoker.scheduler.backfill.TimeGuard;
+import io.stoker.scheduler.queue.Demand;
+import io.stoker.scheduler.queue.IndexedHeap;
+import io.stoker.scheduler.queue.PendingQueue;
+import io.stoker.scheduler.queue.QueuedJob;
+import io.stoker.scheduler.queue.Shape;
 import java.util.List;
 import java.util.Optional;
 import java.util.PriorityQueue;
@@ -75,7 +81,7 @@ final class DemandWalk {
     private void refusedTogether(Demand demand) {
         if (demand.exhausted().isPresent()) {
             for (Shape shape : demand.ready().items()) {
-                if (!queue.paused(shape.key.queue())) {
+                if (!queue.paused(shape.key().queue())) {
                     refusedOnes.add(shape);
                 }
             }
@@ -96,7 +102,7 @@ final class DemandWalk {
             }
             refusedOnes.remove();
             boolean claimed = trial.makesRoom(shape);
-            if (claimed && !shape.placed.atEnd()) {
+            if (claimed && !shape.placed().atEnd()) {
                 refusedOnes.add(shape);
             }
             if (resting.remove(head) && !claimed) {
@@ -116,23 +122,23 @@ final class DemandWalk {
     /// Sets shapes of paused queues aside until the best one left may be tried.
     private void settle(Demand demand) {
         IndexedHeap<Shape> ready = demand.ready();
-        while (!ready.isEmpty() && queue.paused(ready.first().key.queue())) {
+        while (!ready.isEmpty() && queue.paused(ready.first().key().queue())) {
             JobTrial.pause(demand, ready.first());
         }
     }
 
     private void rest(List<Shape> shapes) {
         for (Shape shape : shapes) {
-            if (!queue.paused(shape.key.queue())) {
+            if (!queue.paused(shape.key().queue())) {
                 resting.add(shape.head());
             }
         }
     }
 
     private void attempt(Demand demand, QueuedJob head) {
-        Shape shape = head.shape;
+        Shape shape = head.shape();
         boolean madeRoom = trial.look(demand, head);
-        if (madeRoom && shape.rest == Shape.Rest.REFUSED && !shape.placed.atEnd()) {
+        if (madeRoom && shape.rest() == Shape.Rest.REFUSED && !shape.placed().atEnd()) {
             refusedOnes.add(shape);
         }
         refusedTogether(demand);

@@ -5,6 +5,18 @@ import io.stoker.model.GangPlacement;
 import io.stoker.model.PendingReason;
 import io.stoker.model.PolicySpec;
 import io.stoker.model.Realm;
+import io.stoker.scheduler.backfill.TimeGuard;
+import io.stoker.scheduler.capacity.FreeIndex;
+import io.stoker.scheduler.capacity.Shortage;
+import io.stoker.scheduler.capacity.Target;
+import io.stoker.scheduler.placement.Placer;
+import io.stoker.scheduler.placement.StartSizes;
+import io.stoker.scheduler.queue.Demand;
+import io.stoker.scheduler.queue.PendingQueue;
+import io.stoker.scheduler.queue.QueuedJob;
+import io.stoker.scheduler.queue.Reasons;
+import io.stoker.scheduler.queue.Shape;
+import io.stoker.scheduler.reservation.WindowView;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -72,7 +84,7 @@ final class JobTrial {
     /// Stops gangs for the head of a shape that was refused, or lets elastic ones shrink, if that
     /// makes room for it.
     boolean makesRoom(Shape shape) {
-        return !waitsBehind(shape.demand) && made.makes(shape);
+        return !waitsBehind(shape.demand()) && made.makes(shape);
     }
 
     /// {@return the place that the last job got for which others made room}
@@ -86,7 +98,7 @@ final class JobTrial {
     }
 
     static void pause(Demand demand, Shape shape) {
-        shape.setReason(new PendingReason.QueuePaused(shape.key.queue()));
+        shape.setReason(new PendingReason.QueuePaused(shape.key().queue()));
         demand.move(shape, Shape.Rest.PAUSED);
     }
 
@@ -94,20 +106,20 @@ final class JobTrial {
     ///
     /// @return whether others make room for it
     boolean look(Demand demand, QueuedJob head) {
-        Shape shape = head.shape;
-        if (cycle.settled.contains(head.job.jobId())) {
+        Shape shape = head.shape();
+        if (cycle.settled.contains(head.job().jobId())) {
             cycle.pass(shape);
             return false;
         }
         cycle.look();
-        Optional<PendingReason> notOpen = view.refuses(head.job, now);
+        Optional<PendingReason> notOpen = view.refuses(head.job(), now);
         if (notOpen.isPresent()) {
             rest(demand, shape, notOpen.get(), Shape.Rest.REFUSED);
             return false;
         }
         Optional<PendingReason> closed = sizes.refuses(head);
         if (closed.isPresent()) {
-            shape.setLimitedAt(cycle.state.running().tenants().version(shape.key.queue()));
+            shape.setLimitedAt(cycle.state.running().tenants().version(shape.key().queue()));
             if (closed.get() instanceof PendingReason.BudgetExhausted exhausted) {
                 queue.alarms().set(shape, exhausted.fitsAt());
             }
@@ -118,7 +130,7 @@ final class JobTrial {
     }
 
     private boolean seek(Demand demand, QueuedJob head) {
-        Shape shape = head.shape;
+        Shape shape = head.shape();
         long runs = runs(head);
         if (runs >= tooLong.getOrDefault(shape, Long.MAX_VALUE)) {
             leaveOut(demand, head);
@@ -126,13 +138,13 @@ final class JobTrial {
         }
         Target target = demand.target(free);
         TimeGuard.Room room = guard.enter(head);
-        boolean shut = view.show(head.job, now);
+        boolean shut = view.show(head.job(), now);
         if (room == TimeGuard.Room.NONE) {
             view.clear();
             leaveOut(demand, head);
             return false;
         }
-        Placer.Outcome outcome = sizes.place(head, shape.key.at(head.job, now), target);
+        Placer.Outcome outcome = sizes.place(head, shape.key().at(head.job(), now), target);
         guard.leave();
         if (outcome.workers().isEmpty()) {
             outcome = takePromised(guard.promisedPlace(head), outcome);
@@ -140,15 +152,16 @@ final class JobTrial {
         view.clear();
         boolean guarded = room == TimeGuard.Room.GUARDED || shut;
         if (!outcome.workers().isEmpty()) {
-            free.settle(shape.key.topology(), outcome.workers());
-            cycle.placements.add(new GangPlacement(head.job.jobId(), outcome.workers()));
+            free.settle(shape.key().topology(), outcome.workers());
+            cycle.placements.add(new GangPlacement(head.job().jobId(), outcome.workers()));
             guard.placed(head, outcome.workers());
-            cycle.gate.placed(head.job, sizes.gpuMilli(head.job.spec(), outcome.workers().size()));
+            cycle.gate.placed(
+                    head.job(), sizes.gpuMilli(head.job().spec(), outcome.workers().size()));
             cycle.pass(shape);
-        } else if (guarded && target.fitting() >= sizes.least(shape.key)) {
+        } else if (guarded && target.fitting() >= sizes.least(shape.key())) {
             tooLong.put(shape, runs);
             if (room == TimeGuard.Room.OPEN) {
-                view.reason(head.job, now).ifPresent(why -> cycle.barred.put(shape.key, why));
+                view.reason(head.job(), now).ifPresent(why -> cycle.barred.put(shape.key(), why));
                 // What is free is reserved, but others may make room elsewhere.
                 if (makesRoom(shape)) {
                     return true;
@@ -183,18 +196,18 @@ final class JobTrial {
     }
 
     private static long runs(QueuedJob job) {
-        long remaining = job.job.remainingMillis();
+        long remaining = job.job().remainingMillis();
         return remaining == 0 ? FOR_EVER : remaining;
     }
 
     /// Leaves the job out of this cycle alone: another of its shape may end in time.
     private void leaveOut(Demand demand, QueuedJob job) {
         guard.refused(job);
-        passedOver.add(demand.key);
+        passedOver.add(demand.key());
         if (guard.hearsAll() && guard.asksForMore()) {
-            cycle.pass(job.shape);
+            cycle.pass(job.shape());
         } else {
-            cycle.skip(job.shape);
+            cycle.skip(job.shape());
         }
     }
 
@@ -204,9 +217,9 @@ final class JobTrial {
         if (shortage.fitting() == 0 && !guarded) {
             demand.exhausted(shortage);
         }
-        Shape.Key least = sizes.leastOf(shape.key);
+        Shape.Key least = sizes.leastOf(shape.key());
         PendingReason reason = outcome.reason(least, shortage);
-        long until = shape.key.waitsUntil(shape.head().job, now);
+        long until = shape.key().waitsUntil(shape.head().job(), now);
         if (until != 0) {
             queue.alarms().set(shape, until);
             reason = least.waitsFor(until, outcome.fitted(), reason);
@@ -219,14 +232,14 @@ final class JobTrial {
         if (cycle.refusals.size() < CycleReport.MOST_REFUSALS) {
             cycle.refusals.add(
                     new CycleReport.Refusal(
-                            shape.head().job.jobId(), shape.waiting(), shape.reason));
+                            shape.head().job().jobId(), shape.waiting(), shape.reason()));
         }
         demand.move(shape, where);
     }
 
     /// The first refused job of a realm decides whether others may pass.
     void refused(QueuedJob head) {
-        if (cycle.preemption.isEmpty() && head.shape.head() == head && makesRoom(head.shape)) {
+        if (cycle.preemption.isEmpty() && head.shape().head() == head && makesRoom(head.shape())) {
             return;
         }
         guard.refused(head);
@@ -234,11 +247,11 @@ final class JobTrial {
             return;
         }
         firstRefused = true;
-        Target target = head.shape.demand.target(free);
+        Target target = head.shape().demand().target(free);
         boolean protectedNow =
                 policy.reserveAfterMillis() > 0
-                        && now - head.job.queuedAt() >= policy.reserveAfterMillis()
-                        && target.fitsWhenEmpty(head.shape.key.workers());
+                        && now - head.job().queuedAt() >= policy.reserveAfterMillis()
+                        && target.fitsWhenEmpty(head.shape().key().workers());
         if (policy.strict() || protectedNow) {
             block(new Blocker(head, policy.strict(), target));
         }
@@ -249,11 +262,11 @@ final class JobTrial {
         Set<Demand.Key> behind = new LinkedHashSet<>();
         for (Demand demand : queue.demands(realm)) {
             if (found.stops(demand, free)) {
-                behind.add(demand.key);
+                behind.add(demand.key());
             }
         }
         cycle.blocked.add(
                 new Reasons.Blocked(
-                        realm, found.head().job.jobId(), found.head().shape.key, behind));
+                        realm, found.head().job().jobId(), found.head().shape().key(), behind));
     }
 }

@@ -6,6 +6,13 @@ import io.stoker.model.JobSpec;
 import io.stoker.model.Plan;
 import io.stoker.model.PolicySpec;
 import io.stoker.model.QueueSpec;
+import io.stoker.scheduler.capacity.Fingerprint;
+import io.stoker.scheduler.capacity.FreeIndex;
+import io.stoker.scheduler.placement.Placer;
+import io.stoker.scheduler.queue.QueuedJob;
+import io.stoker.scheduler.running.Tenants;
+import io.stoker.scheduler.state.Policies;
+import io.stoker.scheduler.state.SchedulerState;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
@@ -28,7 +35,7 @@ final class LoneStart {
                 || !startsOnly(policy)
                 || state.running().elastic().anyAsked()
                 || !nothingKept(state)
-                || !unlimited(lone.get().job.spec(), state.running().tenants())) {
+                || !unlimited(lone.get().job().spec(), state.running().tenants())) {
             return Optional.empty();
         }
         FreeIndex free = state.free();
@@ -36,9 +43,9 @@ final class LoneStart {
         List<Allocation> workers =
                 Placer.of(state, policy)
                         .look(
-                                job.job.jobId(),
-                                job.shape.key.at(job.job, now),
-                                job.shape.demand.target(free));
+                                job.job().jobId(),
+                                job.shape().key().at(job.job(), now),
+                                job.shape().demand().target(free));
         if (workers.isEmpty()) {
             return Optional.empty();
         }
@@ -49,7 +56,7 @@ final class LoneStart {
         state.pending().memory().end(true, sum);
         return Optional.of(
                 new CyclePlan(
-                        new Plan(List.of(new GangPlacement(job.job.jobId(), workers))),
+                        new Plan(List.of(new GangPlacement(job.job().jobId(), workers))),
                         new CycleReport(
                                 now,
                                 1,

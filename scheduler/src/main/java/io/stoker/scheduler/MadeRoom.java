@@ -3,6 +3,12 @@ package io.stoker.scheduler;
 import io.stoker.model.Allocation;
 import io.stoker.model.GangPlacement;
 import io.stoker.model.Realm;
+import io.stoker.scheduler.backfill.TimeGuard;
+import io.stoker.scheduler.job.PendingJob;
+import io.stoker.scheduler.preemption.Preemption;
+import io.stoker.scheduler.queue.QueuedJob;
+import io.stoker.scheduler.queue.Shape;
+import io.stoker.scheduler.reservation.WindowView;
 import java.util.List;
 import java.util.Optional;
 
@@ -42,21 +48,21 @@ final class MadeRoom {
         if (room != TimeGuard.Room.OPEN || cycle.sizes.refuses(head).isPresent()) {
             return false;
         }
-        showLater(head.job);
+        showLater(head.job());
         List<Allocation> place = shrinks ? shrinksFor(head) : List.of();
         // Who gives workers in this cycle is not looked at as a victim in the same one.
         // Victims make room for all workers of an elastic gang, so its queue must allow all.
         if (place.isEmpty()
                 && cycle.shrink.shrunk().isEmpty()
-                && (!head.job.spec().elastic().active()
-                        || cycle.gate.refuses(head.job).isEmpty())) {
+                && (!head.job().spec().elastic().active()
+                        || cycle.gate.refuses(head.job()).isEmpty())) {
             place = preemption.flatMap(by -> by.makeRoom(shape)).orElse(List.of());
         }
         cycle.view.clear();
         if (place.isEmpty()) {
             return false;
         }
-        cycle.gate.placed(head.job, cycle.sizes.gpuMilli(head.job.spec(), place.size()));
+        cycle.gate.placed(head.job(), cycle.sizes.gpuMilli(head.job().spec(), place.size()));
         keptLast = place;
         cycle.pass(shape);
         return true;
@@ -81,10 +87,10 @@ final class MadeRoom {
         }
         shrinkTried = true;
         List<Allocation> place =
-                cycle.shrink.makesRoomFor(head, head.shape.demand.target(cycle.free));
+                cycle.shrink.makesRoomFor(head, head.shape().demand().target(cycle.free));
         if (!place.isEmpty()) {
-            cycle.claims.add(new GangPlacement(head.job.jobId(), place));
-            cycle.keep(place, head.shape.key.topology());
+            cycle.claims.add(new GangPlacement(head.job().jobId(), place));
+            cycle.keep(place, head.shape().key().topology());
         }
         return place;
     }
@@ -107,6 +113,6 @@ final class MadeRoom {
     }
 
     private boolean isBefore(PendingJob job, Optional<QueuedJob> other) {
-        return other.filter(head -> !cycle.queue.order().before(job, head.job)).isEmpty();
+        return other.filter(head -> !cycle.queue.order().before(job, head.job())).isEmpty();
     }
 }

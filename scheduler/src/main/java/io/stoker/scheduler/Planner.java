@@ -1,6 +1,9 @@
 package io.stoker.scheduler;
 
 import io.stoker.model.PolicySpec;
+import io.stoker.scheduler.capacity.FreeIndex;
+import io.stoker.scheduler.queue.PendingQueue;
+import io.stoker.scheduler.state.SchedulerState;
 import java.util.function.Predicate;
 
 /// Decides who starts now and where.

@@ -1,6 +1,16 @@
 package io.stoker.scheduler;
 
 import io.stoker.model.Realm;
+import io.stoker.scheduler.backfill.GuardRoom;
+import io.stoker.scheduler.backfill.PromiseGuard;
+import io.stoker.scheduler.backfill.TimeGuard;
+import io.stoker.scheduler.capacity.Target;
+import io.stoker.scheduler.preemption.Preemption;
+import io.stoker.scheduler.queue.Demand;
+import io.stoker.scheduler.queue.Line;
+import io.stoker.scheduler.queue.PlainLine;
+import io.stoker.scheduler.queue.Reasons;
+import io.stoker.scheduler.queue.Shape;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -73,7 +83,7 @@ final class RealmPass {
                 .or(() -> PromiseGuard.first(cycle.promised()).flatMap(cycle.queue::queued))
                 .map(head ->
                         new Reasons.Blocked(
-                                realm, head.job.jobId(), head.shape.key, trial.passedOver()));
+                                realm, head.job().jobId(), head.shape().key(), trial.passedOver()));
     }
 
     /// {@return what the jobs may use that still wait for room}
@@ -84,12 +94,12 @@ final class RealmPass {
             shapes.addAll(demand.ready().items());
             Target target = demand.target(cycle.free);
             boolean waits =
-                    trial.passedOver().contains(demand.key)
+                    trial.passedOver().contains(demand.key())
                             || shapes.stream()
                                     .anyMatch(shape ->
-                                            !cycle.queue.paused(shape.key.queue())
+                                            !cycle.queue.paused(shape.key().queue())
                                                     && target.fitsWhenEmpty(
-                                                            cycle.sizes.least(shape.key)));
+                                                            cycle.sizes.least(shape.key())));
             if (waits) {
                 targets.add(target);
             }

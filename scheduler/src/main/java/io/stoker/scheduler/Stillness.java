@@ -1,6 +1,9 @@
 package io.stoker.scheduler;
 
 import io.stoker.model.PolicySpec;
+import io.stoker.scheduler.job.RunningGang;
+import io.stoker.scheduler.state.Policies;
+import io.stoker.scheduler.state.SchedulerState;
 
 /// How long a cycle's decision stays what it is while nothing happens.
 ///

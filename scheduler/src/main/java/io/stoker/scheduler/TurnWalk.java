@@ -1,6 +1,12 @@
 package io.stoker.scheduler;
 
 import io.stoker.model.Realm;
+import io.stoker.scheduler.backfill.TimeGuard;
+import io.stoker.scheduler.queue.Demand;
+import io.stoker.scheduler.queue.Line;
+import io.stoker.scheduler.queue.PendingQueue;
+import io.stoker.scheduler.queue.QueuedJob;
+import io.stoker.scheduler.queue.Shape;
 import java.util.List;
 import java.util.Optional;
 
@@ -29,7 +35,7 @@ final class TurnWalk {
         for (Demand demand : queue.demands(realm)) {
             demand.refused().forEach(line::add);
             for (Shape shape : List.copyOf(demand.ready().items())) {
-                if (queue.paused(shape.key.queue())) {
+                if (queue.paused(shape.key().queue())) {
                     JobTrial.pause(demand, shape);
                 } else {
                     line.add(shape);
@@ -49,7 +55,7 @@ final class TurnWalk {
     }
 
     private void takeTurn(Shape shape) {
-        Demand demand = shape.demand;
+        Demand demand = shape.demand();
         if (!mayBeTried(shape)) {
             if (trial.makesRoom(shape)) {
                 tookPlace(shape);
@@ -69,12 +75,12 @@ final class TurnWalk {
         if (cycle.placements.size() > before) {
             line.holds(shape, cycle.placements.getLast().workers());
         } else if (madeRoom
-                || shape.rest == Shape.Rest.REFUSED
-                        && (shape.placed.atEnd() || shape.head() != head)) {
+                || shape.rest() == Shape.Rest.REFUSED
+                        && (shape.placed().atEnd() || shape.head() != head)) {
             tookPlace(shape);
             return;
         }
-        if (mayBeTried(shape) && !shape.placed.atEnd()) {
+        if (mayBeTried(shape) && !shape.placed().atEnd()) {
             line.again(shape);
         } else {
             passResting(shape);
@@ -84,7 +90,7 @@ final class TurnWalk {
     /// The head got a place that others must leave first; the next of its kind takes its turn.
     private void tookPlace(Shape shape) {
         line.holds(shape, trial.keptLast());
-        if (shape.placed.atEnd()) {
+        if (shape.placed().atEnd()) {
             line.leaves(shape);
         } else {
             line.again(shape);
@@ -92,16 +98,17 @@ final class TurnWalk {
     }
 
     private static boolean mayBeTried(Shape shape) {
-        return shape.rest == Shape.Rest.READY && shape.demand.exhausted().isEmpty();
+        return shape.rest() == Shape.Rest.READY && shape.demand().exhausted().isEmpty();
     }
 
     /// The first job of a shape stands for all, unless each is to be promised something.
     private void passResting(Shape shape) {
-        boolean refusedOnly = shape.rest == Shape.Rest.READY || shape.rest == Shape.Rest.REFUSED;
-        if (guard.hearsAll() && guard.asksForMore() && refusedOnly && !shape.placed.atEnd()) {
+        boolean refusedOnly =
+                shape.rest() == Shape.Rest.READY || shape.rest() == Shape.Rest.REFUSED;
+        if (guard.hearsAll() && guard.asksForMore() && refusedOnly && !shape.placed().atEnd()) {
             cycle.pass(shape);
         }
-        if (guard.hearsAll() && guard.asksForMore() && refusedOnly && !shape.placed.atEnd()) {
+        if (guard.hearsAll() && guard.asksForMore() && refusedOnly && !shape.placed().atEnd()) {
             line.again(shape);
         } else {
             line.leaves(shape);

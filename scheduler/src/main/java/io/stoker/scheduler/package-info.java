@@ -9,7 +9,7 @@
 /// ```
 ///
 /// The caller owns queue and index and is their one writer; planning leaves both as they were. I1:
-/// what is held never exceeds what a node has; [FreeIndex] checks it on every allocation.
+/// what is held never exceeds what a node has; `FreeIndex` checks it on every allocation.
 ///
 /// Jobs of one shape wait in one list, and the lists' heads are in a heap, so the cost of finding
 /// the next job depends on the number of shapes. Alike nodes are grouped by free GPUs, so finding a

@@ -13,19 +13,24 @@ import io.stoker.model.Plan;
 import io.stoker.model.PolicySpec;
 import io.stoker.model.Realm;
 import io.stoker.model.WorkerRequest;
+import io.stoker.scheduler.capacity.FreeIndex;
+import io.stoker.scheduler.job.PendingJob;
+import io.stoker.scheduler.order.Order;
+import io.stoker.scheduler.order.Orders;
+import io.stoker.scheduler.queue.PendingQueue;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 
 /// Small clusters and jobs for tests.
-final class Clusters {
+public final class Clusters {
 
-    static final Order FIFO = new Orders.Fifo();
-    static final PolicySpec PLAIN = PolicySpec.PLAIN;
+    public static final Order FIFO = new Orders.Fifo();
+    public static final PolicySpec PLAIN = PolicySpec.PLAIN;
 
     private Clusters() {}
 
-    static NodeSpec node(List<GpuSpec> gpus, int cpuMilli, long memoryMib) {
+    public static NodeSpec node(List<GpuSpec> gpus, int cpuMilli, long memoryMib) {
         return new NodeSpec(
                 "n",
                 Realm.SIMULATED,
@@ -39,12 +44,12 @@ final class Clusters {
                 Collections.emptySortedMap());
     }
 
-    static List<GpuSpec> gpus(int count, String type, long memoryMib) {
+    public static List<GpuSpec> gpus(int count, String type, long memoryMib) {
         return Collections.nCopies(count, new GpuSpec("", type, memoryMib, true));
     }
 
     /// {@return nodes 0 to n - 1, each with 8 GPUs}
-    static FreeIndex eights(int count) {
+    public static FreeIndex eights(int count) {
         FreeIndex free = new FreeIndex();
         for (int i = 0; i < count; i++) {
             free.addNode(i, NodeSpec.simulated("n" + i, 8, "H100"));
@@ -52,30 +57,30 @@ final class Clusters {
         return free;
     }
 
-    static Allocation whole(int node, int firstGpu, int count) {
+    public static Allocation whole(int node, int firstGpu, int count) {
         return new Allocation(0, node, (-1L >>> (64 - count)) << firstGpu, 1_000, 0, 0);
     }
 
-    static JobSpec spec(int workers, WorkerRequest worker) {
+    public static JobSpec spec(int workers, WorkerRequest worker) {
         return JobSpec.named("job")
                 .withRealm(Realm.SIMULATED)
                 .withWorkers(workers)
                 .withWorker(worker);
     }
 
-    static JobSpec spec(int workers, int gpusEach) {
+    public static JobSpec spec(int workers, int gpusEach) {
         return spec(workers, WorkerRequest.gpus(gpusEach));
     }
 
-    static WorkerRequest share(int milli) {
+    public static WorkerRequest share(int milli) {
         return new WorkerRequest(new GpuRequest(1, milli, 0, List.of()), 0, 0);
     }
 
-    static PendingJob job(long id, JobSpec spec) {
+    public static PendingJob job(long id, JobSpec spec) {
         return new PendingJob(id, spec, spec.priority(), id, List.of());
     }
 
-    static PendingQueue queue(PendingJob... jobs) {
+    public static PendingQueue queue(PendingJob... jobs) {
         PendingQueue queue = new PendingQueue(FIFO);
         for (PendingJob job : jobs) {
             queue.add(job);
@@ -83,15 +88,15 @@ final class Clusters {
         return queue;
     }
 
-    static CyclePlan plan(PendingQueue queue, FreeIndex free, PolicySpec policy) {
+    public static CyclePlan plan(PendingQueue queue, FreeIndex free, PolicySpec policy) {
         return Planner.plan(queue, free, policy, _ -> false, 0, Integer.MAX_VALUE);
     }
 
-    static List<Long> placed(CyclePlan cycle) {
+    public static List<Long> placed(CyclePlan cycle) {
         return cycle.plan().placements().stream().map(GangPlacement::jobId).toList();
     }
 
-    static List<Integer> nodesOf(CyclePlan cycle, int gang) {
+    public static List<Integer> nodesOf(CyclePlan cycle, int gang) {
         return cycle.plan().placements().get(gang).workers().stream()
                 .map(Allocation::nodeId)
                 .toList();
@@ -106,7 +111,7 @@ final class Clusters {
     }
 
     /// {@return a node with one or two kinds of up to 4 GPUs, and CPU and memory that may be short}
-    static NodeSpec anyNode(Draws draws) {
+    public static NodeSpec anyNode(Draws draws) {
         List<GpuSpec> gpus = new ArrayList<>(gpus(draws.below(4), "A", 40_000));
         if (draws.happens(0.5)) {
             gpus.addAll(gpus(draws.below(3), "B", 80_000));
@@ -122,7 +127,7 @@ final class Clusters {
     }
 
     /// {@return up to three H100 in MIG mode, some of them cut already}
-    static List<GpuSpec> inMigMode(Draws draws) {
+    public static List<GpuSpec> inMigMode(Draws draws) {
         List<GpuSpec> gpus = new ArrayList<>();
         for (int i = draws.below(4); i > 0; i--) {
             List<MigDevice> cut =
@@ -154,7 +159,7 @@ final class Clusters {
                 : new GpuRequest(1 + draws.below(3), 1_000, memoryMib, types);
     }
 
-    static WorkerRequest anyWorker(Draws draws) {
+    public static WorkerRequest anyWorker(Draws draws) {
         WorkerRequest plain =
                 new WorkerRequest(
                         draws.happens(0.8)
@@ -168,7 +173,7 @@ final class Clusters {
                         .withPowerWatts(draws.below(3) * 200);
     }
 
-    static String anyMig(Draws draws) {
+    public static String anyMig(Draws draws) {
         return List.of("1g.10gb", "1g.20gb", "2g.20gb", "3g.40gb", "4g.40gb", "7g.80gb")
                 .get(draws.below(6));
     }

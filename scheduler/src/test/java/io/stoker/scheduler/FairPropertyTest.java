@@ -3,6 +3,7 @@ package io.stoker.scheduler;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.stoker.model.Draws;
+import io.stoker.scheduler.quota.FairTree;
 import java.util.Arrays;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;

@@ -12,6 +12,9 @@ import io.stoker.model.PolicySpec;
 import io.stoker.model.Realm;
 import io.stoker.model.TopologyRules;
 import io.stoker.model.WorkerRequest;
+import io.stoker.scheduler.capacity.FreeIndex;
+import io.stoker.scheduler.job.PendingJob;
+import io.stoker.scheduler.queue.PendingQueue;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

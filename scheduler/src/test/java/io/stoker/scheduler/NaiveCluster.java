@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.TreeMap;
 
 /// The oracle: nodes as plain objects, everything found by looking at all of them.
-final class NaiveCluster {
+public final class NaiveCluster {
 
     private static final class Node {
         private final NodeSpec spec;
@@ -63,36 +63,36 @@ final class NaiveCluster {
 
     private final TreeMap<Integer, Node> nodes = new TreeMap<>();
 
-    void add(int id, NodeSpec spec) {
+    public void add(int id, NodeSpec spec) {
         nodes.put(id, new Node(spec));
     }
 
-    void remove(int id) {
+    public void remove(int id) {
         nodes.remove(id);
     }
 
     /// {@return whether a GPU of the node is cut into MIG slices already}
-    boolean cut(int id) {
+    public boolean cut(int id) {
         return nodes.get(id).spec.gpus().stream().anyMatch(gpu -> !gpu.slices().isEmpty());
     }
 
-    boolean knows(int id) {
+    public boolean knows(int id) {
         return nodes.containsKey(id);
     }
 
-    List<Allocation> held(int id) {
+    public List<Allocation> held(int id) {
         return nodes.get(id).held;
     }
 
-    void setOpen(int id, boolean open) {
+    public void setOpen(int id, boolean open) {
         nodes.get(id).open = open;
     }
 
-    void setFaulty(int id, long mask) {
+    public void setFaulty(int id, long mask) {
         nodes.get(id).faulty = mask;
     }
 
-    boolean fits(Allocation wanted) {
+    public boolean fits(Allocation wanted) {
         Node node = nodes.get(wanted.nodeId());
         return node != null
                 && node.open
@@ -100,7 +100,7 @@ final class NaiveCluster {
                 && hasRoom(wanted);
     }
 
-    boolean hasRoom(Allocation wanted) {
+    public boolean hasRoom(Allocation wanted) {
         Node node = nodes.get(wanted.nodeId());
         if (node.freeCpu() < wanted.cpuMilli() || node.freeMemory() < wanted.memoryMib()) {
             return false;
@@ -121,7 +121,7 @@ final class NaiveCluster {
         return true;
     }
 
-    long freeMilli(Realm realm) {
+    public long freeMilli(Realm realm) {
         long free = 0;
         for (Node node : nodes.values()) {
             for (int gpu = 0; gpu < node.spec.gpus().size(); gpu++) {
@@ -135,12 +135,12 @@ final class NaiveCluster {
         return 1_000 - nodes.get(id).freeMilli(gpu);
     }
 
-    int open(Realm realm) {
+    public int open(Realm realm) {
         return (int) nodes.values().stream().filter(n -> n.open && n.spec.realm() == realm).count();
     }
 
     /// {@return how many such workers fit, counted node by node}
-    int workers(Realm realm, WorkerRequest request) {
+    public int workers(Realm realm, WorkerRequest request) {
         int total = 0;
         for (Node node : nodes.values()) {
             if (node.spec.realm() == realm && node.open) {

@@ -21,6 +21,9 @@ import io.stoker.model.NodeSpec;
 import io.stoker.model.PendingReason;
 import io.stoker.model.PolicySpec;
 import io.stoker.model.WorkerRequest;
+import io.stoker.scheduler.capacity.FreeIndex;
+import io.stoker.scheduler.job.PendingJob;
+import io.stoker.scheduler.queue.PendingQueue;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

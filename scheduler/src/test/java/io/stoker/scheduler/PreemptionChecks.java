@@ -4,6 +4,9 @@ import io.stoker.model.Eviction;
 import io.stoker.model.GangPlacement;
 import io.stoker.model.Plan;
 import io.stoker.model.PreemptionRules;
+import io.stoker.scheduler.job.PendingJob;
+import io.stoker.scheduler.job.RunningGang;
+import io.stoker.scheduler.state.Policies;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
@@ -12,7 +15,7 @@ import java.util.function.Function;
 
 /// What must hold for every plan that stops gangs. `PreemptionChecksTest` plants a planner for each
 /// rule that breaks it.
-final class PreemptionChecks {
+public final class PreemptionChecks {
 
     /// The rules.
     enum Rule {
@@ -31,7 +34,7 @@ final class PreemptionChecks {
     private PreemptionChecks() {}
 
     /// {@return the rules that a plan breaks, before it is carried out}
-    static Set<Rule> broken(PreemptionWorld world, Plan plan) {
+    public static Set<Rule> broken(PreemptionWorld world, Plan plan) {
         Set<Rule> broken = EnumSet.noneOf(Rule.class);
         for (Eviction eviction : plan.evictions()) {
             RunningGang victim = world.state.running().find(eviction.epoch()).orElseThrow();
@@ -93,7 +96,7 @@ final class PreemptionChecks {
     ///
     /// @return who is stopped on the way, in order
     /// @throws AssertionError when it does not come to rest
-    static List<Eviction> untilRest(
+    public static List<Eviction> untilRest(
             PreemptionWorld world, Function<PreemptionWorld, Plan> planner) {
         List<Eviction> stopped = new ArrayList<>();
         for (int cycle = 0; cycle < MOST_CYCLES; cycle++) {

@@ -11,6 +11,15 @@ import io.stoker.model.Plan;
 import io.stoker.model.PolicySpec;
 import io.stoker.model.PreemptionRules;
 import io.stoker.model.TimeRules;
+import io.stoker.scheduler.capacity.FreeIndex;
+import io.stoker.scheduler.job.PendingJob;
+import io.stoker.scheduler.job.RunningGang;
+import io.stoker.scheduler.placement.Placer;
+import io.stoker.scheduler.queue.PendingQueue;
+import io.stoker.scheduler.queue.Shape;
+import io.stoker.scheduler.reservation.Claims;
+import io.stoker.scheduler.state.Policies;
+import io.stoker.scheduler.state.SchedulerState;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -18,19 +27,19 @@ import java.util.Map;
 
 /// A cluster that does what plans say: places are taken, gangs that are stopped wait again with
 /// what their checkpoints hold, kept places are kept until they are free.
-final class PreemptionWorld {
+public final class PreemptionWorld {
 
-    static final long SECOND = 1_000;
+    public static final long SECOND = 1_000;
 
-    final PolicySpec policy;
-    final FreeIndex free = new FreeIndex();
-    final SchedulerState state;
-    final Map<Long, PendingJob> jobs = new LinkedHashMap<>();
-    long now = 1_000_000;
+    public final PolicySpec policy;
+    public final FreeIndex free = new FreeIndex();
+    public final SchedulerState state;
+    public final Map<Long, PendingJob> jobs = new LinkedHashMap<>();
+    public long now = 1_000_000;
     private long nextEpoch = 1;
     private long nextJob = 1;
 
-    PreemptionWorld(PolicySpec policy, int nodes, int gpusEach) {
+    public PreemptionWorld(PolicySpec policy, int nodes, int gpusEach) {
         this.policy = policy;
         this.state =
                 SchedulerState.of(new PendingQueue(Policies.order(policy).orElseThrow()), free);
@@ -39,7 +48,7 @@ final class PreemptionWorld {
         }
     }
 
-    long submit(JobSpec spec) {
+    public long submit(JobSpec spec) {
         PendingJob job = new PendingJob(nextJob++, spec, spec.priority(), now, List.of());
         jobs.put(job.jobId(), job);
         state.pending().add(job);
@@ -47,7 +56,7 @@ final class PreemptionWorld {
     }
 
     /// Any job: of any size, in any of a few queues below each other, with any rules.
-    long submitAny(Draws draws) {
+    public long submitAny(Draws draws) {
         String[] queues = {"a", "a.x", "a.y", "b", "b.z"};
         CheckpointRules[] saves = {
             CheckpointRules.NONE,
@@ -72,12 +81,12 @@ final class PreemptionWorld {
                                         draws.happens(0.7) ? 0 : draws.below(300) * SECOND)));
     }
 
-    Plan plan() {
+    public Plan plan() {
         return Planner.plan(state, policy, _ -> false, now, Integer.MAX_VALUE).plan();
     }
 
     /// Does what a plan says; gangs that are stopped are gone at once.
-    void carryOut(Plan plan) {
+    public void carryOut(Plan plan) {
         tell(plan);
         for (Eviction eviction : plan.evictions()) {
             gone(eviction.epoch());
@@ -127,7 +136,7 @@ final class PreemptionWorld {
     }
 
     /// A gang ends by itself.
-    void finish(RunningGang gang) {
+    public void finish(RunningGang gang) {
         leave(gang);
         jobs.remove(gang.jobId());
     }
@@ -140,7 +149,7 @@ final class PreemptionWorld {
     }
 
     /// {@return the gangs that run and were not told to stop, oldest first}
-    List<RunningGang> live() {
+    public List<RunningGang> live() {
         List<RunningGang> live = new ArrayList<>();
         for (RunningGang gang : state.running().byExpectedEnd()) {
             if (gang.live()) {
@@ -153,7 +162,7 @@ final class PreemptionWorld {
 
     /// {@return whether the gang of a job would find a place once these gangs, and those that were
     /// told to stop, are gone and all kept places are taken}
-    boolean lands(PendingJob job, List<RunningGang> gone) {
+    public boolean lands(PendingJob job, List<RunningGang> gone) {
         int mark = free.mark();
         state.running().stopping().forEach(free::vacate);
         gone.forEach(free::vacate);

@@ -15,6 +15,8 @@ import io.stoker.model.MigDevice;
 import io.stoker.model.NodeSpec;
 import io.stoker.model.PendingReason;
 import io.stoker.model.WorkerRequest;
+import io.stoker.scheduler.capacity.FreeIndex;
+import io.stoker.scheduler.queue.PendingQueue;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;

@@ -15,7 +15,7 @@ import io.stoker.model.PolicySpec;
 import io.stoker.raft.JournalConfig;
 import io.stoker.raft.JournalException;
 import io.stoker.raft.JournalMember;
-import io.stoker.scheduler.Policies;
+import io.stoker.scheduler.state.Policies;
 import io.stoker.server.ControllerProcess;
 import io.stoker.server.access.AccessConfig;
 import io.stoker.server.http.FaultInjector;

@@ -2,7 +2,7 @@ package io.stoker.cli.config;
 
 import io.stoker.cli.output.Spans;
 import io.stoker.cli.output.Suggestion;
-import io.stoker.scheduler.Policies;
+import io.stoker.scheduler.state.Policies;
 import io.stoker.server.jobfile.Quantities;
 import java.net.Inet6Address;
 import java.net.URI;

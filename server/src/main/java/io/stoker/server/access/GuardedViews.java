@@ -18,7 +18,7 @@ import io.stoker.model.ScheduleImage;
 import io.stoker.model.ScheduleSpec;
 import io.stoker.model.Workload;
 import io.stoker.scheduler.CycleReport;
-import io.stoker.scheduler.QueueUse;
+import io.stoker.scheduler.running.QueueUse;
 import io.stoker.server.shell.AccessBook;
 import io.stoker.server.shell.CheckpointCopies;
 import io.stoker.server.shell.DecisionId;

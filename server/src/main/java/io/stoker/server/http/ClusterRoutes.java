@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.stoker.model.Command;
 import io.stoker.model.PolicySpec;
-import io.stoker.scheduler.Policies;
+import io.stoker.scheduler.state.Policies;
 import io.stoker.server.jobfile.Fields;
 import io.stoker.server.shell.LeaderLookout;
 import io.stoker.server.shell.Views;

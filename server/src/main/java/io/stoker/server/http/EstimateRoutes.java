@@ -11,7 +11,7 @@ import io.stoker.model.JobSpec;
 import io.stoker.model.NodeImage;
 import io.stoker.model.Rejection;
 import io.stoker.model.StateImage;
-import io.stoker.scheduler.Standing;
+import io.stoker.scheduler.explain.Standing;
 import io.stoker.server.shell.Controller;
 import java.util.List;
 import java.util.Optional;

@@ -6,7 +6,7 @@ import io.stoker.model.JobImage;
 import io.stoker.model.JobState;
 import io.stoker.model.QueueSpec;
 import io.stoker.model.Rejection;
-import io.stoker.scheduler.QueueUse;
+import io.stoker.scheduler.running.QueueUse;
 import io.stoker.server.jobfile.Fields;
 import io.stoker.server.shell.Controller;
 import io.stoker.server.shell.Views;

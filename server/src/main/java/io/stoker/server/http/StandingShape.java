@@ -1,7 +1,7 @@
 package io.stoker.server.http;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.stoker.scheduler.Standing;
+import io.stoker.scheduler.explain.Standing;
 
 /// Where a waiting job stands, as JSON.
 final class StandingShape {

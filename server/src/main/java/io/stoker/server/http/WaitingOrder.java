@@ -2,11 +2,11 @@ package io.stoker.server.http;
 
 import io.stoker.model.JobImage;
 import io.stoker.model.PolicySpec;
-import io.stoker.scheduler.Order;
-import io.stoker.scheduler.PendingJob;
-import io.stoker.scheduler.Policies;
-import io.stoker.scheduler.Progress;
-import io.stoker.scheduler.ServiceHistory;
+import io.stoker.scheduler.job.PendingJob;
+import io.stoker.scheduler.job.Progress;
+import io.stoker.scheduler.order.Order;
+import io.stoker.scheduler.order.ServiceHistory;
+import io.stoker.scheduler.state.Policies;
 import java.util.Collection;
 import java.util.Comparator;
 

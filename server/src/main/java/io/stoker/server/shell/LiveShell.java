@@ -15,7 +15,7 @@ import io.stoker.model.Command;
 import io.stoker.model.Order;
 import io.stoker.model.StateImage;
 import io.stoker.raft.JournalException;
-import io.stoker.scheduler.PlanNotes;
+import io.stoker.scheduler.explain.PlanNotes;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

@@ -5,7 +5,7 @@ import io.stoker.model.Plan;
 import io.stoker.model.PolicySpec;
 import io.stoker.model.Rejection;
 import io.stoker.scheduler.CycleReport;
-import io.stoker.scheduler.PlanNotes;
+import io.stoker.scheduler.explain.PlanNotes;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

@@ -22,7 +22,7 @@ import io.stoker.model.ScheduleImage;
 import io.stoker.model.StateImage;
 import io.stoker.model.WorkerImage;
 import io.stoker.scheduler.CycleReport;
-import io.stoker.scheduler.QueueUse;
+import io.stoker.scheduler.running.QueueUse;
 import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;

@@ -14,7 +14,7 @@ import io.stoker.model.QueueSpec;
 import io.stoker.model.ReservationImage;
 import io.stoker.model.ScheduleImage;
 import io.stoker.scheduler.CycleReport;
-import io.stoker.scheduler.QueueUse;
+import io.stoker.scheduler.running.QueueUse;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;

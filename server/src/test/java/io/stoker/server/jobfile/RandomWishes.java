@@ -10,7 +10,7 @@ import io.stoker.model.PolicySpec;
 import io.stoker.model.PowerBudget;
 import io.stoker.model.QueueSpec;
 import io.stoker.model.ReservationSpec;
-import io.stoker.scheduler.Policies;
+import io.stoker.scheduler.state.Policies;
 import java.util.List;
 import java.util.Optional;
 

@@ -13,7 +13,7 @@ import io.stoker.model.Order;
 import io.stoker.model.RunningWorker;
 import io.stoker.model.StateImage;
 import io.stoker.model.WorkerExit;
-import io.stoker.scheduler.Endings;
+import io.stoker.scheduler.job.Endings;
 import io.stoker.simulator.failure.FailureSource;
 import io.stoker.simulator.physics.AttemptCost;
 import io.stoker.simulator.physics.Physics;

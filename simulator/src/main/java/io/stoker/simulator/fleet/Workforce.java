@@ -10,7 +10,7 @@ import io.stoker.model.RunningWorker;
 import io.stoker.model.WorkerExit;
 import io.stoker.model.WorkerImage;
 import io.stoker.model.WorkerState;
-import io.stoker.scheduler.Endings;
+import io.stoker.scheduler.job.Endings;
 import io.stoker.simulator.physics.AttemptCost;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

@@ -1,6 +1,6 @@
 package io.stoker.simulator.repack;
 
-import io.stoker.scheduler.Order;
+import io.stoker.scheduler.order.Order;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.stoker.simulator.repack;
 
 import io.stoker.model.PolicySpec;
-import io.stoker.scheduler.Policies;
+import io.stoker.scheduler.state.Policies;
 import io.stoker.simulator.report.IdealTally;
 import io.stoker.simulator.report.Measures;
 import io.stoker.simulator.workload.Arrivals;

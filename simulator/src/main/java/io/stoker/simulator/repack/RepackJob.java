@@ -2,9 +2,9 @@ package io.stoker.simulator.repack;
 
 import io.stoker.model.GpuRequest;
 import io.stoker.model.JobSpec;
-import io.stoker.scheduler.Order;
-import io.stoker.scheduler.PendingJob;
-import io.stoker.scheduler.Progress;
+import io.stoker.scheduler.job.PendingJob;
+import io.stoker.scheduler.job.Progress;
+import io.stoker.scheduler.order.Order;
 import io.stoker.simulator.fleet.RunTimes;
 import java.util.List;
 

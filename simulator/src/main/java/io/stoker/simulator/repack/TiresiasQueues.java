@@ -1,6 +1,6 @@
 package io.stoker.simulator.repack;
 
-import io.stoker.scheduler.LeastAttainedService;
+import io.stoker.scheduler.order.LeastAttainedService;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -1,6 +1,6 @@
 package io.stoker.simulator.report;
 
-import io.stoker.scheduler.Endings;
+import io.stoker.scheduler.job.Endings;
 import java.util.Arrays;
 
 /// The jobs and nodes of a run by their numbers, which are dense.

@@ -1,7 +1,7 @@
 package io.stoker.simulator.shell;
 
 import io.stoker.control.ClusterState;
-import io.stoker.scheduler.Endings;
+import io.stoker.scheduler.job.Endings;
 import io.stoker.simulator.engine.EventQueue;
 import io.stoker.simulator.fleet.SimulatedFleet;
 

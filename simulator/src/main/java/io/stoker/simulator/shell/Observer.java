@@ -2,7 +2,7 @@ package io.stoker.simulator.shell;
 
 import io.stoker.model.Event;
 import io.stoker.scheduler.CycleReport;
-import io.stoker.scheduler.Endings;
+import io.stoker.scheduler.job.Endings;
 
 /// Learns of a simulated run as it happens. Called on the run's one thread.
 public interface Observer {

@@ -1,7 +1,7 @@
 package io.stoker.simulator.whatif;
 
 import io.stoker.model.PolicySpec;
-import io.stoker.scheduler.Policies;
+import io.stoker.scheduler.state.Policies;
 import java.math.BigDecimal;
 import java.util.Map;
 

@@ -2,7 +2,7 @@ package io.stoker.simulator.workload;
 
 import io.stoker.model.ArrayRules;
 import io.stoker.model.JobSpec;
-import io.stoker.scheduler.WorkMix;
+import io.stoker.scheduler.score.WorkMix;
 import java.util.Optional;
 
 /// A workload each of whose jobs is an array: its tasks are alike and run equally long.

@@ -1,7 +1,7 @@
 package io.stoker.simulator.workload;
 
 import io.stoker.model.JobSpec;
-import io.stoker.scheduler.WorkMix;
+import io.stoker.scheduler.score.WorkMix;
 import java.util.Optional;
 
 /// Jobs in the order in which they are submitted. Jobs are made when they are asked for, so that a

@@ -2,7 +2,7 @@ package io.stoker.simulator.workload;
 
 import io.stoker.model.CheckpointRules;
 import io.stoker.model.JobSpec;
-import io.stoker.scheduler.WorkMix;
+import io.stoker.scheduler.score.WorkMix;
 import java.util.Optional;
 
 /// Jobs of another source, all of which save their work in one way.

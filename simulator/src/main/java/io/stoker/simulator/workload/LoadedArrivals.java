@@ -1,7 +1,7 @@
 package io.stoker.simulator.workload;
 
 import io.stoker.model.JobSpec;
-import io.stoker.scheduler.WorkMix;
+import io.stoker.scheduler.score.WorkMix;
 import java.util.Optional;
 
 /// Jobs of another source, that come so much faster or slower that they offer the cluster a given

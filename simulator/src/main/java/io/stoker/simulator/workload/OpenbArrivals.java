@@ -4,7 +4,7 @@ import io.stoker.model.Draws;
 import io.stoker.model.GpuRequest;
 import io.stoker.model.JobSpec;
 import io.stoker.model.WorkerRequest;
-import io.stoker.scheduler.WorkMix;
+import io.stoker.scheduler.score.WorkMix;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

@@ -2,7 +2,7 @@ package io.stoker.simulator.workload;
 
 import io.stoker.model.Draws;
 import io.stoker.model.JobSpec;
-import io.stoker.scheduler.WorkMix;
+import io.stoker.scheduler.score.WorkMix;
 import java.util.Optional;
 
 /// Jobs of another source that come at times of their own: following each other as [Gaps] say, at a

@@ -37,7 +37,7 @@ public record QueuedArrivals(ArrivalSource inner, List<String> lots) implements 
         }
 
         @Override
-        public Optional<io.stoker.scheduler.WorkMix> foreseen() {
+        public Optional<io.stoker.scheduler.score.WorkMix> foreseen() {
             return jobs.foreseen();
         }
     }

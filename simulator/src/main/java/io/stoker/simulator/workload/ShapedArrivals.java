@@ -5,7 +5,7 @@ import io.stoker.model.JobSpec;
 import io.stoker.model.Role;
 import io.stoker.model.TopologyRules;
 import io.stoker.model.WorkerRequest;
-import io.stoker.scheduler.WorkMix;
+import io.stoker.scheduler.score.WorkMix;
 import java.util.List;
 import java.util.Optional;
 

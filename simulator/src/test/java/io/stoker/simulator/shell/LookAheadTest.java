@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.stoker.model.Event;
 import io.stoker.scheduler.CycleReport;
-import io.stoker.scheduler.Endings;
+import io.stoker.scheduler.job.Endings;
 import io.stoker.simulator.edge.experiment.Experiment;
 import io.stoker.simulator.edge.experiment.Experiments;
 import io.stoker.simulator.edge.experiment.Simulation;

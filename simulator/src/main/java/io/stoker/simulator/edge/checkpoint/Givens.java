@@ -1,7 +1,7 @@
 package io.stoker.simulator.edge.checkpoint;
 
 import com.esotericsoftware.kryo.io.Output;
-import io.stoker.scheduler.Policies;
+import io.stoker.scheduler.state.Policies;
 import io.stoker.simulator.shell.Scenario;
 import io.stoker.simulator.shell.SimulatedCluster;
 import io.stoker.simulator.workload.Arrivals;

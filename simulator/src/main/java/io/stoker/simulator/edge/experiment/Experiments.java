@@ -4,7 +4,7 @@ import io.stoker.model.CheckpointRules;
 import io.stoker.model.NodeSpec;
 import io.stoker.model.PolicySpec;
 import io.stoker.model.QueueSpec;
-import io.stoker.scheduler.Policies;
+import io.stoker.scheduler.state.Policies;
 import io.stoker.simulator.edge.trace.TraceFolder;
 import io.stoker.simulator.fleet.FleetModel;
 import io.stoker.simulator.shell.World;

@@ -1,7 +1,7 @@
 package io.stoker.simulator.edge.experiment;
 
 import io.stoker.model.QueueSpec;
-import io.stoker.scheduler.Policies;
+import io.stoker.scheduler.state.Policies;
 import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.List;

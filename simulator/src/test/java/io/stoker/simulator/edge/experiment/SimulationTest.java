@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.stoker.scheduler.Policies;
+import io.stoker.scheduler.state.Policies;
 import io.stoker.simulator.edge.trace.OpenbTrace;
 import io.stoker.simulator.edge.trace.TraceFolder;
 import io.stoker.simulator.report.MeanOverRuns;

@@ -1,4 +1,0 @@
-package io.stoker.scheduler;
-
-/// A search for gangs to move that found none for this job.
-record FailedMove(long jobId, long at) {}

@@ -1,0 +1,26 @@
+package io.stoker.scheduler.backfill;
+
+import io.stoker.model.Realm;
+import io.stoker.scheduler.capacity.FreeIndex;
+import io.stoker.scheduler.placement.Placer;
+import io.stoker.scheduler.queue.PendingQueue;
+import io.stoker.scheduler.reservation.WindowView;
+import io.stoker.scheduler.running.RunningJobs;
+
+/// What a [TimeGuard] works with: one realm in one cycle.
+///
+/// @param realm the realm
+/// @param queue who waits, and what they were promised
+/// @param free what is free; changed in transactions only
+/// @param running who holds what
+/// @param placer the placement in use
+/// @param view which nodes a job may see when
+/// @param now the time of the cycle
+public record GuardRoom(
+        Realm realm,
+        PendingQueue queue,
+        FreeIndex free,
+        RunningJobs running,
+        Placer placer,
+        WindowView view,
+        long now) {}

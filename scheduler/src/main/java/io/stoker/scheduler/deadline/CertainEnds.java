@@ -1,0 +1,61 @@
+package io.stoker.scheduler.deadline;
+
+import io.stoker.model.JobSpec;
+import io.stoker.model.Realm;
+import io.stoker.scheduler.job.RunningGang;
+import io.stoker.scheduler.reservation.PromisedPlace;
+import io.stoker.scheduler.running.RunningJobs;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+
+/// What running gangs give back for certain, and when: at their time limit plus grace, those
+/// without a limit never.
+final class CertainEnds {
+
+    /// @param at when the gang has given back its place at the latest, epoch ms
+    record End(long at, RunningGang gang) {
+
+        long gpuMilli() {
+            long milli = 0;
+            for (var worker : gang.held()) {
+                milli += worker.gpuMilli();
+            }
+            return milli;
+        }
+    }
+
+    private CertainEnds() {}
+
+    /// {@return the ends of a realm's gangs, earliest first; O(n log n)}
+    static List<End> of(RunningJobs running, Realm realm, long now) {
+        List<End> ends = new ArrayList<>();
+        for (RunningGang gang : running.byExpectedEnd()) {
+            if (gang.job().spec().realm() == realm) {
+                long at = latest(gang, now);
+                if (at < PromisedPlace.FOREVER) {
+                    ends.add(new End(at, gang));
+                }
+            }
+        }
+        ends.sort(Comparator.comparingLong(End::at).thenComparingLong(end -> end.gang().epoch()));
+        return ends;
+    }
+
+    /// {@return when a gang has given back its place at the latest; one that should have by now
+    /// will within the run-up}
+    static long latest(RunningGang gang, long now) {
+        JobSpec spec = gang.job().spec();
+        long end;
+        if (gang.endingAt() != 0) {
+            end = gang.endingAt() + spec.stop().graceMillis();
+        } else if (spec.time().limitMillis() == 0) {
+            return PromisedPlace.FOREVER;
+        } else if (gang.startedAt() == 0) {
+            end = gang.placedAt() + PromisedPlace.holdMillis(spec);
+        } else {
+            end = gang.startedAt() + spec.time().limitMillis() + spec.stop().graceMillis();
+        }
+        return end <= now ? now + PromisedPlace.RUN_UP_MILLIS : end;
+    }
+}

@@ -1,0 +1,190 @@
+package io.stoker.scheduler.deadline;
+
+import io.stoker.model.Allocation;
+import io.stoker.model.JobSpec;
+import io.stoker.model.Promise;
+import io.stoker.model.Realm;
+import io.stoker.scheduler.capacity.FreeIndex;
+import io.stoker.scheduler.job.RunningGang;
+import io.stoker.scheduler.reservation.Claims;
+import io.stoker.scheduler.reservation.PromisedPlace;
+import io.stoker.scheduler.reservation.PromisedPlaces;
+import io.stoker.scheduler.state.SchedulerState;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/// Finds the earliest time and place at which a job could certainly run to its time limit: free
+/// capacity over time, by real room on real nodes, less what other promised jobs have coming.
+///
+/// Running gangs give back what they hold at their time limit plus grace, those without a limit
+/// never. Where a gang would stand is for [CertainFill] to say.
+///
+/// Worked example: one node of 4 GPUs. A holds 3 until 100 s. B (2 GPUs, limit 50 s) is promised a
+/// start at 100 s. C (1 GPU, 300 s) may start at once: B needs two of the three GPUs that A leaves.
+/// D (3 GPUs, 20 s) has its place when B has ended, at 150 s: until then two GPUs are B's and one
+/// is C's. (Times without grace and run-up.)
+///
+/// Source: list scheduling with reservations, as in A. Mu'alem and D. Feitelson, "Utilization,
+/// Predictability, Workloads, and User Runtime Estimates in Scheduling the IBM SP2 with
+/// Backfilling", IEEE TPDS 2001 (conservative backfilling), with limits in place of estimates.
+public final class PromiseSearch {
+
+    /// Times at which nodes are looked at one by one; bounds the work of one search.
+    static final int MOST_LOOKS = 64;
+
+    /// What came of a search.
+    ///
+    /// @param promise the earliest place; kept says whether it ends by the wanted time
+    /// @param expired whether the search gave up before it had seen all times
+    public record Found(Optional<Promise> promise, boolean expired) {}
+
+    private final SchedulerState state;
+    private final FreeIndex free;
+    private final long now;
+    private final boolean elastic;
+    private final Map<Realm, List<CertainEnds.End>> ends = new TreeMap<>();
+
+    /// Searches from one moment on, for as many jobs as are asked for while the state stays as it
+    /// is.
+    ///
+    /// @param now epoch ms
+    /// @param elastic whether elastic gangs may start with their least
+    public PromiseSearch(SchedulerState state, long now, boolean elastic) {
+        this.state = state;
+        this.free = state.free();
+        this.now = now;
+        this.elastic = elastic;
+    }
+
+    private int workers(JobSpec spec) {
+        return elastic && spec.elastic().active() ? spec.elastic().minWorkers() : spec.workers();
+    }
+
+    private long gpuMilli(JobSpec spec) {
+        int workers = workers(spec);
+        return workers == spec.workers() ? spec.totalGpuMilli() : spec.gpuMilliOf(workers);
+    }
+
+    private List<CertainEnds.End> ends(Realm realm) {
+        return ends.computeIfAbsent(realm, _ -> CertainEnds.of(state.running(), realm, now));
+    }
+
+    /// Finds a place for one job. The state is left as it was.
+    ///
+    /// Where the job does not fit at once, running gangs and promised places are counted over time,
+    /// and nodes are looked at only where the count allows the job.
+    ///
+    /// @param slots what other jobs have coming
+    /// @param spec a job with a time limit; [Promise#kept] is told by its deadline
+    /// @param inTime whether only a place is wanted with which it ends by its deadline
+    public Found earliest(PromisedPlaces slots, long jobId, JobSpec spec, boolean inTime) {
+        long from = Math.max(now, spec.time().beginAt());
+        long latestStart =
+                inTime
+                        ? spec.time().deadlineAt()
+                                - PromisedPlace.RUN_UP_MILLIS
+                                - spec.time().limitMillis()
+                        : FreeOverTime.NEVER - 1;
+        long holdMillis = PromisedPlace.holdMillis(spec);
+        long wanted = gpuMilli(spec);
+        PromisedPlaces all = withClaims(slots);
+        int mark = free.mark();
+        try {
+            if (from == now && free.freeGpuMilli(spec.realm()) >= wanted) {
+                List<Allocation> place = look(all, jobId, spec, now);
+                if (!place.isEmpty()) {
+                    return new Found(Optional.of(promise(spec, now, place)), false);
+                }
+            }
+            List<CertainEnds.End> given = ends(spec.realm());
+            FreeOverTime count =
+                    new FreeOverTime(
+                            now, free.freeGpuMilli(spec.realm()), given, slots, spec.realm());
+            int next = 0;
+            int looks = 0;
+            long at =
+                    from == now
+                            ? count.nextAfter(now, holdMillis, wanted)
+                            : count.next(from, holdMillis, wanted);
+            while (at <= latestStart) {
+                while (next < given.size() && given.get(next).at() <= at) {
+                    given.get(next++).gang().held().forEach(free::vacate);
+                }
+                if (++looks > MOST_LOOKS) {
+                    return new Found(Optional.empty(), true);
+                }
+                List<Allocation> place = look(all, jobId, spec, at);
+                if (!place.isEmpty()) {
+                    return new Found(Optional.of(promise(spec, at, place)), false);
+                }
+                at = count.nextAfter(at, holdMillis, wanted);
+            }
+            return new Found(Optional.empty(), false);
+        } finally {
+            free.rollback(mark);
+        }
+    }
+
+    /// {@return whether a slot's place will be free when it begins}
+    public boolean holds(PromisedPlaces slots, PromisedPlace slot) {
+        int mark = free.mark();
+        try {
+            for (CertainEnds.End end : ends(slot.realm())) {
+                if (end.at() > slot.startAt()) {
+                    break;
+                }
+                end.gang().held().forEach(free::vacate);
+            }
+            withClaims(slots)
+                    .holdBetween(slot.jobId(), slot.realm(), slot.startAt(), slot.untilAt(), free);
+            for (Allocation worker : slot.place()) {
+                if (!free.fits(worker)) {
+                    return false;
+                }
+                free.occupy(worker);
+            }
+            return !slot.place().isEmpty();
+        } finally {
+            free.rollback(mark);
+        }
+    }
+
+    /// {@return the slots, and as slots too the places that are kept for gangs until others have
+    /// left them: those start within the grace of the slowest that leaves}
+    private PromisedPlaces withClaims(PromisedPlaces slots) {
+        if (state.claims().isEmpty()) {
+            return slots;
+        }
+        long startAt = now;
+        for (RunningGang gang : state.running().stopping()) {
+            startAt = Math.max(startAt, CertainEnds.latest(gang, now));
+        }
+        PromisedPlaces all = slots.copy();
+        for (Claims.Claim claim : state.claims().all()) {
+            JobSpec spec = claim.job().spec();
+            long until = startAt + PromisedPlace.holdMillis(spec);
+            all.put(
+                    new PromisedPlace(
+                            claim.job().jobId(), spec.realm(), now, until, claim.workers()));
+        }
+        return all;
+    }
+
+    private static Promise promise(JobSpec spec, long at, List<Allocation> place) {
+        long end = at + PromisedPlace.RUN_UP_MILLIS + spec.time().limitMillis();
+        return new Promise(at, end, end <= spec.time().deadlineAt(), place);
+    }
+
+    private List<Allocation> look(PromisedPlaces slots, long jobId, JobSpec spec, long at) {
+        int mark = free.mark();
+        try {
+            long until = at + PromisedPlace.holdMillis(spec);
+            slots.holdBetween(jobId, spec.realm(), at, until, free);
+            return new CertainFill(free, spec, workers(spec)).place();
+        } finally {
+            free.rollback(mark);
+        }
+    }
+}

@@ -1,0 +1,162 @@
+package io.stoker.scheduler.elastic;
+
+import io.stoker.model.Allocation;
+import io.stoker.model.JobSpec;
+import io.stoker.model.Level;
+import io.stoker.model.Realm;
+import io.stoker.model.Resize;
+import io.stoker.scheduler.capacity.FreeIndex;
+import io.stoker.scheduler.capacity.Target;
+import io.stoker.scheduler.job.RunningGang;
+import io.stoker.scheduler.placement.Placer;
+import io.stoker.scheduler.queue.Shape;
+import io.stoker.scheduler.quota.QueueGate;
+import io.stoker.scheduler.reservation.WindowView;
+import io.stoker.scheduler.running.ElasticGangs;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/// Lets running elastic gangs grow into what a cycle left idle.
+///
+/// ```
+/// who        gangs below their most workers whose pause is over, the longest unchanged first
+/// not while  any job waits that could use nodes the gang could use
+/// how        one step each in turn, until nothing fits, inside the gang's required domain
+/// never      onto nodes that a reservation needs before the gang is expected to end
+/// ```
+///
+/// It looks at [#MOST_GANGS] gangs and tries [#MOST_TRIES] steps a cycle at most, so its cost has a
+/// bound whatever runs.
+///
+/// Worked example: six GPUs are idle and nobody waits. Gang 1 has 2 of at most 8 workers and grows
+/// by 2, gang 2 has 4 of at most 6: both take two, then gang 1 two more.
+public final class ElasticGrowth {
+
+    static final int MOST_GANGS = 256;
+    static final int MOST_TRIES = 1_024;
+
+    private final FreeIndex free;
+    private final ElasticGangs gangs;
+    private final Placer placer;
+    private final QueueGate gate;
+    private final WindowView view;
+    private final long now;
+
+    public ElasticGrowth(
+            FreeIndex free,
+            ElasticGangs gangs,
+            Placer placer,
+            QueueGate gate,
+            WindowView view,
+            long now) {
+        this.free = free;
+        this.gangs = gangs;
+        this.placer = placer;
+        this.gate = gate;
+        this.view = view;
+        this.now = now;
+    }
+
+    /// One gang at work.
+    private static final class Growing {
+        private final RunningGang gang;
+        private final JobSpec spec;
+        private final Target target;
+        private final List<Allocation> joining = new ArrayList<>();
+
+        private Growing(RunningGang gang, Target target) {
+            this.gang = gang;
+            this.spec = gang.job().spec();
+            this.target = target;
+        }
+
+        private int size() {
+            return gang.size() + joining.size();
+        }
+
+        /// {@return the workers of the smallest step up; 0 when it may not grow}
+        private int step() {
+            int most = spec.elastic().mostWorkers();
+            for (int size = size() + 1; size <= most; size++) {
+                if (spec.allowsSize(size)) {
+                    return gang.nextRank() + joining.size() + size - size() > JobSpec.MAX_WORKERS
+                            ? 0
+                            : size - size();
+                }
+            }
+            return 0;
+        }
+    }
+
+    /// {@return how the realm's gangs grow; what they take stays taken}
+    ///
+    /// @param all whether all may grow, or only those that a person wants larger
+    /// @param waiting what waiting jobs may use
+    /// @param resized gangs that the cycle has resized already
+    public List<Resize> grow(
+            Realm realm, boolean all, List<Target> waiting, Set<RunningGang> resized) {
+        ArrayDeque<Growing> line = new ArrayDeque<>();
+        int looked = 0;
+        for (RunningGang gang : all ? gangs.growable(realm) : gangs.asked(realm)) {
+            if (gang.mayResizeAt() > now || ++looked > MOST_GANGS) {
+                break;
+            }
+            Target target = free.target(realm, gang.job().spec().worker().gpus());
+            if (!resized.contains(gang)
+                    && waiting.stream().noneMatch(target::meets)
+                    && view.refuses(gang.job(), now).isEmpty()) {
+                line.add(new Growing(gang, target));
+            }
+        }
+        List<Growing> grown = new ArrayList<>(line);
+        for (int tries = 0; tries < MOST_TRIES && !line.isEmpty(); tries++) {
+            Growing next = line.removeFirst();
+            view.show(next.spec, now, next.gang.goneBy(now));
+            if (takesStep(next)) {
+                line.addLast(next);
+            }
+        }
+        view.clear();
+        return grown.stream()
+                .filter(one -> !one.joining.isEmpty())
+                .map(one -> new Resize(one.gang.jobId(), one.gang.epoch(), one.joining, List.of()))
+                .toList();
+    }
+
+    private boolean takesStep(Growing one) {
+        int step = one.step();
+        long gpuMilli = one.spec.gpuMilliOf(step);
+        if (step == 0 || one.target.fitting() < step || gpuMilli > gate.room(one.spec)) {
+            return false;
+        }
+        List<Allocation> places = place(one, step);
+        for (Allocation place : places) {
+            one.joining.add(place.withRank(one.gang.nextRank() + one.joining.size()));
+        }
+        if (!places.isEmpty()) {
+            gate.grown(one.spec, gpuMilli);
+        }
+        return !places.isEmpty();
+    }
+
+    private List<Allocation> place(Growing one, int step) {
+        Shape.Key key =
+                Shape.Key.of(one.spec, one.gang.job().avoidNodes(), false).withWorkers(step);
+        Allocation beside = one.gang.members().getFirst();
+        Optional<Level> required = one.spec.topology().required();
+        if (required.isPresent()) {
+            return placer.placeBeside(beside, required.get(), key).workers();
+        }
+        Optional<Level> preferred = one.spec.topology().preferred();
+        if (preferred.isPresent()) {
+            List<Allocation> near = placer.placeBeside(beside, preferred.get(), key).workers();
+            if (!near.isEmpty()) {
+                return near;
+            }
+        }
+        return placer.place(one.gang.jobId(), key, one.target).workers();
+    }
+}

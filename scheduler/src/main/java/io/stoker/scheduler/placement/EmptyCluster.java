@@ -1,0 +1,42 @@
+package io.stoker.scheduler.placement;
+
+import io.stoker.model.JobSpec;
+import io.stoker.model.NodeSpec;
+import io.stoker.scheduler.capacity.FreeIndex;
+import io.stoker.scheduler.queue.Shape;
+import java.util.List;
+
+/// The cluster as if nobody held anything and every node worked: for gangs whose workers want
+/// different things, which no count can answer for.
+///
+/// The answer is that of the placer that places such gangs in life, so a gang that is refused here
+/// would have waited for ever. Making one costs a step a node, asking what placing the gang costs.
+public final class EmptyCluster {
+
+    private final FreeIndex free = new FreeIndex();
+    private final long roster;
+
+    /// @param roster [FreeIndex#roster] of the cluster that it stands for
+    public EmptyCluster(long roster) {
+        this.roster = roster;
+    }
+
+    /// Adds a node; each once, in ascending order.
+    public void add(int nodeId, NodeSpec spec) {
+        free.addNode(nodeId, spec);
+    }
+
+    /// {@return whether it still stands for the cluster with this roster}
+    public boolean holdsFor(long newest) {
+        return roster == newest;
+    }
+
+    /// {@return whether all workers of the gang find a place beside each other}
+    public boolean hasRoomFor(JobSpec gang) {
+        int mark = free.mark();
+        Placer.Outcome outcome =
+                new TogetherPlacer(free).place(Shape.Key.of(gang, List.of(), false));
+        free.rollback(mark);
+        return !outcome.workers().isEmpty();
+    }
+}

@@ -1,0 +1,115 @@
+package io.stoker.scheduler.preemption;
+
+import io.stoker.scheduler.job.PendingJob;
+import io.stoker.scheduler.job.RunningGang;
+import io.stoker.scheduler.preemption.Rivalry.Rival;
+import io.stoker.scheduler.running.HolderTable;
+import java.util.Set;
+
+/// The waiting job that room is searched for, in numbers: a look at an entry of [HolderTable] tells
+/// whether that gang may be stopped for it. Made by [Rivalry], which knows the rule.
+final class Challenger {
+
+    /// The rule in numbers.
+    ///
+    /// @param ranks what says who is furthest behind
+    /// @param mostPriority gangs of a higher priority are never stopped
+    /// @param queues whose gangs may be stopped, by [HolderTable#queue]
+    /// @param mayReclaim whether the job may take back what other queues borrow
+    /// @param reclaimable epochs of those that it may take it from now, whatever the rest says
+    record Rule(
+            HolderTable.Ranks ranks,
+            long mostPriority,
+            boolean[] queues,
+            boolean mayReclaim,
+            Set<Long> reclaimable) {}
+
+    private final HolderTable holders;
+    private final boolean byOrder;
+    private final long mostPriority;
+    private final boolean[] queues;
+    private final Set<Long> reclaimable;
+    private final boolean mayReclaim;
+    private final long major;
+    private final long minor;
+    private final long now;
+
+    Challenger(HolderTable holders, PendingJob wanted, Rule rule, long now) {
+        this.holders = holders;
+        this.byOrder = rule.ranks().byOrder();
+        this.mostPriority = rule.mostPriority();
+        this.queues = rule.queues();
+        this.reclaimable = rule.reclaimable();
+        this.mayReclaim = rule.mayReclaim();
+        this.major = rule.ranks().order().major(wanted);
+        this.minor = rule.ranks().order().minor(wanted);
+        this.now = now;
+    }
+
+    /// {@return who might be stopped on each node}
+    HolderTable holders() {
+        return holders;
+    }
+
+    /// {@return whether a gang on a node may be stopped for the job now}
+    ///
+    /// @param row the node's row
+    boolean takes(long[] row, int node, int entry) {
+        return HolderTable.mayStopAt(row, entry) <= now && wouldTake(row, node, entry);
+    }
+
+    /// {@return the same for a gang that is known to stand there}
+    boolean takes(int node, RunningGang gang) {
+        int entry = holders.find(node, gang);
+        return entry >= 0 && takes(holders.row(node), node, entry);
+    }
+
+    /// {@return from when on it may be, if only its minimum time is in the way, epoch ms; far in
+    /// the future for never}
+    long takesFrom(long[] row, int node, int entry) {
+        long at = HolderTable.mayStopAt(row, entry);
+        return at > now && at != Long.MAX_VALUE && (mayReclaim || wouldTake(row, node, entry))
+                ? at
+                : Long.MAX_VALUE;
+    }
+
+    private boolean wouldTake(long[] row, int node, int entry) {
+        if (mayReclaim && reclaimable.contains(holders.gang(node, entry).epoch())) {
+            return true;
+        }
+        return HolderTable.priority(row, entry) <= mostPriority
+                && goesBefore(row, entry)
+                && queues[HolderTable.queue(row, entry)];
+    }
+
+    /// Equals do not yield: each of those that were stopped would stop the next.
+    private boolean goesBefore(long[] row, int entry) {
+        long other = HolderTable.orderMajor(row, entry);
+        return major != other ? major < other : minor < HolderTable.orderMinor(row, entry);
+    }
+
+    /// {@return a gang on a node as a rival}
+    Rival rival(long[] row, int node, int entry) {
+        return new Rival(
+                holders.gang(node, entry),
+                major(row, entry),
+                minor(row, entry),
+                HolderTable.price(row, entry, now));
+    }
+
+    /// {@return how the gang compares to a rival: below 0 when it is further behind, whatever they
+    /// cost}
+    int compareRanks(long[] row, int entry, Rival other) {
+        int majors = Long.compare(major(row, entry), other.major());
+        return majors != 0 ? majors : Long.compare(minor(row, entry), other.minor());
+    }
+
+    private long major(long[] row, int entry) {
+        // The complement turns the order round without overflow.
+        return byOrder ? ~HolderTable.orderMajor(row, entry) : HolderTable.priority(row, entry);
+    }
+
+    private long minor(long[] row, int entry) {
+        return byOrder ? ~HolderTable.orderMinor(row, entry) : 0;
+    }
+}

@@ -1,0 +1,283 @@
+package io.stoker.scheduler.preemption;
+
+import io.stoker.model.Allocation;
+import io.stoker.model.Level;
+import io.stoker.model.TopologyRules;
+import io.stoker.scheduler.capacity.FreeIndex;
+import io.stoker.scheduler.capacity.RoomTable;
+import io.stoker.scheduler.capacity.Target;
+import io.stoker.scheduler.job.PendingJob;
+import io.stoker.scheduler.job.RunningGang;
+import io.stoker.scheduler.placement.Placer;
+import io.stoker.scheduler.preemption.Offers.Offer;
+import io.stoker.scheduler.preemption.Rivalry.Rival;
+import io.stoker.scheduler.queue.Shape;
+import io.stoker.scheduler.running.RunningJobs;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/// Finds gangs to stop so that one waiting gang fits whole: those furthest behind it, and among
+/// equals those with little lost work.
+///
+/// ```
+/// 1  each node: the rivals there that make room for one more worker, for two, ..., as offers
+/// 2  each domain the gang may stand in: take offers, the best first, until the gang fits
+/// 3  the cheapest domain: leave out every victim without which the gang still fits
+/// ```
+///
+/// Step 3 makes the set minimal: taking any one victim out of it breaks it, because room never
+/// shrinks when more is free. A gang whose workers are alike and may stand anywhere, or anywhere in
+/// one domain, is counted by plain arithmetic; others are tried with the real [Placer], inside a
+/// transaction that is always rolled back. The search is bounded in steps, never in time, so that
+/// it gives the same answer on every machine.
+///
+/// Prices are those of [LostWork]. Worked example: a job wants 1 GPU; jobs 1, 2 and 3 hold one
+/// each, cannot resume and have run for 30, 10 and 20 min. Job 2 is stopped: 10 GPU-minutes.
+final class EvictionSearch {
+
+    /// What a search came to.
+    sealed interface Result {
+        /// These are to be stopped, and the gang lands here. There may be none: what others are
+        /// about to leave can be enough.
+        record Found(List<RunningGang> victims, List<Allocation> place) implements Result {}
+
+        /// Stopping all that may be stopped would not be enough.
+        ///
+        /// @param againAt when a gang that may not be stopped yet may be, epoch ms; far in the
+        ///   future for never
+        record Nothing(long againAt) implements Result {}
+
+        /// It took more steps than it was given.
+        record Expired(int steps) implements Result {}
+    }
+
+    private final FreeIndex free;
+    private final Placer placer;
+    private final Challenger challenger;
+    private final boolean anybody;
+    private final RunningJobs running;
+    private final long now;
+    private final PendingJob wanted;
+    private final Shape.Key gang;
+    private final RoomTable rooms;
+    private final int mostSteps;
+    private Optional<SpareOffers> left = Optional.empty();
+    private int steps;
+
+    /// @param wanted the job that does not fit now
+    /// @param gang what it wants now
+    /// @param mostSteps nodes and workers looked at, victims weighed and places tried at most
+    EvictionSearch(
+            FreeIndex free,
+            RunningJobs running,
+            Placer placer,
+            Rivalry rivalry,
+            PendingJob wanted,
+            Shape.Key gang,
+            long now,
+            int mostSteps) {
+        this.free = free;
+        this.running = running;
+        this.placer = placer;
+        this.anybody = rivalry.mayYield(running, wanted);
+        this.challenger = rivalry.challenger(running, wanted);
+        this.now = now;
+        this.wanted = wanted;
+        this.gang = gang;
+        this.rooms = free.rooms(gang.realm(), gang.worker());
+        this.mostSteps = mostSteps;
+    }
+
+    /// {@return steps it took}
+    int steps() {
+        return steps;
+    }
+
+    /// {@return whom to stop for the job; nothing is changed}
+    Result find() {
+        return find(0, Optional.empty());
+    }
+
+    /// {@return the same, for one of several jobs that want the same}
+    ///
+    /// @param alike how many more wait
+    /// @param known what the search for the last one left
+    Result find(int alike, Optional<SpareOffers> known) {
+        boolean countable = countable();
+        boolean shares = countable && level() == Level.CLUSTER && rooms.anyNodes();
+        long spare = shares ? Math.min((long) alike * gang.workers(), SpareOffers.MOST) : 0;
+        Offers offers = offers(spare);
+        if (offers.needless() || !countable) {
+            List<Allocation> place = place(List.of());
+            if (!place.isEmpty()) {
+                return new Result.Found(List.of(), place);
+            }
+        }
+        if (!anybody) {
+            return new Result.Nothing(Long.MAX_VALUE);
+        }
+        boolean takenOver = shares && known.isPresent() && offers.takeOver(known.get());
+        if (!takenOver) {
+            steps += offers.steps();
+            offers = offers(spare);
+            offers.gather(mostSteps - steps);
+        }
+        steps += offers.steps();
+        List<DomainOffers> domains = offers.enough();
+        Optional<Result.Found> found = countable ? count(domains) : Optional.empty();
+        if (found.isPresent() && spare > 0) {
+            left = Optional.of(spare(domains.getFirst(), takenOver ? known : Optional.empty()));
+        }
+        if (found.isEmpty() && (!countable || !domains.isEmpty()) && steps <= mostSteps) {
+            found = tryOut(candidates(domains, offers.everybody()));
+        }
+        if (steps > mostSteps) {
+            return new Result.Expired(steps);
+        }
+        return found.isPresent() ? found.get() : new Result.Nothing(offers.againAt());
+    }
+
+    private Offers offers(long spare) {
+        int workers = gang.workers() + gang.topology().spares();
+        return new Offers(free, running, challenger, rooms, level(), workers, spare, now);
+    }
+
+    private SpareOffers spare(DomainOffers domain, Optional<SpareOffers> before) {
+        Optional<Offer> limit =
+                domain.full() ? Optional.of(domain.worst()) : before.flatMap(SpareOffers::limit);
+        return new SpareOffers(wanted, gang, domain.bestFirst(), limit);
+    }
+
+    /// {@return offers that the search found and did not need, if there may be use for them}
+    Optional<SpareOffers> left() {
+        return left;
+    }
+
+    /// {@return whether such a gang fits a domain just when the domain's nodes have room for as
+    /// many workers}
+    private boolean countable() {
+        TopologyRules rules = gang.topology();
+        return gang.roles().isEmpty()
+                && !free.anyFences()
+                && rules.required().filter(level -> level == Level.ISLAND).isEmpty()
+                && rules.toBuilder()
+                        .required(Optional.empty())
+                        .preferred(Optional.empty())
+                        .preferredForMillis(0)
+                        .build()
+                        .isNone();
+    }
+
+    /// {@return the level of the domains one of which the gang must have to itself or in common}
+    private Level level() {
+        TopologyRules rules = gang.topology();
+        Level level = rules.required().or(rules::exclusive).orElse(Level.CLUSTER);
+        return level == Level.ISLAND ? Level.NODE : level;
+    }
+
+    private Optional<Result.Found> count(List<DomainOffers> domains) {
+        Level level = level();
+        for (DomainOffers domain : domains) {
+            if (steps > mostSteps) {
+                break;
+            }
+            VictimSet victims =
+                    new VictimSet(
+                            rooms,
+                            node -> free.domains().numberOf(level, node) == domain.number(),
+                            rooms.in(level, domain.number()));
+            for (Offer offer : domain.bestFirst()) {
+                if (victims.fitting() >= gang.workers()) {
+                    break;
+                }
+                offer.rivals().forEach(victims::add);
+                steps += offer.rivals().size();
+            }
+            steps += victims.size();
+            if (victims.fitting() >= gang.workers()) {
+                victims.thin(gang.workers());
+                List<Allocation> place = place(victims.gangs());
+                if (!place.isEmpty()) {
+                    return Optional.of(new Result.Found(victims.gangs(), place));
+                }
+            }
+        }
+        return Optional.empty();
+    }
+
+    /// {@return everybody who may be stopped, in the order in which they are tried: first those of
+    /// the domains that could hold the gang by plain numbers, and whoever else is there}
+    private List<Rival> candidates(List<DomainOffers> domains, List<Rival> everybody) {
+        Map<Long, Rival> inOrder = new LinkedHashMap<>();
+        for (DomainOffers domain : domains) {
+            for (Offer offer : domain.bestFirst()) {
+                offer.rivals().forEach(each -> inOrder.putIfAbsent(each.gang().epoch(), each));
+            }
+        }
+        everybody.forEach(each -> inOrder.putIfAbsent(each.gang().epoch(), each));
+        return List.copyOf(inOrder.values());
+    }
+
+    /// The same for gangs that arithmetic does not do for: rivals go in their order, twice as many
+    /// each time, until the gang has a place; then as few of them as do, by halves; then whoever
+    /// need not go is left out.
+    private Optional<Result.Found> tryOut(List<Rival> rivals) {
+        int tooFew = 0;
+        int enough = Math.min(1, rivals.size());
+        List<Allocation> place = place(gangs(rivals, enough));
+        while (place.isEmpty() && enough < rivals.size() && steps <= mostSteps) {
+            tooFew = enough;
+            enough = Math.min(rivals.size(), 2 * enough + 1);
+            place = place(gangs(rivals, enough));
+        }
+        if (place.isEmpty()) {
+            return Optional.empty();
+        }
+        while (enough - tooFew > 1) {
+            int middle = (tooFew + enough) >>> 1;
+            List<Allocation> fewer = place(gangs(rivals, middle));
+            if (fewer.isEmpty()) {
+                tooFew = middle;
+            } else {
+                enough = middle;
+                place = fewer;
+            }
+        }
+        List<RunningGang> victims = gangs(rivals, enough);
+        List<Rival> lastFirst = new ArrayList<>(rivals.subList(0, enough));
+        lastFirst.sort(Rival.FIRST.reversed());
+        for (Rival each : lastFirst) {
+            if (steps > mostSteps) {
+                break;
+            }
+            List<RunningGang> others = new ArrayList<>(victims);
+            others.remove(each.gang());
+            List<Allocation> without = place(others);
+            if (!without.isEmpty()) {
+                victims = others;
+                place = without;
+            }
+        }
+        return Optional.of(new Result.Found(victims, place));
+    }
+
+    private static List<RunningGang> gangs(List<Rival> rivals, int first) {
+        return rivals.subList(0, first).stream().map(Rival::gang).toList();
+    }
+
+    /// {@return where the gang would land without the victims; empty when it does not fit}
+    private List<Allocation> place(List<RunningGang> victims) {
+        steps += 1 + gang.workers() + victims.size();
+        int mark = free.mark();
+        victims.forEach(free::vacate);
+        Target target = free.target(gang.realm(), gang.worker().gpus());
+        List<Allocation> place = placer.place(wanted.jobId(), gang, target).workers();
+        free.rollback(mark);
+        // The placer may have counted while places were taken.
+        rooms.refresh();
+        return place;
+    }
+}

@@ -1,0 +1,224 @@
+package io.stoker.scheduler.preemption;
+
+import io.stoker.model.Eviction;
+import io.stoker.model.PolicySpec;
+import io.stoker.scheduler.job.GangOrder;
+import io.stoker.scheduler.job.PendingJob;
+import io.stoker.scheduler.job.RunningGang;
+import io.stoker.scheduler.order.Order;
+import io.stoker.scheduler.order.Orders;
+import io.stoker.scheduler.queue.PendingQueue;
+import io.stoker.scheduler.quota.ReclaimRule;
+import io.stoker.scheduler.running.HolderTable;
+import io.stoker.scheduler.running.RunningJobs;
+import io.stoker.scheduler.state.Policies;
+import io.stoker.scheduler.state.SchedulerState;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+
+/// Whose place a waiting job may take, and who goes first among those.
+///
+/// Under both rules "may take the place of" is part of one strict order of all jobs: so no chain of
+/// evictions comes back to where it began. The one that is furthest behind goes first, and price
+/// decides between equals; otherwise one that was stopped would next take the place of one even
+/// further behind. Where the order knows priorities, nobody is stopped for a job of a lower one.
+///
+/// Where queues have quotas, a job within its queue's quota may also take what others borrow,
+/// whatever their priority, and neither rule reaches into another queue ([ReclaimRule]).
+final class Rivalry {
+
+    /// A running gang whose place may be taken.
+    ///
+    /// @param gang the gang
+    /// @param major lower goes first: how far behind it is
+    /// @param minor the same, between equal majors
+    /// @param price GPU-milliseconds that are lost with it, see [LostWork]
+    record Rival(RunningGang gang, long major, long minor, long price) {
+
+        /// Who is stopped first: the furthest behind, then the cheapest, then the newest.
+        static final Comparator<Rival> FIRST =
+                Comparator.comparingLong(Rival::major)
+                        .thenComparingLong(Rival::minor)
+                        .thenComparingLong(Rival::price)
+                        .thenComparing(rival -> rival.gang().epoch(), Comparator.reverseOrder());
+    }
+
+    private final boolean byOrder;
+    private final boolean knowsPriorities;
+    private final boolean insideQueue;
+    private final Order order;
+    private final HolderTable holders;
+    private final long now;
+    private final Set<Long> stopped = new TreeSet<>();
+    private final Optional<ReclaimRule> quotas;
+    private Set<Long> reclaimable = Collections.emptySet();
+    private boolean read;
+
+    /// Whoever may be stopped at all, for quotas; listed once a cycle, when somebody may reclaim.
+    private final List<RunningGang> lowestFirst = new ArrayList<>();
+
+    private Rivalry(
+            boolean byOrder,
+            boolean knowsPriorities,
+            boolean insideQueue,
+            Order order,
+            Optional<ReclaimRule> quotas,
+            HolderTable holders,
+            long now) {
+        this.quotas = quotas;
+        this.byOrder = byOrder;
+        this.knowsPriorities = knowsPriorities;
+        this.insideQueue = insideQueue;
+        this.order = order;
+        this.holders = holders;
+        this.now = now;
+    }
+
+    /// Gangs of a strictly lower priority, without ageing.
+    static Rivalry byPriority(RunningJobs running, long now) {
+        return new Rivalry(
+                false,
+                true,
+                false,
+                new Orders.Priority(0),
+                Optional.empty(),
+                running.holders(),
+                now);
+    }
+
+    /// {@return the rule that a policy names, which must be one}
+    ///
+    /// - `priority`: gangs of a strictly lower priority, unless they have waited so long that the
+    ///   order puts them first all the same: those would start again at once;
+    /// - `order`: gangs that the order puts behind the waiting job; of no higher priority, where
+    ///   the order knows priorities.
+    ///
+    /// Where queues take turns, the order speaks of jobs of one queue only, and so does this.
+    static Rivalry of(
+            PolicySpec policy, SchedulerState state, Optional<ReclaimRule> quotas, long now) {
+        PendingQueue queue = state.pending();
+        return new Rivalry(
+                policy.preemption().equals(Policies.BY_ORDER),
+                Policies.knowsPriorities(policy.order()),
+                Policies.takesTurns(policy.order()) || queue.hasOwnOrders(),
+                queue.orderInQueues(),
+                quotas,
+                state.running().holders(),
+                now);
+    }
+
+    /// {@return the job that room is to be searched for, as the rule sees it}
+    Challenger challenger(RunningJobs running, PendingJob wanted) {
+        HolderTable.Ranks ranks = new HolderTable.Ranks(order, byOrder);
+        if (!read) {
+            holders.refresh(ranks, now);
+            read = true;
+        }
+        boolean mayReclaim = mayReclaim(wanted);
+        reclaimable = mayReclaim ? reclaimable(running, wanted) : Collections.emptySet();
+        return new Challenger(
+                holders,
+                wanted,
+                new Challenger.Rule(
+                        ranks, mostPriority(wanted), queues(wanted), mayReclaim, reclaimable),
+                now);
+    }
+
+    private Set<Long> reclaimable(RunningJobs running, PendingJob wanted) {
+        if (lowestFirst.isEmpty()) {
+            for (RunningGang gang : running.byExpectedEnd()) {
+                if (mayStop(gang)) {
+                    lowestFirst.add(gang);
+                }
+            }
+            lowestFirst.sort(GangOrder.FIRST_TO_GIVE);
+        }
+        lowestFirst.removeIf(gang -> stopped.contains(gang.epoch()));
+        return quotas.map(rule -> rule.reclaimable(lowestFirst, wanted.spec()))
+                .orElseGet(Collections::emptySet);
+    }
+
+    private boolean[] queues(PendingJob wanted) {
+        boolean[] yielding = new boolean[holders.queueCount()];
+        int number = 0;
+        for (String queue : holders.queues()) {
+            boolean same = queue.equals(wanted.spec().queue());
+            yielding[number++] =
+                    same
+                            || !insideQueue
+                                    && quotas.filter(rule -> !rule.permits(queue, wanted.spec()))
+                                            .isEmpty();
+        }
+        return yielding;
+    }
+
+    private boolean mayReclaim(PendingJob wanted) {
+        return quotas.filter(rule -> rule.mayReclaim(wanted.spec())).isPresent();
+    }
+
+    /// {@return what a gang is stopped for}
+    Eviction.Why why(RunningGang victim) {
+        return reclaimable.contains(victim.epoch())
+                ? Eviction.Why.RECLAIM
+                : Eviction.Why.PREEMPTION;
+    }
+
+    /// {@return whether what it says of two jobs can change while one of them runs on}
+    boolean movesWithTime() {
+        return order.sinksWhileRunning();
+    }
+
+    /// {@return whether anybody might yield to that job; one look. Nobody does to one that could
+    /// not end in time any more}
+    boolean mayYield(RunningJobs running, PendingJob wanted) {
+        if (order.lapsesAt(wanted) <= now) {
+            return false;
+        }
+        if (mayReclaim(wanted)) {
+            return true;
+        }
+        return running.size() > 0 && running.lowestPriority() <= mostPriority(wanted);
+    }
+
+    /// {@return whether everybody who may be stopped for `other` may also be stopped for `one`}
+    boolean stopsAll(PendingJob one, PendingJob other) {
+        boolean sameQueue = one.spec().queue().equals(other.spec().queue());
+        return (sameQueue || !insideQueue && quotas.isEmpty())
+                && mostPriority(one) >= mostPriority(other)
+                && !isAhead(other, one);
+    }
+
+    private boolean isAhead(PendingJob one, PendingJob other) {
+        int majors = Long.compare(order.major(one), order.major(other));
+        return majors != 0 ? majors < 0 : order.minor(one) < order.minor(other);
+    }
+
+    /// A gang is stopped by the cycle at work.
+    void stopped(RunningGang victim) {
+        stopped.add(victim.epoch());
+        holders.leaveOut(victim);
+        quotas.ifPresent(rule -> rule.stopped(victim));
+    }
+
+    /// {@return the highest priority of gangs that may be stopped for that job}
+    private long mostPriority(PendingJob wanted) {
+        if (!byOrder) {
+            return wanted.priority() - 1L;
+        }
+        return knowsPriorities ? wanted.priority() : Long.MAX_VALUE;
+    }
+
+    /// A gang that is giving workers up gives those first.
+    private boolean mayStop(RunningGang holder) {
+        return holder.live()
+                && holder.leaving().isEmpty()
+                && !stopped.contains(holder.epoch())
+                && holder.job().spec().preemption().preemptible()
+                && holder.mayStopAt() <= now;
+    }
+}

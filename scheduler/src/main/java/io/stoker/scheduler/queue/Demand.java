@@ -1,0 +1,216 @@
+package io.stoker.scheduler.queue;
+
+import io.stoker.model.GpuRequest;
+import io.stoker.model.Realm;
+import io.stoker.scheduler.capacity.FreeIndex;
+import io.stoker.scheduler.capacity.Shortage;
+import io.stoker.scheduler.capacity.Target;
+import io.stoker.scheduler.running.Tenants;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/// Shapes that want the same GPUs for each worker in one realm. When no node has such GPUs free,
+/// one look refuses them all, however many there are.
+public final class Demand extends IndexedHeap.Item<Demand> {
+
+    /// What makes shapes one demand.
+    public record Key(Realm realm, GpuRequest gpus) {}
+
+    private static final long NEVER = -1;
+
+    final Key key;
+    private final IndexedHeap<Shape> ready = new IndexedHeap<>();
+    private final IndexedHeap<Shape> refused = new IndexedHeap<>();
+    private final IndexedHeap<Shape> paused = new IndexedHeap<>();
+    private final IndexedHeap<Shape> limited = new IndexedHeap<>();
+    private Optional<Target> target = Optional.empty();
+    private Optional<Shortage> exhausted = Optional.empty();
+    private Optional<Reasons.OfDemand> reasons = Optional.empty();
+    private long refusedAtVersion = NEVER;
+
+    Demand(Key key) {
+        this.key = key;
+    }
+
+    /// {@return a demand that knows nothing but which nodes it may use: the one that went last, if
+    /// it is of the same key, else a new one}
+    static Demand after(Optional<Demand> gone, Key key) {
+        if (gone.isEmpty() || !gone.get().key.equals(key)) {
+            return new Demand(key);
+        }
+        Demand same = gone.get();
+        same.exhausted = Optional.empty();
+        same.refusedAtVersion = NEVER;
+        same.forgetReasons();
+        return same;
+    }
+
+    /// What says nothing stays: it holds until a shape is refused.
+    private void forgetReasons() {
+        if (reasons.isPresent() && !reasons.get().isNone()) {
+            reasons = Optional.empty();
+        }
+    }
+
+    boolean isEmpty() {
+        return ready.isEmpty() && refused.isEmpty() && paused.isEmpty() && limited.isEmpty();
+    }
+
+    public IndexedHeap<Shape> ready() {
+        return ready;
+    }
+
+    public List<Shape> refused() {
+        return refused.items();
+    }
+
+    /// {@return shapes that were refused one by one or together, and rest}
+    public List<Shape> resting() {
+        if (exhausted.isEmpty()) {
+            return refused.items();
+        }
+        List<Shape> all = new ArrayList<>(refused.items());
+        all.addAll(ready.items());
+        return all;
+    }
+
+    private IndexedHeap<Shape> heap(Shape.Rest rest) {
+        return switch (rest) {
+            case READY -> ready;
+            case REFUSED -> refused;
+            case PAUSED -> paused;
+            case LIMITED -> limited;
+        };
+    }
+
+    /// Adds a shape that has a job.
+    public void add(Shape shape) {
+        heap(shape.rest).add(shape);
+    }
+
+    public void remove(Shape shape) {
+        heap(shape.rest).remove(shape);
+        if (shape.rest != Shape.Rest.READY) {
+            // Another shape of the same key must not inherit its reason.
+            reasons = Optional.empty();
+        }
+    }
+
+    public void headChanged(Shape shape) {
+        heap(shape.rest).update(shape);
+    }
+
+    public void move(Shape shape, Shape.Rest rest) {
+        remove(shape);
+        shape.rest = rest;
+        add(shape);
+        reasons = Optional.empty();
+    }
+
+    /// Builds all heaps again under a new order; the shapes' own heaps are right already.
+    void reorder() {
+        for (Shape.Rest rest : Shape.Rest.values()) {
+            for (Shape shape : heap(rest).drain()) {
+                add(shape);
+            }
+        }
+    }
+
+    /// {@return the best job that rests because it was refused}
+    public Optional<QueuedJob> refusedHead() {
+        Optional<QueuedJob> head =
+                refused.isEmpty() ? Optional.empty() : Optional.of(refused.first().head());
+        if (exhausted.isEmpty() || ready.isEmpty()) {
+            return head;
+        }
+        QueuedJob other = ready.first().head();
+        return head.isPresent() && head.get().before(other) ? head : Optional.of(other);
+    }
+
+    /// Lets everything refused be tried again if the realm has changed since.
+    void wake(long version) {
+        if (refusedAtVersion != version) {
+            awaken(refused);
+            exhausted = Optional.empty();
+            forgetReasons();
+            refusedAtVersion = version;
+        }
+    }
+
+    /// Lets shapes be tried again whose limits may have become easier.
+    void ease(Tenants tenants) {
+        if (limited.isEmpty()) {
+            return;
+        }
+        for (Shape shape : List.copyOf(limited.items())) {
+            if (shape.limitedAt != tenants.version(shape.key.queue())) {
+                move(shape, Shape.Rest.READY);
+            }
+        }
+    }
+
+    /// Lets everything be tried again.
+    void forget() {
+        awaken(refused);
+        awaken(paused);
+        awaken(limited);
+        exhausted = Optional.empty();
+        reasons = Optional.empty();
+        refusedAtVersion = NEVER;
+    }
+
+    private void awaken(IndexedHeap<Shape> resting) {
+        if (!resting.isEmpty()) {
+            for (Shape shape : resting.drain()) {
+                shape.rest = Shape.Rest.READY;
+                ready.add(shape);
+            }
+        }
+    }
+
+    public Optional<Shortage> exhausted() {
+        return exhausted;
+    }
+
+    public void exhausted(Shortage shortage) {
+        exhausted = Optional.of(shortage);
+        reasons = Optional.empty();
+    }
+
+    public Target target(FreeIndex free) {
+        if (target.isPresent() && target.get().holdsFor(free)) {
+            return target.get();
+        }
+        Target made = free.target(key.realm(), key.gpus());
+        target = Optional.of(made);
+        return made;
+    }
+
+    /// {@return why its shapes do not start}
+    Reasons.OfDemand reasons() {
+        if (reasons.isPresent()) {
+            return reasons.get();
+        }
+        if (refused.isEmpty() && paused.isEmpty() && limited.isEmpty() && exhausted.isEmpty()) {
+            Reasons.OfDemand none = Reasons.OfDemand.none(key);
+            reasons = Optional.of(none);
+            return none;
+        }
+        List<Shape> resting = new ArrayList<>(refused.items());
+        resting.addAll(paused.items());
+        resting.addAll(limited.items());
+        Reasons.OfDemand made = Reasons.OfDemand.of(key, resting, exhausted);
+        reasons = Optional.of(made);
+        return made;
+    }
+
+    @Override
+    boolean before(Demand other) {
+        return ready.first().before(other.ready.first());
+    }
+
+    public Key key() {
+        return key;
+    }
+}

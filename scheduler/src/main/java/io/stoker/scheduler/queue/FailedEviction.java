@@ -1,0 +1,20 @@
+package io.stoker.scheduler.queue;
+
+import io.stoker.model.PolicySpec;
+import io.stoker.scheduler.job.PendingJob;
+
+/// The state in which a search for victims found none; the result holds until it changes.
+///
+/// @param running version of what runs
+/// @param free version of what is free
+/// @param untilAt when to search again in any case
+/// @param kept version of what is kept
+/// @param queues version of what queues hold and may
+public record FailedEviction(
+        PendingJob job,
+        PolicySpec policy,
+        long running,
+        long free,
+        long kept,
+        long queues,
+        long untilAt) {}

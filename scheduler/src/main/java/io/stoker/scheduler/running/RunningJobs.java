@@ -1,0 +1,465 @@
+package io.stoker.scheduler.running;
+
+import io.stoker.model.Allocation;
+import io.stoker.scheduler.job.ChangeLog;
+import io.stoker.scheduler.job.Endings;
+import io.stoker.scheduler.job.GangOrder;
+import io.stoker.scheduler.job.PendingJob;
+import io.stoker.scheduler.job.RunningGang;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.List;
+import java.util.NavigableSet;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/// The gangs that hold something, by attempt and, once somebody asked for it, by node, by priority
+/// and by expected end. Follows each change of the state and is never rebuilt: each change costs
+/// O(log gangs) and the gang's workers.
+///
+/// Mutable, one writer.
+public final class RunningJobs {
+
+    /// What one worker of a gang holds on a node.
+    public record Holding(RunningGang gang, Allocation allocation) {}
+
+    private final Tenants tenants = new Tenants();
+    private final GangTable byEpoch = new GangTable();
+
+    /// Kept once [#ofJob] was asked.
+    private final GangTable liveByJob = new GangTable();
+
+    private boolean keepsJobs;
+    private long earlyEnds;
+
+    /// Kept once [#on] was asked for, or a gang grew: only who stops or moves gangs looks at nodes.
+    private final List<List<Holding>> byNode = new ArrayList<>();
+
+    private boolean keepsNodes;
+    private int nodeLimit;
+    private long entered;
+    private final ElasticGangs elastic = new ElasticGangs();
+
+    /// Kept once [#byExpectedEnd] was asked for: most policies never look ahead.
+    private final TreeSet<RunningGang> byEnd = new TreeSet<>(GangOrder.FIRST_TO_END);
+
+    private boolean keepsEnds;
+
+    /// By epoch; few at any time.
+    private final List<RunningGang> stopping = new ArrayList<>();
+
+    /// Kept once [#lowestPriority] was asked for.
+    private final TreeMap<Integer, Integer> liveByPriority = new TreeMap<>();
+
+    private boolean keepsPriorities;
+    private long version;
+
+    /// The nodes where somebody came, left or changed. Kept once [#holders] was asked for.
+    private final ChangeLog moved = new ChangeLog(16_384);
+
+    private Optional<HolderTable> holders = Optional.empty();
+
+    /// A gang got its place.
+    public void placed(PendingJob job, long epoch, long at, List<Allocation> workers) {
+        RunningGang gang = new RunningGang(job, epoch, at, List.copyOf(workers), ++entered);
+        byEpoch.put(epoch, gang);
+        if (keepsJobs) {
+            liveByJob.put(job.jobId(), gang);
+        }
+        if (keepsEnds) {
+            byEnd.add(gang);
+        }
+        rank(gang, 1);
+        tenants.began(job.spec());
+        for (Allocation worker : workers) {
+            hold(gang, worker);
+        }
+    }
+
+    /// Its last worker started.
+    public void started(long epoch, long at) {
+        RunningGang gang = changing(epoch);
+        if (gang != null) {
+            gang.setStartedAt(at);
+            changed(gang);
+        }
+    }
+
+    /// It was told to stop, or ended by itself.
+    public void ending(long epoch, long at) {
+        RunningGang gang = changing(epoch);
+        if (gang == null) {
+            return;
+        }
+        int place = stoppingAt(epoch);
+        if (place < 0) {
+            rank(gang, -1);
+            stopping.add(-1 - place, gang);
+            tenants.stopping();
+        }
+        earlyEnds += gang.expectedEndAt() > at ? 1 : 0;
+        gang.setEndingAt(at);
+        changed(gang);
+        forgetJob(gang);
+    }
+
+    private void forgetJob(RunningGang gang) {
+        if (keepsJobs) {
+            liveByJob.remove(gang.jobId(), gang);
+        }
+    }
+
+    /// {@return the place of an attempt among those that stop, or -1 less the place where it would
+    /// stand}
+    private int stoppingAt(long epoch) {
+        int low = 0;
+        int high = stopping.size() - 1;
+        while (low <= high) {
+            int middle = (low + high) >>> 1;
+            long found = stopping.get(middle).epoch();
+            if (found == epoch) {
+                return middle;
+            }
+            if (found < epoch) {
+                low = middle + 1;
+            } else {
+                high = middle - 1;
+            }
+        }
+        return -1 - low;
+    }
+
+    /// Counts a live gang under its priority, or does so no more.
+    private void rank(RunningGang gang, int change) {
+        if (keepsPriorities
+                && liveByPriority.merge(gang.job().priority(), change, Integer::sum) == 0) {
+            liveByPriority.remove(gang.job().priority());
+        }
+    }
+
+    /// It acknowledged a checkpoint.
+    public void checkpointed(long epoch, long at) {
+        change(epoch, gang -> gang.setCheckpointAt(at));
+    }
+
+    /// Its job changed while it runs, such as its priority.
+    public void changed(long epoch, PendingJob job) {
+        change(
+                epoch,
+                gang -> {
+                    count(gang, false);
+                    boolean live = gang.live();
+                    if (live) {
+                        rank(gang, -1);
+                    }
+                    gang.setJob(job);
+                    if (live) {
+                        rank(gang, 1);
+                    }
+                    count(gang, true);
+                });
+    }
+
+    /// Workers joined it.
+    public void grown(long epoch, long at, List<Allocation> joining) {
+        // Who came later stands behind, which nobody could tell afterwards.
+        keepNodes();
+        change(
+                epoch,
+                gang -> {
+                    gang.resized(at);
+                    for (Allocation worker : joining) {
+                        gang.holds(worker);
+                        gang.setNextRank(worker.rank() + 1);
+                        hold(gang, worker);
+                    }
+                });
+    }
+
+    /// It is shrinking; the workers that leave give back what they hold by [#released].
+    public void shrinking(long epoch, long at, List<Integer> leaving) {
+        change(
+                epoch,
+                gang -> {
+                    gang.resized(at);
+                    gang.leaves(leaving);
+                });
+    }
+
+    /// It was resized before this index was made.
+    ///
+    /// @param nextRank one past the highest rank it ever had
+    /// @param leaving ranks that were told to leave and still hold something
+    /// @param doneWorkerMillis worker-milliseconds it had behind it at `at`
+    public void resized(
+            long epoch, long at, int nextRank, List<Integer> leaving, long doneWorkerMillis) {
+        change(
+                epoch,
+                gang -> {
+                    gang.restoreResize(at, nextRank, doneWorkerMillis);
+                    gang.leaves(leaving);
+                });
+    }
+
+    /// One of its members ended: its size does not change any more.
+    public void finishing(long epoch) {
+        change(epoch, gang -> gang.setFinishing(true));
+    }
+
+    /// One of its workers gave back what it held.
+    public void released(long epoch, Allocation worker) {
+        RunningGang gang = byEpoch.get(epoch);
+        if (gang == null) {
+            return;
+        }
+        version++;
+        elastic.remove(gang);
+        if (!gang.leaving().isEmpty()) {
+            gang.leaving().remove(worker.rank());
+        }
+        if (gang.gaveBack(worker.rank())) {
+            gang.setHeldGpuMilli(gang.heldGpuMilli() - worker.gpuMilli());
+            tenants.release(gang.job().spec(), worker);
+        }
+        if (keepsNodes) {
+            drop(byNode.get(worker.nodeId()), gang, worker.rank());
+        }
+        moved(worker);
+        if (gang.live()) {
+            moved(gang);
+        }
+        if (gang.held().isEmpty()) {
+            tenants.ended(gang.job().spec());
+            if (keepsEnds) {
+                byEnd.remove(gang);
+            }
+            byEpoch.remove(epoch, gang);
+            int place = stoppingAt(epoch);
+            if (place < 0) {
+                rank(gang, -1);
+            } else {
+                stopping.remove(place);
+            }
+            forgetJob(gang);
+        } else {
+            elastic.add(gang);
+        }
+    }
+
+    private static void drop(List<Holding> holdings, RunningGang gang, int rank) {
+        for (int i = 0; i < holdings.size(); i++) {
+            Holding holding = holdings.get(i);
+            if (holding.gang() == gang && holding.allocation().rank() == rank) {
+                holdings.remove(i);
+                return;
+            }
+        }
+    }
+
+    private void count(RunningGang gang, boolean joins) {
+        for (Allocation worker : gang.held()) {
+            if (joins) {
+                tenants.hold(gang.job().spec(), worker);
+            } else {
+                tenants.release(gang.job().spec(), worker);
+            }
+        }
+        if (joins) {
+            tenants.began(gang.job().spec());
+        } else {
+            tenants.ended(gang.job().spec());
+        }
+    }
+
+    private void hold(RunningGang gang, Allocation worker) {
+        version++;
+        gang.setHeldGpuMilli(gang.heldGpuMilli() + worker.gpuMilli());
+        tenants.hold(gang.job().spec(), worker);
+        nodeLimit = Math.max(nodeLimit, worker.nodeId() + 1);
+        if (keepsNodes) {
+            stand(gang, worker);
+        }
+        moved(worker);
+    }
+
+    private void stand(RunningGang gang, Allocation worker) {
+        while (byNode.size() <= worker.nodeId()) {
+            byNode.add(new ArrayList<>(1));
+        }
+        byNode.get(worker.nodeId()).add(new Holding(gang, worker));
+    }
+
+    private void keepNodes() {
+        if (!keepsNodes) {
+            keepsNodes = true;
+            RunningGang[] gangs = byEpoch.all();
+            Arrays.sort(gangs, GangOrder.FIRST_TO_ENTER);
+            for (RunningGang gang : gangs) {
+                gang.held().forEach(worker -> stand(gang, worker));
+            }
+        }
+    }
+
+    private void moved(Allocation worker) {
+        if (holders.isPresent()) {
+            moved.add(worker.nodeId());
+        }
+    }
+
+    private void moved(RunningGang gang) {
+        if (holders.isPresent()) {
+            gang.held().forEach(this::moved);
+        }
+    }
+
+    ChangeLog moved() {
+        return moved;
+    }
+
+    /// {@return one more than the highest number of a node that something was ever held on}
+    int nodeLimit() {
+        return nodeLimit;
+    }
+
+    /// {@return who might be stopped on each node, by the last [HolderTable#refresh]}
+    public HolderTable holders() {
+        if (holders.isEmpty()) {
+            holders = Optional.of(new HolderTable(this));
+        }
+        return holders.get();
+    }
+
+    private void change(long epoch, java.util.function.Consumer<RunningGang> how) {
+        RunningGang gang = changing(epoch);
+        if (gang != null) {
+            how.accept(gang);
+            changed(gang);
+        }
+    }
+
+    /// {@return the gang of an attempt, which is about to change; null when it holds nothing}
+    private @Nullable RunningGang changing(long epoch) {
+        RunningGang gang = byEpoch.get(epoch);
+        if (gang != null) {
+            version++;
+            elastic.remove(gang);
+        }
+        return gang;
+    }
+
+    /// Most changes leave the expected end as it is, and then the gang stays where it is.
+    private void changed(RunningGang gang) {
+        moved(gang);
+        if (!keepsEnds) {
+            gang.expectEnd();
+        } else if (gang.foreseeEnd() != gang.expectedEndAt()) {
+            byEnd.remove(gang);
+            gang.expectEnd();
+            byEnd.add(gang);
+        }
+        elastic.add(gang);
+    }
+
+    /// {@return what queues and users hold, and what the queues are allowed}
+    public Tenants tenants() {
+        return tenants;
+    }
+
+    /// {@return how many gangs ended before they were expected to: room nobody foresaw}
+    public long earlyEnds() {
+        return earlyEnds;
+    }
+
+    /// {@return the gangs whose size may change}
+    public ElasticGangs elastic() {
+        return elastic;
+    }
+
+    /// {@return gangs that hold something, those that are told to stop included}
+    public int size() {
+        return byEpoch.size();
+    }
+
+    /// {@return the gang of an attempt}
+    public Optional<RunningGang> find(long epoch) {
+        return Optional.ofNullable(byEpoch.get(epoch));
+    }
+
+    /// {@return the live gang of a job}
+    public Optional<RunningGang> ofJob(long jobId) {
+        if (!keepsJobs) {
+            keepsJobs = true;
+            for (RunningGang gang : byEpoch.all()) {
+                if (gang.live()) {
+                    liveByJob.put(gang.jobId(), gang);
+                }
+            }
+        }
+        return Optional.ofNullable(liveByJob.get(jobId));
+    }
+
+    /// {@return what is held on a node, oldest first; read only}
+    public List<Holding> on(int nodeId) {
+        keepNodes();
+        return nodeId < byNode.size() ? byNode.get(nodeId) : List.of();
+    }
+
+    /// {@return gangs that were told to stop or ended and still hold something, oldest attempt
+    /// first; read only}
+    public Collection<RunningGang> stopping() {
+        return stopping;
+    }
+
+    /// {@return how long the slowest gang may take to stop; looks at each gang}
+    public long longestGraceMillis() {
+        long longest = 0;
+        for (RunningGang gang : byEpoch.all()) {
+            longest = Math.max(longest, gang.job().spec().stop().graceMillis());
+        }
+        return longest;
+    }
+
+    /// {@return the lowest priority of a live gang; the highest number there is when none lives}
+    public int lowestPriority() {
+        if (!keepsPriorities) {
+            keepsPriorities = true;
+            for (RunningGang gang : byEpoch.all()) {
+                if (stoppingAt(gang.epoch()) < 0) {
+                    rank(gang, 1);
+                }
+            }
+        }
+        return liveByPriority.isEmpty() ? Integer.MAX_VALUE : liveByPriority.firstKey();
+    }
+
+    /// {@return a number that grows with each change}
+    public long version() {
+        return version;
+    }
+
+    /// {@return all gangs by expected end, unknown ends last; read only}
+    public NavigableSet<RunningGang> byExpectedEnd() {
+        if (!keepsEnds) {
+            keepsEnds = true;
+            byEnd.addAll(Arrays.asList(byEpoch.all()));
+        }
+        return byEnd;
+    }
+
+    /// Reads what the end of these workers will, see [Endings].
+    public void prefetch(Endings soon) {
+        long sum = 0;
+        for (int i = 0; i < soon.count(); i++) {
+            RunningGang gang = byEpoch.get(soon.epoch(i));
+            sum += gang == null ? 0 : gang.epoch() + gang.entered() + gang.nextRank();
+        }
+        for (int i = 0; i < soon.count(); i++) {
+            RunningGang gang = byEpoch.get(soon.epoch(i));
+            sum += gang == null ? 0 : gang.job().priority() + gang.held().size();
+        }
+        soon.keep(sum);
+    }
+}
