@@ -32,7 +32,6 @@ public final class StateDifference {
     private static List<Part> parts(StateImage image) {
         List<Part> parts = new ArrayList<>();
         StateDigest.parts(image, (name, part) -> parts.add(new Part(name, part.toString())));
-        parts.add(new Part("power budgets", image.powerBudgets().toString()));
         return parts;
     }
 

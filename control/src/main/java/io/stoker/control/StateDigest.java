@@ -44,7 +44,11 @@ public final class StateDigest {
         if (image.featureLevel() > FeatureLevel.FIRST) {
             sink.accept("feature level", image.featureLevel());
         }
-        image.leases().forEach(lease -> sink.accept("lease of node " + lease.nodeId(), lease));
+        if (!image.powerBudgets().isEmpty()) {
+            sink.accept("power budgets", image.powerBudgets());
+        }
+        image.resources()
+                .forEach(one -> sink.accept(one.subject().kind() + " " + one.subject().id(), one));
         // A cluster that nobody was given access to keeps the digest it had before there was any.
         if (!image.access().equals(AccessImage.NONE)) {
             sink.accept("access", image.access());

@@ -5,6 +5,7 @@ import io.stoker.model.AttemptImage;
 import io.stoker.model.GeneratorSpec;
 import io.stoker.model.JobImage;
 import io.stoker.model.NodeImage;
+import io.stoker.model.NodeLease;
 import io.stoker.model.NodeState;
 import io.stoker.model.PowerBudget;
 import io.stoker.model.QueueSpec;
@@ -73,7 +74,7 @@ public final class StateRestorer {
         image.access().tokens().forEach(token -> state.tokens.put(token.id(), token));
         state.signingKey = image.access().signingKey();
         state.featureLevel = image.featureLevel();
-        image.leases().forEach(lease -> state.leases.put(lease.nodeId(), lease));
+        image.resources(NodeLease.class).forEach(lease -> state.leases.put(lease.nodeId(), lease));
         image.schedules().forEach(one -> state.schedules.put(one.spec().name(), one));
         for (ReservationImage reservation : image.reservations()) {
             state.reservations.put(reservation.spec().name(), reservation);

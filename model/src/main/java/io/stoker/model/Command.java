@@ -8,91 +8,125 @@ import java.util.Optional;
 /// Whatever two replicas could disagree about (the time, a draw, a decision of the scheduler) is a
 /// component of the command: the leader fills it in once, before the append. Applying a command
 /// reads nothing else but the state.
-public sealed interface Command {
+///
+/// Each command belongs to the family of its kind. A new family gets a file of its own.
+public sealed interface Command
+        permits Command.JobCommand,
+                Command.NodeCommand,
+                Command.QueueCommand,
+                Command.ScheduleCommand,
+                Command.ReservationCommand,
+                Command.PowerCommand,
+                Command.AccessCommand,
+                Command.ClusterCommand {
 
     /// {@return when the leader accepted it, epoch milliseconds}
     long at();
+
+    /// Commands about jobs, their workers and the plans that place them.
+    sealed interface JobCommand extends Command {}
+
+    /// Commands about nodes and their faults.
+    sealed interface NodeCommand extends Command {}
+
+    /// Commands about queues.
+    sealed interface QueueCommand extends Command {}
+
+    /// Commands about schedules.
+    sealed interface ScheduleCommand extends Command {}
+
+    /// Commands about reservations.
+    sealed interface ReservationCommand extends Command {}
+
+    /// Commands about power budgets.
+    sealed interface PowerCommand extends Command {}
+
+    /// Commands about tokens and the key that signs them.
+    sealed interface AccessCommand extends Command {}
+
+    /// Commands about the whole cluster's settings.
+    sealed interface ClusterCommand extends Command {}
 
     /// Adds a job. The job's number is drawn from the state when the command is applied.
     ///
     /// @param idempotencyKey the submitter's key: the same key never makes two jobs
     record SubmitJob(long at, JobSpec spec, Optional<IdempotencyKey> idempotencyKey)
-            implements Command {}
+            implements JobCommand {}
 
     /// Adds the jobs of a workflow, all or none.
     ///
     /// @param idempotencyKey as with [SubmitJob]; the answer names the first job
     record SubmitWorkflow(long at, Workflow workflow, Optional<IdempotencyKey> idempotencyKey)
-            implements Command {}
+            implements JobCommand {}
 
     /// Ends a job for good.
-    record CancelJob(long at, long jobId, String by, String reason) implements Command {}
+    record CancelJob(long at, long jobId, String by, String reason) implements JobCommand {}
 
     /// Keeps a pending job from starting.
-    record HoldJob(long at, long jobId, String by) implements Command {}
+    record HoldJob(long at, long jobId, String by) implements JobCommand {}
 
     /// Lets a held job start again.
-    record ReleaseJob(long at, long jobId, String by) implements Command {}
+    record ReleaseJob(long at, long jobId, String by) implements JobCommand {}
 
     /// Stops a live attempt and puts the job back into its queue.
-    record RequeueJob(long at, long jobId, String by, String reason) implements Command {}
+    record RequeueJob(long at, long jobId, String by, String reason) implements JobCommand {}
 
     /// Changes a job's priority.
-    record SetPriority(long at, long jobId, int priority, String by) implements Command {}
+    record SetPriority(long at, long jobId, int priority, String by) implements JobCommand {}
 
     /// Changes how many workers an elastic job has, now and from now on.
     ///
     /// @param workers the size it is to have; 0 leaves that to the scheduler again
-    record ScaleJob(long at, long jobId, int workers, String by) implements Command {}
+    record ScaleJob(long at, long jobId, int workers, String by) implements JobCommand {}
 
     /// Changes what a pending job waits for. Refused where the jobs would wait in a circle.
     record SetDependencies(long at, long jobId, DependencyRules dependencies, String by)
-            implements Command {}
+            implements JobCommand {}
 
     /// Says that a pause (backoff, begin time, delay after another job's start) is over.
-    record EndPause(long at, long jobId) implements Command {}
+    record EndPause(long at, long jobId) implements JobCommand {}
 
     /// Ends an attempt that ran longer than its limit.
-    record ExpireAttempt(long at, long jobId, long epoch) implements Command {}
+    record ExpireAttempt(long at, long jobId, long epoch) implements JobCommand {}
 
     /// Ends a job whose deadline passed.
-    record MissDeadline(long at, long jobId) implements Command {}
+    record MissDeadline(long at, long jobId) implements JobCommand {}
 
     /// Asks for the placements that a scheduling cycle computed. Every gang is checked again.
-    record CommitPlan(long at, Plan plan) implements Command {}
+    record CommitPlan(long at, Plan plan) implements JobCommand {}
 
     /// Says that a worker runs.
-    record ReportWorkerStarted(long at, long jobId, long epoch, int rank) implements Command {}
+    record ReportWorkerStarted(long at, long jobId, long epoch, int rank) implements JobCommand {}
 
     /// Looks again at what was promised about deadlines: capacity changed, or a place that was kept
     /// was not taken in time.
-    record ReviewPromises(long at) implements Command {}
+    record ReviewPromises(long at) implements JobCommand {}
 
     /// Says that a worker ended. Reports may come late or twice, hence the epoch.
     record ReportWorkerExited(long at, long jobId, long epoch, int rank, WorkerExit exit)
-            implements Command {}
+            implements JobCommand {}
 
     /// Says what became of a checkpoint of one worker.
     ///
     /// @param number the node's number for the report: a repeated report changes nothing
     record ReportCheckpoint(
             long at, long jobId, long epoch, int rank, long number, CheckpointReport report)
-            implements Command {}
+            implements JobCommand {}
 
     /// Asks a running job to save and go on.
     ///
     /// @param untilAt until when its answer is waited for, epoch milliseconds
     /// @param by who asked, empty where the cluster's own course did
     record AskCheckpoint(long at, long jobId, SaveReason why, long untilAt, String by)
-            implements Command {}
+            implements JobCommand {}
 
     /// Says that nobody waits any more for the answer to a request to save.
-    record GiveUpCheckpoint(long at, long jobId, long epoch) implements Command {}
+    record GiveUpCheckpoint(long at, long jobId, long epoch) implements JobCommand {}
 
     /// Ends an attempt whose whole gang has shown no sign of life for longer than its job allows.
     ///
     /// @param message what was seen, for people
-    record EndHungAttempt(long at, long jobId, long epoch, String message) implements Command {}
+    record EndHungAttempt(long at, long jobId, long epoch, String message) implements JobCommand {}
 
     /// Says that one worker of a gang is much slower than the others.
     ///
@@ -100,7 +134,7 @@ public sealed interface Command {
     /// @param medianMicros the same of the worker in the middle
     record ReportStraggler(
             long at, long jobId, long epoch, int rank, long stepMicros, long medianMicros)
-            implements Command {}
+            implements JobCommand {}
 
     /// Offers a node, for the first time or again.
     ///
@@ -112,7 +146,7 @@ public sealed interface Command {
     ///   under way does not undo a newer one; 0 from those who cannot be overtaken
     record RegisterNode(
             long at, NodeSpec spec, String incarnation, List<RunningWorker> running, long number)
-            implements Command {
+            implements NodeCommand {
         public RegisterNode {
             running = List.copyOf(running);
         }
@@ -125,16 +159,16 @@ public sealed interface Command {
     }
 
     /// Says that a node has been silent for a while.
-    record SuspectNode(long at, int nodeId) implements Command {}
+    record SuspectNode(long at, int nodeId) implements NodeCommand {}
 
     /// Says that a suspected node spoke again.
-    record ClearSuspicion(long at, int nodeId) implements Command {}
+    record ClearSuspicion(long at, int nodeId) implements NodeCommand {}
 
     /// Records the witnesses that a node has accepted. Needs [FeatureLevel#WITNESSES].
     ///
     /// @param replaces the version of its [NodeLease] that the node saw, 0 for none
     record SetWitnesses(long at, int nodeId, long replaces, String contact, List<Integer> witnesses)
-            implements Command {
+            implements NodeCommand {
         public SetWitnesses {
             witnesses = List.copyOf(witnesses);
         }
@@ -144,20 +178,21 @@ public sealed interface Command {
     ///
     /// @param seen the node's current registration; the command changes nothing after a newer one
     /// @param millis the lease from now on; 0 ends the stop of an earlier registration
-    record AnnounceStop(long at, int nodeId, String seen, long millis) implements Command {}
+    record AnnounceStop(long at, int nodeId, String seen, long millis) implements NodeCommand {}
 
     /// Ends the workers of a node whose lease has expired, except those whose [LostAfter] has not
     /// passed yet. Needs [FeatureLevel#WITNESSES].
     ///
     /// @param seen the node's current registration; the command changes nothing after a newer one
     /// @param expiredMillis time since the lease expired
-    record LoseWorkers(long at, int nodeId, String seen, long expiredMillis) implements Command {}
+    record LoseWorkers(long at, int nodeId, String seen, long expiredMillis)
+            implements NodeCommand {}
 
     /// Declares a node dead: its lease ran out, so its workers have stopped themselves.
     ///
     /// @param seen the incarnation that fell silent, as the state has it; it changes nothing when
     ///   the node has registered since. Empty where that does not matter
-    record LoseNode(long at, int nodeId, String reason, String seen) implements Command {
+    record LoseNode(long at, int nodeId, String reason, String seen) implements NodeCommand {
 
         /// The loss of a node, whatever it did last.
         public LoseNode(long at, int nodeId, String reason) {
@@ -166,31 +201,31 @@ public sealed interface Command {
     }
 
     /// Keeps new work off a node; its workers run on.
-    record DrainNode(long at, int nodeId, String by, String reason) implements Command {}
+    record DrainNode(long at, int nodeId, String by, String reason) implements NodeCommand {}
 
     /// Lets new work onto a drained node again.
-    record UndrainNode(long at, int nodeId, String by) implements Command {}
+    record UndrainNode(long at, int nodeId, String by) implements NodeCommand {}
 
     /// Removes a node that is lost or drained and empty.
-    record RemoveNode(long at, int nodeId, String by) implements Command {}
+    record RemoveNode(long at, int nodeId, String by) implements NodeCommand {}
 
     /// Reports a fault of a node or of one of its GPUs.
-    record ReportFault(long at, int nodeId, FaultReport fault) implements Command {}
+    record ReportFault(long at, int nodeId, FaultReport fault) implements NodeCommand {}
 
     /// Says that a fault is over: repaired, or proven false.
-    record ClearFault(long at, long faultId, String by) implements Command {}
+    record ClearFault(long at, long faultId, String by) implements NodeCommand {}
 
     /// Creates or changes a queue.
-    record PutQueue(long at, QueueSpec queue, String by) implements Command {}
+    record PutQueue(long at, QueueSpec queue, String by) implements QueueCommand {}
 
     /// Forgets a queue that no job uses.
-    record DeleteQueue(long at, String name, String by) implements Command {}
+    record DeleteQueue(long at, String name, String by) implements QueueCommand {}
 
     /// Changes the scheduler's policies.
-    record SetPolicy(long at, PolicySpec policy, String by) implements Command {}
+    record SetPolicy(long at, PolicySpec policy, String by) implements ClusterCommand {}
 
     /// Changes the job generator's settings.
-    record SetGenerator(long at, GeneratorSpec generator, String by) implements Command {}
+    record SetGenerator(long at, GeneratorSpec generator, String by) implements ClusterCommand {}
 
     /// Creates or changes a schedule.
     ///
@@ -203,7 +238,7 @@ public sealed interface Command {
             long nextAt,
             String by,
             Optional<IdempotencyKey> idempotencyKey)
-            implements Command {
+            implements ScheduleCommand {
 
         /// A wish without a key.
         public PutSchedule(long at, ScheduleSpec schedule, long nextAt, String by) {
@@ -212,49 +247,51 @@ public sealed interface Command {
     }
 
     /// Forgets a schedule; the jobs that it made stay.
-    record DeleteSchedule(long at, String name, String by) implements Command {}
+    record DeleteSchedule(long at, String name, String by) implements ScheduleCommand {}
 
     /// Says that a schedule is due. It makes a job at most once for each due time: it does nothing
     /// unless the state still waits for `dueAt`.
     ///
     /// @param nextAt the due time after this one
-    record RunSchedule(long at, String name, long dueAt, long nextAt) implements Command {}
+    record RunSchedule(long at, String name, long dueAt, long nextAt) implements ScheduleCommand {}
 
     /// Sets or changes the power budget of a domain.
-    record PutPowerBudget(long at, PowerBudget budget, String by) implements Command {}
+    record PutPowerBudget(long at, PowerBudget budget, String by) implements PowerCommand {}
 
     /// Lifts the power budget of a domain.
-    record DeletePowerBudget(long at, Level level, String domain, String by) implements Command {}
+    record DeletePowerBudget(long at, Level level, String domain, String by)
+            implements PowerCommand {}
 
     /// Lets somebody in.
-    record CreateToken(long at, AccessToken token, String by) implements Command {}
+    record CreateToken(long at, AccessToken token, String by) implements AccessCommand {}
 
     /// Makes a token worthless.
     ///
     /// @param id the part of the token that may be shown
-    record RevokeToken(long at, String id, String by) implements Command {}
+    record RevokeToken(long at, String id, String by) implements AccessCommand {}
 
     /// Gives a cluster that has none the key that its jobs' tokens are signed with.
-    record SetSigningKey(long at, SigningKey key) implements Command {}
+    record SetSigningKey(long at, SigningKey key) implements AccessCommand {}
 
     /// Lets commands of a newer [FeatureLevel] be proposed: every controller understands them.
-    record RaiseFeatureLevel(long at, int level) implements Command {}
+    record RaiseFeatureLevel(long at, int level) implements ClusterCommand {}
 
     /// Keeps nodes for a time.
     ///
     /// @param firstAt when its first time begins: its start, or the first time of its rule, filled
     ///   in by who asks
     record CreateReservation(long at, ReservationSpec reservation, long firstAt, String by)
-            implements Command {}
+            implements ReservationCommand {}
 
     /// Forgets a reservation; jobs that run on its nodes run on.
-    record DeleteReservation(long at, String name, String by) implements Command {}
+    record DeleteReservation(long at, String name, String by) implements ReservationCommand {}
 
     /// Says that a time of a reservation begins or ends.
     ///
     /// @param startAt the time that is meant: another one changes nothing
     /// @param nextAt when the time after it begins, 0 for none
-    record TurnReservation(long at, String name, long startAt, long nextAt) implements Command {}
+    record TurnReservation(long at, String name, long startAt, long nextAt)
+            implements ReservationCommand {}
 
     /// A submitter's key for one request.
     ///

@@ -5,12 +5,109 @@ import java.util.Optional;
 
 /// A fact, in the past tense. Views, metrics, history and loops learn of the cluster from events
 /// alone; each event is one change of the state.
-public sealed interface Event {
+///
+/// Each event belongs to the family of its kind. A new family gets a file of its own.
+public sealed interface Event
+        permits Event.JobEvent,
+                Event.KeyEvent,
+                Event.NodeEvent,
+                Event.FaultEvent,
+                Event.QueueEvent,
+                Event.ScheduleEvent,
+                Event.ReservationEvent,
+                Event.PowerEvent,
+                Event.AccessEvent,
+                Event.ClusterEvent {
+
+    /// {@return what the event is about}
+    Subject subject();
+
+    /// An event of one job.
+    sealed interface JobEvent extends Event {
+        long jobId();
+
+        @Override
+        default Subject subject() {
+            return Subject.of(Subject.JOB, jobId());
+        }
+    }
+
+    /// An event of an idempotency key.
+    sealed interface KeyEvent extends Event {}
+
+    /// An event of one node.
+    sealed interface NodeEvent extends Event {
+        int nodeId();
+
+        @Override
+        default Subject subject() {
+            return Subject.of(Subject.NODE, nodeId());
+        }
+    }
+
+    /// An event of one fault.
+    sealed interface FaultEvent extends Event {
+        long faultId();
+
+        @Override
+        default Subject subject() {
+            return Subject.of(Subject.FAULT, faultId());
+        }
+    }
+
+    /// An event of one queue.
+    sealed interface QueueEvent extends Event {
+        String name();
+
+        @Override
+        default Subject subject() {
+            return Subject.of(Subject.QUEUE, name()).in(name());
+        }
+    }
+
+    /// An event of one schedule.
+    sealed interface ScheduleEvent extends Event {
+        String name();
+
+        @Override
+        default Subject subject() {
+            return Subject.of(Subject.SCHEDULE, name());
+        }
+    }
+
+    /// An event of one reservation.
+    sealed interface ReservationEvent extends Event {
+        String name();
+
+        @Override
+        default Subject subject() {
+            return Subject.of(Subject.RESERVATION, name());
+        }
+    }
+
+    /// An event of one power budget.
+    sealed interface PowerEvent extends Event {}
+
+    /// A change of tokens or of the key that signs them.
+    sealed interface AccessEvent extends Event {}
+
+    /// A change of the whole cluster's settings.
+    sealed interface ClusterEvent extends Event {
+        @Override
+        default Subject subject() {
+            return Subject.of(Subject.CLUSTER, "");
+        }
+    }
 
     /// A job was accepted. It waits, unless it is held or paused.
     ///
     /// @param pausedUntil when its begin time comes, 0 when it may start now
-    record JobSubmitted(long jobId, JobSpec spec, long pausedUntil) implements Event {}
+    record JobSubmitted(long jobId, JobSpec spec, long pausedUntil) implements JobEvent {
+        @Override
+        public Subject subject() {
+            return Subject.of(Subject.JOB, jobId).in(spec.queue());
+        }
+    }
 
     /// A task of an array got a record of its own: it is about to start, or somebody singled it
     /// out.
@@ -18,32 +115,42 @@ public sealed interface Event {
     /// @param jobId the task's number, which was kept for it
     /// @param arrayId its array
     /// @param freed whether it waits for nobody any more although the rest of its array does
-    record TaskDiverged(long jobId, long arrayId, boolean freed) implements Event {}
+    record TaskDiverged(long jobId, long arrayId, boolean freed) implements JobEvent {}
 
     /// A submitter's key was bound to a job.
     ///
     /// @param jobId 0 for a schedule
-    record KeyUsed(Command.IdempotencyKey key, long jobId) implements Event {}
+    record KeyUsed(Command.IdempotencyKey key, long jobId) implements KeyEvent {
+        @Override
+        public Subject subject() {
+            return Subject.of(Subject.KEY, key.key());
+        }
+    }
 
     /// A key grew old and was forgotten.
-    record KeyForgotten(String key) implements Event {}
+    record KeyForgotten(String key) implements KeyEvent {
+        @Override
+        public Subject subject() {
+            return Subject.of(Subject.KEY, key);
+        }
+    }
 
     /// A job is kept from starting.
-    record JobHeld(long jobId, String by) implements Event {}
+    record JobHeld(long jobId, String by) implements JobEvent {}
 
     /// A held job may start again.
-    record JobReleased(long jobId, String by) implements Event {}
+    record JobReleased(long jobId, String by) implements JobEvent {}
 
     /// A pause is over.
-    record JobResumed(long jobId) implements Event {}
+    record JobResumed(long jobId) implements JobEvent {}
 
     /// A job's priority changed.
-    record PriorityChanged(long jobId, int priority, String by) implements Event {}
+    record PriorityChanged(long jobId, int priority, String by) implements JobEvent {}
 
     /// A person chose how many workers an elastic job has.
     ///
     /// @param workers the size it is to have; 0 when that is the scheduler's choice again
-    record JobScaled(long jobId, int workers, String by) implements Event {}
+    record JobScaled(long jobId, int workers, String by) implements JobEvent {}
 
     /// What a job waits for changed: a condition was fulfilled and struck off, the delay after
     /// another job's start began to run, or somebody asked for it.
@@ -51,33 +158,33 @@ public sealed interface Event {
     /// @param dependencies what it waits for from now on
     /// @param by who asked, empty where the cluster's own course did it
     record DependenciesChanged(long jobId, DependencyRules dependencies, String by)
-            implements Event {}
+            implements JobEvent {}
 
     /// A place is kept for a gang until those who hold parts of it, and were told to stop, are
     /// gone.
-    record GangClaimed(long jobId, List<Allocation> workers) implements Event {
+    record GangClaimed(long jobId, List<Allocation> workers) implements JobEvent {
         public GangClaimed {
             workers = List.copyOf(workers);
         }
     }
 
     /// A place is not kept for a gang any more; its job waits in its queue like others.
-    record ClaimDropped(long jobId, String reason) implements Event {}
+    record ClaimDropped(long jobId, String reason) implements JobEvent {}
 
     /// A job will end before its deadline: a place is kept for it. Also when the place moves, and
     /// when a promise that was at risk can be kept again.
-    record DeadlinePromised(long jobId, Promise promise) implements Event {}
+    record DeadlinePromised(long jobId, Promise promise) implements JobEvent {}
 
     /// A promise about a deadline cannot be kept any more.
     ///
     /// @param promise the best place there is now, with the end that is expected instead
-    record DeadlineAtRisk(long jobId, Promise promise) implements Event {}
+    record DeadlineAtRisk(long jobId, Promise promise) implements JobEvent {}
 
     /// Every worker of a gang holds its GPUs.
     ///
     /// @param attempt counts from 1 and fences off older ones together with `epoch`
     record GangPlaced(long jobId, int attempt, long epoch, List<Allocation> workers)
-            implements Event {
+            implements JobEvent {
         public GangPlaced {
             workers = List.copyOf(workers);
         }
@@ -87,7 +194,7 @@ public sealed interface Event {
     ///
     /// @param joining one allocation a new rank, the first past the highest rank the attempt ever
     ///   had
-    record GangGrown(long jobId, long epoch, List<Allocation> joining) implements Event {
+    record GangGrown(long jobId, long epoch, List<Allocation> joining) implements JobEvent {
         public GangGrown {
             joining = List.copyOf(joining);
         }
@@ -97,20 +204,20 @@ public sealed interface Event {
     /// when they are gone. How they end says nothing about the job.
     ///
     /// @param leaving their ranks, ascending: the highest of the gang
-    record GangShrunk(long jobId, long epoch, List<Integer> leaving) implements Event {
+    record GangShrunk(long jobId, long epoch, List<Integer> leaving) implements JobEvent {
         public GangShrunk {
             leaving = List.copyOf(leaving);
         }
     }
 
     /// One worker of the live attempt runs.
-    record WorkerStarted(long jobId, long epoch, int rank) implements Event {}
+    record WorkerStarted(long jobId, long epoch, int rank) implements JobEvent {}
 
     /// The last worker of the gang started.
-    record JobStarted(long jobId, int attempt) implements Event {}
+    record JobStarted(long jobId, int attempt) implements JobEvent {}
 
     /// One worker ended.
-    record WorkerExited(long jobId, long epoch, int rank, WorkerExit exit) implements Event {}
+    record WorkerExited(long jobId, long epoch, int rank, WorkerExit exit) implements JobEvent {}
 
     /// A worker saved a checkpoint, or a part of one, or did not.
     ///
@@ -126,28 +233,28 @@ public sealed interface Event {
             CheckpointReport report,
             boolean complete,
             SaveReason why)
-            implements Event {}
+            implements JobEvent {}
 
     /// A job was asked to save.
-    record CheckpointAsked(long jobId, Checkpoints.Asked asked) implements Event {}
+    record CheckpointAsked(long jobId, Checkpoints.Asked asked) implements JobEvent {}
 
     /// A job that was asked to save did not answer in time.
-    record CheckpointMissed(long jobId, Checkpoints.Asked asked) implements Event {}
+    record CheckpointMissed(long jobId, Checkpoints.Asked asked) implements JobEvent {}
 
     /// One worker of a gang is much slower than the others, who wait for it in each step.
     ///
     /// @param stepMicros time that its part of a step takes it, microseconds
     /// @param medianMicros the same of the worker in the middle
     record StragglerFound(long jobId, long epoch, int rank, long stepMicros, long medianMicros)
-            implements Event {}
+            implements JobEvent {}
 
     /// An attempt ended. Workers that still live are to be stopped; what they hold is released when
     /// they are gone.
     record AttemptEnded(long jobId, int attempt, long epoch, Cause cause, String message)
-            implements Event {}
+            implements JobEvent {}
 
     /// What a worker held is free again.
-    record AllocationReleased(long jobId, long epoch, int rank) implements Event {}
+    record AllocationReleased(long jobId, long epoch, int rank) implements JobEvent {}
 
     /// A job went back to its queue.
     ///
@@ -155,78 +262,99 @@ public sealed interface Event {
     /// @param pausedUntil when it may start again, 0 for at once
     /// @param avoidNodeId the node that failed it, to be avoided when others will do; -1 for none
     record JobRequeued(long jobId, Cause cause, int retries, long pausedUntil, int avoidNodeId)
-            implements Event {}
+            implements JobEvent {}
 
     /// A job reached a terminal state.
     record JobFinished(long jobId, JobState state, Cause cause, int exitCode, String message)
-            implements Event {}
+            implements JobEvent {}
 
     /// A finished job left the state to bound its size.
-    record JobForgotten(long jobId) implements Event {}
+    record JobForgotten(long jobId) implements JobEvent {}
 
     /// A node is new.
-    record NodeJoined(int nodeId, NodeSpec spec, String incarnation) implements Event {}
+    record NodeJoined(int nodeId, NodeSpec spec, String incarnation) implements NodeEvent {}
 
     /// A known node registered again.
-    record NodeReturned(int nodeId, NodeSpec spec, String incarnation) implements Event {}
+    record NodeReturned(int nodeId, NodeSpec spec, String incarnation) implements NodeEvent {}
 
     /// A node has been silent for a while; no new work goes there.
-    record NodeSuspected(int nodeId) implements Event {}
+    record NodeSuspected(int nodeId) implements NodeEvent {}
 
     /// A suspected node spoke again.
-    record NodeCleared(int nodeId) implements Event {}
+    record NodeCleared(int nodeId) implements NodeEvent {}
 
     /// A node has other witnesses, or a planned stop of its agent began or ended.
-    record NodeLeaseChanged(NodeLease lease) implements Event {}
+    record NodeLeaseChanged(NodeLease lease) implements NodeEvent {
+        @Override
+        public int nodeId() {
+            return lease.nodeId();
+        }
+    }
 
     /// A node is dead until it registers again.
-    record NodeLost(int nodeId, String reason) implements Event {}
+    record NodeLost(int nodeId, String reason) implements NodeEvent {}
 
     /// A node takes no new work.
-    record NodeDrained(int nodeId, String by, String reason) implements Event {}
+    record NodeDrained(int nodeId, String by, String reason) implements NodeEvent {}
 
     /// A node takes new work again.
-    record NodeUndrained(int nodeId, String by) implements Event {}
+    record NodeUndrained(int nodeId, String by) implements NodeEvent {}
 
     /// A node left the cluster.
-    record NodeRemoved(int nodeId, String by) implements Event {}
+    record NodeRemoved(int nodeId, String by) implements NodeEvent {}
 
     /// Something broke.
     ///
     /// @param quarantined whether the GPU it names takes no new work until the fault is closed;
     ///   false when automation already took its share of nodes out of service (invariant 10)
     record FaultOpened(long faultId, int nodeId, FaultReport fault, boolean quarantined)
-            implements Event {}
+            implements FaultEvent {}
 
     /// A fault is over.
-    record FaultClosed(long faultId, String by) implements Event {}
+    record FaultClosed(long faultId, String by) implements FaultEvent {}
 
     /// A queue is new or changed.
     ///
     /// @param before what it was; empty when it is new
-    record QueueChanged(QueueSpec queue, Optional<QueueSpec> before, String by) implements Event {}
+    record QueueChanged(QueueSpec queue, Optional<QueueSpec> before, String by)
+            implements QueueEvent {
+        @Override
+        public String name() {
+            return queue.name();
+        }
+    }
 
     /// A queue is gone.
-    record QueueDeleted(String name, String by) implements Event {}
+    record QueueDeleted(String name, String by) implements QueueEvent {}
 
     /// The scheduler has other policies.
-    record PolicyChanged(PolicySpec policy, String by) implements Event {}
+    record PolicyChanged(PolicySpec policy, String by) implements ClusterEvent {}
 
     /// The job generator has other settings.
-    record GeneratorChanged(GeneratorSpec generator, String by) implements Event {}
+    record GeneratorChanged(GeneratorSpec generator, String by) implements ClusterEvent {}
 
     /// A schedule is new or changed.
     ///
     /// @param nextAt its next due time
-    record ScheduleChanged(ScheduleSpec schedule, long nextAt, String by) implements Event {}
+    record ScheduleChanged(ScheduleSpec schedule, long nextAt, String by) implements ScheduleEvent {
+        @Override
+        public String name() {
+            return schedule.name();
+        }
+
+        @Override
+        public Subject subject() {
+            return Subject.of(Subject.SCHEDULE, name()).in(schedule.job().queue());
+        }
+    }
 
     /// A schedule is gone.
-    record ScheduleDeleted(String name, String by) implements Event {}
+    record ScheduleDeleted(String name, String by) implements ScheduleEvent {}
 
     /// A schedule was due and made a job.
     ///
     /// @param nextAt its next due time
-    record ScheduleRan(String name, long dueAt, long jobId, long nextAt) implements Event {}
+    record ScheduleRan(String name, long dueAt, long jobId, long nextAt) implements ScheduleEvent {}
 
     /// A schedule was due and made no job.
     ///
@@ -234,29 +362,59 @@ public sealed interface Event {
     /// @param waits whether the run comes when the last one has ended
     /// @param why what stood in its way
     record ScheduleSkipped(String name, long dueAt, long nextAt, boolean waits, String why)
-            implements Event {}
+            implements ScheduleEvent {}
 
     /// The GPUs of a domain may draw so much from now on.
-    record PowerBudgetChanged(PowerBudget budget, String by) implements Event {}
+    record PowerBudgetChanged(PowerBudget budget, String by) implements PowerEvent {
+        @Override
+        public Subject subject() {
+            return budget.subject();
+        }
+    }
 
     /// The GPUs of a domain may draw what they like again.
-    record PowerBudgetDeleted(Level level, String domain, String by) implements Event {}
+    record PowerBudgetDeleted(Level level, String domain, String by) implements PowerEvent {
+        @Override
+        public Subject subject() {
+            return PowerBudget.subject(level, domain);
+        }
+    }
 
     /// Somebody may use the API.
-    record TokenCreated(AccessToken token, String by) implements Event {}
+    record TokenCreated(AccessToken token, String by) implements AccessEvent {
+        @Override
+        public Subject subject() {
+            return Subject.of(Subject.TOKEN, token.id());
+        }
+    }
 
     /// A token opens nothing any more: revoked, or expired long ago.
-    record TokenRevoked(String id, String user, String by) implements Event {}
+    record TokenRevoked(String id, String user, String by) implements AccessEvent {
+        @Override
+        public Subject subject() {
+            return Subject.of(Subject.TOKEN, id);
+        }
+    }
 
     /// Jobs' tokens are signed with this key from now on.
-    record SigningKeySet(SigningKey key) implements Event {}
+    record SigningKeySet(SigningKey key) implements AccessEvent {
+        @Override
+        public Subject subject() {
+            return Subject.of(Subject.CLUSTER, "");
+        }
+    }
 
     /// Commands of this [FeatureLevel] may come from now on.
-    record FeatureLevelRaised(int level) implements Event {}
+    record FeatureLevelRaised(int level) implements ClusterEvent {}
 
     /// A reservation is new, its time began, or its next time was set.
-    record ReservationChanged(ReservationImage reservation, String by) implements Event {}
+    record ReservationChanged(ReservationImage reservation, String by) implements ReservationEvent {
+        @Override
+        public String name() {
+            return reservation.spec().name();
+        }
+    }
 
     /// A reservation is gone: deleted, or its only time is over.
-    record ReservationEnded(String name, String by) implements Event {}
+    record ReservationEnded(String name, String by) implements ReservationEvent {}
 }

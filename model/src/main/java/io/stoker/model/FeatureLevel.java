@@ -1,5 +1,7 @@
 package io.stoker.model;
 
+import java.util.List;
+
 /// What all controllers of a cluster understand, as a number that only grows.
 ///
 /// Controllers of two versions run side by side while a cluster is upgraded, and all of them apply
@@ -24,4 +26,67 @@ public final class FeatureLevel {
     public static final int NEWEST = WITNESSES;
 
     private FeatureLevel() {}
+
+    /// {@return the feature level that a member needs to understand these commands}
+    public static int of(List<Command> commands) {
+        int level = FIRST;
+        for (Command command : commands) {
+            level = Math.max(level, of(command));
+        }
+        return level;
+    }
+
+    // No default and no family: a new command must not compile until it has a level.
+    private static int of(Command command) {
+        return switch (command) {
+            case Command.SubmitJob _,
+                    Command.SubmitWorkflow _,
+                    Command.CancelJob _,
+                    Command.HoldJob _,
+                    Command.ReleaseJob _,
+                    Command.RequeueJob _,
+                    Command.SetPriority _,
+                    Command.ScaleJob _,
+                    Command.SetDependencies _,
+                    Command.EndPause _,
+                    Command.ExpireAttempt _,
+                    Command.MissDeadline _,
+                    Command.CommitPlan _,
+                    Command.ReportWorkerStarted _,
+                    Command.ReviewPromises _,
+                    Command.ReportWorkerExited _,
+                    Command.ReportCheckpoint _,
+                    Command.AskCheckpoint _,
+                    Command.GiveUpCheckpoint _,
+                    Command.EndHungAttempt _,
+                    Command.ReportStraggler _,
+                    Command.RegisterNode _,
+                    Command.SuspectNode _,
+                    Command.ClearSuspicion _,
+                    Command.LoseNode _,
+                    Command.DrainNode _,
+                    Command.UndrainNode _,
+                    Command.RemoveNode _,
+                    Command.ReportFault _,
+                    Command.ClearFault _,
+                    Command.PutQueue _,
+                    Command.DeleteQueue _,
+                    Command.SetPolicy _,
+                    Command.SetGenerator _,
+                    Command.PutSchedule _,
+                    Command.DeleteSchedule _,
+                    Command.RunSchedule _,
+                    Command.PutPowerBudget _,
+                    Command.DeletePowerBudget _,
+                    Command.CreateToken _,
+                    Command.RevokeToken _,
+                    Command.SetSigningKey _,
+                    Command.RaiseFeatureLevel _,
+                    Command.CreateReservation _,
+                    Command.DeleteReservation _,
+                    Command.TurnReservation _ ->
+                    FIRST;
+            case Command.SetWitnesses _, Command.AnnounceStop _, Command.LoseWorkers _ -> WITNESSES;
+        };
+    }
 }

@@ -20,7 +20,8 @@ public record NodeLease(
         String contact,
         List<Integer> witnesses,
         long stopMillis,
-        String stoppedIn) {
+        String stoppedIn)
+        implements Resource {
 
     /// Maximum number of witnesses of one node.
     public static final int MAX_WITNESSES = 7;
@@ -46,5 +47,10 @@ public record NodeLease(
     /// {@return this lease with another planned stop}
     public NodeLease withStop(long millis, String registration) {
         return new NodeLease(nodeId, version, contact, witnesses, millis, registration);
+    }
+
+    @Override
+    public Subject subject() {
+        return Subject.of("lease", nodeId);
     }
 }

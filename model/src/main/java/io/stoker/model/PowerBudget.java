@@ -10,7 +10,7 @@ package io.stoker.model;
 /// @param domain its name: empty for the cluster; a row's, block's or node's name; for a rack
 ///   `block/rack`, or `rack` where its nodes name no block
 /// @param watts for the GPUs of all its nodes together, those that idle included
-public record PowerBudget(Level level, String domain, long watts) {
+public record PowerBudget(Level level, String domain, long watts) implements Resource {
 
     /// Most watts of a budget: a gigawatt.
     public static final long MOST_WATTS = 1_000_000_000;
@@ -67,5 +67,14 @@ public record PowerBudget(Level level, String domain, long watts) {
     /// {@return whether it holds for a node}
     public boolean covers(NodeSpec node) {
         return level == Level.CLUSTER || domain.equals(domainOf(level, node));
+    }
+
+    @Override
+    public Subject subject() {
+        return subject(level, domain);
+    }
+
+    static Subject subject(Level level, String domain) {
+        return Subject.of(Subject.POWER_BUDGET, level.name() + "/" + domain);
     }
 }

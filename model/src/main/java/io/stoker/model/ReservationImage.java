@@ -9,7 +9,7 @@ import java.util.List;
 /// @param open whether that time has begun
 /// @param nodes numbers of the nodes that are kept for that time
 public record ReservationImage(
-        ReservationSpec spec, long startAt, boolean open, List<Integer> nodes) {
+        ReservationSpec spec, long startAt, boolean open, List<Integer> nodes) implements Resource {
     public ReservationImage {
         nodes = nodes.stream().sorted().distinct().toList();
     }
@@ -17,5 +17,10 @@ public record ReservationImage(
     /// {@return when its present or next time ends, epoch ms; `Long.MAX_VALUE` for no end}
     public long endAt() {
         return spec.endOf(startAt);
+    }
+
+    @Override
+    public Subject subject() {
+        return Subject.of(Subject.RESERVATION, spec.name());
     }
 }

@@ -9,7 +9,8 @@ import java.util.Optional;
 /// @param nextAt the next due time (epoch milliseconds); while paused it means nothing
 /// @param waitingDueAt due time of the run that waits until the last one has ended, 0 for none
 /// @param runs the newest runs, oldest first, at most [#RUNS_KEPT]
-public record ScheduleImage(ScheduleSpec spec, long nextAt, long waitingDueAt, List<Run> runs) {
+public record ScheduleImage(ScheduleSpec spec, long nextAt, long waitingDueAt, List<Run> runs)
+        implements Resource {
 
     /// How many runs are remembered.
     public static final int RUNS_KEPT = 10;
@@ -27,5 +28,10 @@ public record ScheduleImage(ScheduleSpec spec, long nextAt, long waitingDueAt, L
     /// {@return the newest run}
     public Optional<Run> lastRun() {
         return runs.isEmpty() ? Optional.empty() : Optional.of(runs.getLast());
+    }
+
+    @Override
+    public Subject subject() {
+        return Subject.of(Subject.SCHEDULE, spec.name()).in(spec.job().queue());
     }
 }

@@ -3,6 +3,7 @@ package io.stoker.model;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /// The whole cluster state, as it stood after one entry of the journal: what a snapshot holds.
 ///
@@ -28,7 +29,7 @@ import java.util.Optional;
 /// @param reliability how often real nodes failed
 /// @param access who may use the cluster
 /// @param featureLevel what all controllers understand, see [FeatureLevel]
-/// @param leases the nodes that have accepted witnesses, by number
+/// @param resources those of every kind without a component of its own, by kind and then by key
 public record StateImage(
         long appliedIndex,
         long lastAt,
@@ -52,7 +53,7 @@ public record StateImage(
         Reliability reliability,
         AccessImage access,
         int featureLevel,
-        List<NodeLease> leases) {
+        List<Resource> resources) {
     private static final Workload NO_PROGRAM = Workload.sleep(0);
 
     public StateImage {
@@ -66,10 +67,10 @@ public record StateImage(
         usage = List.copyOf(usage);
         powerBudgets = List.copyOf(powerBudgets);
         reservations = List.copyOf(reservations);
-        leases = List.copyOf(leases);
+        resources = List.copyOf(resources);
     }
 
-    /// A state in which no node has witnesses.
+    /// A state without further resources.
     public StateImage(
             long appliedIndex,
             long lastAt,
@@ -166,6 +167,16 @@ public record StateImage(
                 FeatureLevel.FIRST);
     }
 
+    /// {@return the resources of one type, in their order}
+    public <T extends Resource> List<T> resources(Class<T> type) {
+        return allResources().filter(type::isInstance).map(type::cast).toList();
+    }
+
+    /// {@return the resources of all kinds, also those with a component of their own}
+    public Stream<Resource> allResources() {
+        return Stream.of(schedules, powerBudgets, reservations, resources).flatMap(List::stream);
+    }
+
     /// {@return the same, but that numbers of new jobs and attempts begin so much later}
     public StateImage movedOn(long jobNumbers, long epochs) {
         return new StateImage(
@@ -191,7 +202,7 @@ public record StateImage(
                 reliability,
                 access,
                 featureLevel,
-                leases);
+                resources);
     }
 
     /// {@return what planning looks at: the same without the programs and environments of jobs,
@@ -245,7 +256,7 @@ public record StateImage(
                 reliability,
                 access,
                 featureLevel,
-                leases);
+                resources);
     }
 
     private static JobSpec forPlanning(JobSpec job) {

@@ -35,7 +35,7 @@ public final class CommandCodec {
     /// @param understood the feature level of the oldest member that will read it
     /// @throws IllegalArgumentException when it would exceed [#MAX_BATCH_BYTES]
     public static byte[] encode(List<Command> commands, int understood) {
-        var batch = BatchRecord.newBuilder().setFormat(level(commands));
+        var batch = BatchRecord.newBuilder().setFormat(FeatureLevel.of(commands));
         for (int next = 0; next < commands.size(); ) {
             Command command = commands.get(next++);
             CommandRecord record = record(command);
@@ -62,17 +62,6 @@ public final class CommandCodec {
                                     MAX_BATCH_BYTES, message.getSerializedSize(), commands.size()));
         }
         return message.toByteArray();
-    }
-
-    /// {@return the feature level that a member needs to understand these commands. A command, or a
-    /// field, that is new in a later level is named here.}
-    public static int level(List<Command> commands) {
-        for (Command command : commands) {
-            if (LeaseCodec.encodes(command)) {
-                return FeatureLevel.WITNESSES;
-            }
-        }
-        return FeatureLevel.FIRST;
     }
 
     /// {@return one command as bytes, without the frame of a batch}

@@ -10,12 +10,6 @@ final class LeaseCodec {
 
     private LeaseCodec() {}
 
-    static boolean encodes(Command command) {
-        return command instanceof Command.SetWitnesses
-                || command instanceof Command.AnnounceStop
-                || command instanceof Command.LoseWorkers;
-    }
-
     static CommandRecord.SetWitnesses.Builder encode(Command.SetWitnesses c) {
         return CommandRecord.SetWitnesses.newBuilder()
                 .setNodeId(c.nodeId())

@@ -16,6 +16,7 @@ import io.stoker.model.PowerBudget;
 import io.stoker.model.QueueSpec;
 import io.stoker.model.Reliability;
 import io.stoker.model.ReservationImage;
+import io.stoker.model.Resource;
 import io.stoker.model.ScheduleImage;
 import io.stoker.model.SigningKey;
 import io.stoker.model.StateImage;
@@ -91,8 +92,8 @@ public final class SnapshotCodec {
         for (ScheduleImage schedule : image.schedules()) {
             writer.put(PieceRecord.newBuilder().setSchedule(ScheduleCodec.encode(schedule)));
         }
-        for (NodeLease lease : image.leases()) {
-            writer.put(PieceRecord.newBuilder().setNodeLease(LeaseCodec.encode(lease)));
+        for (Resource resource : image.resources()) {
+            writer.put(piece(resource));
         }
         for (AccessToken token : image.access().tokens()) {
             writer.put(PieceRecord.newBuilder().setAccessToken(AccessCodec.encode(token)));
@@ -102,6 +103,15 @@ public final class SnapshotCodec {
             writer.put(PieceRecord.newBuilder().setSigningKey(AccessCodec.bytes(key.hex())));
         }
         writer.end();
+    }
+
+    private static PieceRecord.Builder piece(Resource resource) {
+        return switch (resource) {
+            case NodeLease lease -> PieceRecord.newBuilder().setNodeLease(LeaseCodec.encode(lease));
+            default ->
+                    throw new IllegalArgumentException(
+                            "snapshot: no piece is defined for " + resource.getClass().getName());
+        };
     }
 
     /// {@return the image in a stream, which is read up to the image's end}
@@ -288,7 +298,7 @@ public final class SnapshotCodec {
         private final List<UsageImage> usage = new ArrayList<>();
         private final List<PowerBudget> powerBudgets = new ArrayList<>();
         private final List<ReservationImage> reservations = new ArrayList<>();
-        private final List<NodeLease> leases = new ArrayList<>();
+        private final List<Resource> resources = new ArrayList<>();
         private final List<AccessToken> tokens = new ArrayList<>();
         private Optional<SigningKey> signingKey = Optional.empty();
         private final List<Long> finished = new ArrayList<>();
@@ -306,7 +316,7 @@ public final class SnapshotCodec {
                 case KEY -> keys.add(ImageCodec.decode(piece.getKey()));
                 case USAGE -> usage.add(RecordCodec.decode(piece.getUsage()));
                 case POWER_BUDGET -> powerBudgets.add(PowerCodec.decode(piece.getPowerBudget()));
-                case NODE_LEASE -> leases.add(LeaseCodec.decode(piece.getNodeLease()));
+                case NODE_LEASE -> resources.add(LeaseCodec.decode(piece.getNodeLease()));
                 case ACCESS_TOKEN -> tokens.add(AccessCodec.decode(piece.getAccessToken()));
                 case SIGNING_KEY ->
                         signingKey =
@@ -367,7 +377,7 @@ public final class SnapshotCodec {
                             header.getReliability().getAt()),
                     new AccessImage(tokens, signingKey),
                     header.getFormat(),
-                    leases);
+                    resources);
         }
     }
 }

@@ -20,6 +20,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class CommandCodecTest {
@@ -36,7 +37,11 @@ class CommandCodecTest {
                     .isEqualTo(bytes);
             batch.forEach(command -> seen.add(command.getClass()));
         }
-        assertThat(seen).containsExactlyInAnyOrder(Command.class.getPermittedSubclasses());
+        assertThat(seen)
+                .containsExactlyInAnyOrderElementsOf(
+                        Stream.of(Command.class.getPermittedSubclasses())
+                                .flatMap(family -> Stream.of(family.getPermittedSubclasses()))
+                                .toList());
     }
 
     @Test

@@ -52,6 +52,7 @@ class GoldenBytesTest {
     void everyKindOfCommandHasGoldenBytes() {
         List<String> kinds =
                 Stream.of(Command.class.getPermittedSubclasses())
+                        .flatMap(family -> Stream.of(family.getPermittedSubclasses()))
                         .map(Class::getSimpleName)
                         .sorted()
                         .toList();

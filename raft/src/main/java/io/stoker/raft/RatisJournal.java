@@ -252,7 +252,7 @@ public final class RatisJournal implements AutoCloseable {
                     "batch: expected commands and as many request ids, found %d and %d"
                             .formatted(commands.size(), requestIds.length));
         }
-        int level = CommandCodec.level(commands);
+        int level = FeatureLevel.of(commands);
         if (level > machine.featureLevel()) {
             return CompletableFuture.failedFuture(
                     new JournalException(
