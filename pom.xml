@@ -16,6 +16,7 @@
 
   <modules>
     <module>model</module>
+    <module>api</module>
     <module>scheduler</module>
     <module>protocol</module>
     <module>control</module>
@@ -71,6 +72,7 @@
   <dependencyManagement>
     <dependencies>
       <dependency><groupId>io.stoker</groupId><artifactId>stoker-model</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.stoker</groupId><artifactId>stoker-api</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.stoker</groupId><artifactId>stoker-scheduler</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.stoker</groupId><artifactId>stoker-protocol</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.stoker</groupId><artifactId>stoker-control</artifactId><version>${project.version}</version></dependency>

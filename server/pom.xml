@@ -8,6 +8,7 @@
     <forkCount>2</forkCount>
   </properties>
   <dependencies>
+    <dependency><groupId>io.stoker</groupId><artifactId>stoker-api</artifactId></dependency>
     <dependency><groupId>io.stoker</groupId><artifactId>stoker-control</artifactId></dependency>
     <dependency><groupId>io.stoker</groupId><artifactId>stoker-protocol</artifactId></dependency>
     <dependency><groupId>io.stoker</groupId><artifactId>stoker-raft</artifactId></dependency>

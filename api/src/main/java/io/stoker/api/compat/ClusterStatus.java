@@ -1,0 +1,15 @@
+package io.stoker.api.compat;
+
+import io.stoker.api.cluster.Cluster;
+import io.stoker.api.schema.Doc;
+import io.stoker.api.schema.Timestamp;
+import org.jspecify.annotations.Nullable;
+
+@Doc("The cluster in short.")
+public record ClusterStatus(
+        String status,
+        Cluster.NodeCounts nodes,
+        Cluster.GpuCounts gpus,
+        Cluster.JobCounts jobs,
+        @Timestamp @Nullable String time,
+        String policy) {}

@@ -1,0 +1,26 @@
+package io.stoker.api.compat;
+
+import io.stoker.api.schema.Doc;
+import io.stoker.api.schema.SchemaName;
+import io.stoker.api.schema.Timestamp;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+@Doc("A job in short.")
+@SchemaName("JobStatus")
+public record ShortJobStatus(
+        long job_id,
+        String name,
+        String status,
+        String workload,
+        int priority,
+        int attempt,
+        int retries,
+        List<String> nodes,
+        boolean virtual,
+        @Nullable String reason,
+        @Timestamp @Nullable String submitted_at,
+        @Timestamp @Nullable String started_at,
+        @Timestamp @Nullable String finished_at,
+        @Nullable Integer exit_code,
+        String message) {}

@@ -1,0 +1,31 @@
+package io.stoker.api.job;
+
+import io.stoker.api.schema.Doc;
+import io.stoker.api.schema.Timestamp;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+@Doc(
+        "A job. In lists and on the stream it has at most 16 names in `status.nodes`,"
+                + " and no workers, attempts, checkpoints or progress, unless `fields` names "
+                + "`status.workers` or `status.attempts`.")
+public record Job(
+        String apiVersion,
+        String kind,
+        Metadata metadata,
+        JobSpecification spec,
+        JobStatus status) {
+
+    public record Metadata(
+            long id,
+            String name,
+            @Doc("which task of an array it is") @Nullable ArrayTask task,
+            Map<String, String> labels,
+            @Timestamp @Nullable String creationTimestamp,
+            String resourceVersion) {}
+
+    public record ArrayTask(
+            long arrayId,
+            int index,
+            @Doc("such as `12_7`, which paths accept as well") String name) {}
+}

@@ -1,0 +1,133 @@
+package io.stoker.api.job;
+
+import io.stoker.api.schema.Doc;
+import io.stoker.api.schema.Omitted;
+import io.stoker.api.schema.SchemaName;
+import io.stoker.api.schema.Timestamp;
+import io.stoker.api.schema.Values;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+@Doc("A job file with its defaults filled in. Resources are per worker.")
+@SchemaName("JobSpec")
+public record JobSpecification(
+        @Doc("`training`, `batch` or `service`") String kind,
+        @Doc("`real` or `simulated`") String realm,
+        String queue,
+        String user,
+        int priority,
+        int workers,
+        Gpus gpus,
+        long cpuMilli,
+        long memoryMib,
+        long bandwidthMbps,
+        long scratchMib,
+        long powerWatts,
+        Workload workload,
+        Map<String, String> env,
+        @Doc("names of secrets by variable, never their values") Map<String, String> secrets,
+        @Nullable String workdir,
+        Timing time,
+        Retries retries,
+        Stop stop,
+        @Nullable Elastic elastic,
+        List<WorkerRole> roles,
+        @Nullable Topology topology,
+        Checkpointing checkpoint,
+        Preemption preemption,
+        boolean held,
+        @Nullable String taskId,
+        @Nullable String dependencies,
+        @Nullable String array,
+        @Nullable String reservation,
+        @Doc("the jobs whose outputs it can read") List<Long> inputs,
+        @Nullable String output,
+        @Values({"torchrun", "ranks", "batch", "exec"}) String launcher,
+        @Nullable String image,
+        @Nullable Integer ranksPerWorker,
+        @Nullable String progressPattern,
+        @Nullable Double keepLogsSeconds,
+        List<String> outputs,
+        @Nullable Double keepOutputsSeconds) {
+
+    public record Gpus(
+            int count,
+            int milliEach,
+            long memoryMib,
+            List<String> types,
+            boolean typesInOrder,
+            @Values({"none", "memory", "hardware"}) String isolation,
+            @Nullable String mig) {}
+
+    public record Workload(
+            @Values({"exec", "script", "builtin"}) String type,
+            @Doc("of `exec`") @Omitted @Nullable List<String> argv,
+            @Doc("of `script`") @Omitted @Nullable String text,
+            @Doc("of `script`") @Omitted @Nullable List<String> arguments,
+            @Doc("of `builtin`") @Omitted @Nullable String executor,
+            @Doc("of `builtin`") @Omitted @Nullable Map<String, String> parameters) {}
+
+    public record Timing(
+            @Nullable Double limitSeconds,
+            @Timestamp @Nullable String deadline,
+            @Nullable String admission,
+            @Timestamp @Nullable String begin,
+            @Nullable Double expectedSeconds) {}
+
+    public record Retries(
+            int max,
+            double firstBackoffSeconds,
+            double maxBackoffSeconds,
+            ExitCodes exitCodes,
+            @Nullable Double windowSeconds,
+            boolean avoidSameNode,
+            boolean killOnBadExit,
+            @Nullable Double hangTimeoutSeconds,
+            int noProgressRestarts,
+            List<RetryRule> rules) {}
+
+    public record ExitCodes(List<Integer> requeue, List<Integer> hold, List<Integer> fail) {}
+
+    public record RetryRule(
+            List<String> causes,
+            List<Integer> exitCodes,
+            @Values({"retry", "avoid_node", "hold", "fail"}) String action) {}
+
+    public record Stop(
+            @Nullable String checkpointSignal, double graceSeconds, double leadSeconds) {}
+
+    public record Elastic(
+            int min, int max, int step, double pauseSeconds, @Nullable Integer wanted) {}
+
+    public record WorkerRole(
+            String name,
+            int workers,
+            int firstRank,
+            RoleGpus gpus,
+            long cpuMilli,
+            long memoryMib) {}
+
+    public record RoleGpus(int count, int milliEach, long memoryMib, List<String> types) {}
+
+    public record Topology(
+            @Nullable String required,
+            @Nullable String preferred,
+            double preferredForSeconds,
+            int segment,
+            String segmentLevel,
+            @Nullable String exclusive,
+            @Nullable Apart apart,
+            int spares) {}
+
+    public record Apart(String key, String level) {}
+
+    public record Checkpointing(
+            boolean resumes,
+            boolean onNotice,
+            double everySeconds,
+            double restartSeconds,
+            @Nullable String path) {}
+
+    public record Preemption(boolean preemptible, double minRunSeconds) {}
+}

@@ -1,0 +1,158 @@
+package io.stoker.api.job;
+
+import io.stoker.api.schema.Doc;
+import io.stoker.api.schema.Omitted;
+import io.stoker.api.schema.SchemaName;
+import io.stoker.api.schema.Timestamp;
+import io.stoker.api.schema.Values;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+@Doc("The status of a job.")
+@SchemaName("JobStatusDetail")
+public record JobStatus(
+        @Doc("the last six are final")
+                @Values({
+                    "PENDING",
+                    "SCHEDULED",
+                    "RUNNING",
+                    "COMPLETED",
+                    "FAILED",
+                    "CANCELLED",
+                    "TIMED_OUT",
+                    "DEADLINE_MISSED",
+                    "REJECTED"
+                })
+                String state,
+        @Doc("the state in lower case; `preempted` or `moving` while such a job waits again")
+                String display,
+        @Doc("`SCALING` while workers join or leave; `CHECKPOINTING` while a checkpoint is awaited")
+                List<String> flags,
+        @Nullable EstimatedStart estimate,
+        @Doc("why it waits") @Nullable Reason reason,
+        @Nullable String heldBy,
+        @Doc("id of the newest scheduling decision about it") @Nullable String decision,
+        @Nullable DeadlineStatus deadline,
+        @Doc("such as `16x8 H100`") String request,
+        @Doc("workers of the live gang; 0 without one") int size,
+        int attempt,
+        int retries,
+        int requeues,
+        @Timestamp @Nullable String submittedAt,
+        @Timestamp @Nullable String queuedAt,
+        @Timestamp @Nullable String pausedUntil,
+        @Timestamp @Nullable String firstStartedAt,
+        @Timestamp @Nullable String startedAt,
+        @Timestamp @Nullable String finishedAt,
+        @Doc("from `queuedAt` to the newest start, or to now") double waitSeconds,
+        @Doc("of the newest attempt") double runSeconds,
+        List<String> nodes,
+        int nodeCount,
+        @Doc("whether a GPU that it holds, or last held, has no hardware behind it")
+                boolean virtual,
+        @Doc(
+                        "why it ended or was last requeued: `SUCCESS`, `USER_ERROR`, `OUT_OF_MEMORY`,"
+                                + " `NODE`, `GPU`, `NETWORK`, `HANG`, `TIMEOUT`, `DEADLINE`, `PREEMPTED`, "
+                                + "`CANCELLED`, `REQUEUED`, `UNSCHEDULABLE`, `MISSING_OUTPUT` or `MIGRATED`")
+                @Nullable String cause,
+        @Nullable Integer exitCode,
+        String message,
+        List<String> avoidNodes,
+        GpuSeconds gpuSeconds,
+        @Doc("the tasks of an array, by state") @Nullable Tasks tasks,
+        @Doc("of the newest attempt") @Omitted @Nullable List<Worker> workers,
+        @Omitted @Nullable List<Attempt> attempts,
+        @Doc("the newest complete checkpoint, from which the next attempt resumes")
+                @Omitted(with = "workers")
+                @Nullable Checkpoint checkpoint,
+        @Doc("a request to save that the job has not answered yet") @Omitted(with = "workers")
+                @Nullable AwaitedCheckpoint checkpointAsked,
+        @Doc("the newest reports about checkpoints, oldest first") @Omitted
+                @Nullable List<CheckpointOutcome> checkpoints,
+        @Doc("the last report of the worker with the lowest rank") @Omitted(with = "workers")
+                @Nullable Progress progress) {
+
+    public record Reason(String code, String message) {}
+
+    public record Tasks(
+            int count,
+            int pending,
+            int running,
+            int succeeded,
+            int failed,
+            int cancelled,
+            int timedOut,
+            int deadlineMissed,
+            int rejected) {}
+
+    public record Worker(
+            int rank,
+            String node,
+            int nodeId,
+            List<Integer> gpus,
+            int milliEach,
+            @Doc("`ORDERED`, `RUNNING`, `STOPPING` or `EXITED`") String state,
+            boolean holding,
+            @Doc("false once it has left an elastic gang") boolean member,
+            @Timestamp @Nullable String startedAt,
+            @Timestamp @Nullable String exitedAt,
+            @Nullable Integer exitCode,
+            @Doc("as the job's, or `RESIZED`") @Nullable String cause,
+            String message) {}
+
+    public record Attempt(
+            int number,
+            long epoch,
+            @Timestamp @Nullable String placedAt,
+            @Timestamp @Nullable String startedAt,
+            @Timestamp @Nullable String endedAt,
+            @Nullable String cause,
+            String message,
+            List<String> nodes) {}
+
+    public record Checkpoint(
+            @Nullable Long step,
+            @Nullable String path,
+            long bytes,
+            @Nullable Double tookSeconds,
+            @Timestamp @Nullable String at,
+            String node,
+            int attempt,
+            @Doc("nodes whose checkpoint store has all or part of it") List<String> keptOn) {}
+
+    public record AwaitedCheckpoint(
+            @Values({"periodic", "request", "time_limit", "drain", "maintenance", "stop"})
+                    String why,
+            String by,
+            @Timestamp @Nullable String at,
+            @Timestamp @Nullable String until) {}
+
+    public record CheckpointOutcome(
+            @Values({"saved", "refused", "failed", "unanswered"}) String outcome,
+            @Values({"periodic", "request", "time_limit", "drain", "maintenance", "stop"})
+                    String why,
+            int attempt,
+            @Doc("null where the whole gang was asked") @Nullable Integer rank,
+            @Timestamp @Nullable String at,
+            @Nullable Long step,
+            @Nullable String path,
+            long bytes,
+            @Nullable Double tookSeconds,
+            String message) {}
+
+    public record Progress(
+            int rank,
+            @Timestamp @Nullable String at,
+            @Nullable Long step,
+            @Nullable Long of,
+            Map<String, @Nullable Double> scalars,
+            @Doc("the worker with the longest step time, where workers report one")
+                    @Nullable SlowestWorker slowest) {}
+
+    public record SlowestWorker(
+            int rank,
+            double stepSeconds,
+            double medianSeconds,
+            @Doc("whether it takes more than 1.5 times the median") boolean slow) {}
+}

@@ -1,0 +1,160 @@
+package io.stoker.api.job;
+
+import io.stoker.api.schema.AnyOf;
+import io.stoker.api.schema.Doc;
+import io.stoker.api.schema.Quantity;
+import io.stoker.api.schema.Range;
+import io.stoker.api.schema.RequestBody;
+import io.stoker.api.schema.SchemaName;
+import io.stoker.api.schema.Values;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+@Doc("A job file, as JSON or YAML. The reference page of the job file explains each key.")
+@RequestBody
+@SchemaName("JobFile")
+public record JobSubmission(
+        @Values({"stoker/v1"}) @Nullable String apiVersion,
+        @Values({"training", "batch", "service", "Job"}) @Nullable String kind,
+        @Nullable Metadata metadata,
+        @Doc("the long form: the other keys, one level down") @Nullable Map<String, Object> spec,
+        @Nullable String name,
+        @Nullable Map<String, String> labels,
+        @Nullable String queue,
+        @Doc("default: the `user` query parameter, or the caller") @Nullable String user,
+        @Doc(
+                        "a number, or `critical`, `high`, `production`, `normal`, `batch`, `low` or "
+                                + "`best_effort`")
+                @AnyOf({String.class, Integer.class})
+                @Nullable Object priority,
+        @Values({"real", "simulated"}) @Nullable String realm,
+        @Doc("an id of your own, unique in the cluster") @Nullable String task_id,
+        @Nullable Boolean held,
+        @Range(min = 1, max = 100_000) @Nullable Integer workers,
+        @Doc("the same as `workers`") @Nullable Integer nodes,
+        @AnyOf({String.class, Double.class, GpuSelection.class}) @Nullable Object gpus,
+        @Quantity @Nullable Object cpus,
+        @Quantity @Nullable Object memory,
+        @Quantity @Nullable Object bandwidth,
+        @Quantity @Nullable Object scratch,
+        @Quantity @Nullable Object power,
+        @Nullable Resources resources,
+        @Nullable List<WorkerRole> roles,
+        @Doc("a program with its arguments, or a text for `sh -c`")
+                @AnyOf({String.class, String[].class})
+                @Nullable Object run,
+        @Nullable List<String> args,
+        @Doc("a built-in executor: its name, or a map of `executor` and its parameters")
+                @AnyOf({String.class, Map.class})
+                @Nullable Object workload,
+        @Nullable MapInputs map,
+        @Values({"torchrun", "ranks", "batch", "exec"}) @Nullable String launcher,
+        @Doc("1 to 1024, or `gpu`") @AnyOf({String.class, Integer.class})
+                @Nullable Object ranksPerWorker,
+        @Doc("the same as `ranksPerWorker`") @AnyOf({String.class, Integer.class})
+                @Nullable Object ranksPerNode,
+        @Doc("a root file system: a path on the nodes, or the name of an image there")
+                @Nullable String image,
+        @Nullable Map<String, String> env,
+        @Nullable Map<String, String> secrets,
+        @Nullable String workdir,
+        @AnyOf({String.class, JobSubmission.OutputFile.class}) @Nullable Object output,
+        @Doc("a regular expression that finds progress in the log")
+                @Nullable String progressPattern,
+        @Quantity @Nullable Object keepLogs,
+        @Doc("files that must exist in `STOKER_OUTPUT_DIR` after a success")
+                @AnyOf({String.class, String[].class})
+                @Nullable Object outputs,
+        @Quantity @Nullable Object keepOutputs,
+        @Nullable Timing time,
+        @Doc("the same as `time.begin`") @Quantity @Nullable Object begin,
+        @AnyOf({String.class, JobSubmission.Recurrence.class}) @Nullable Object schedule,
+        @Doc("indices such as `0-99`, `1,3,7` or `0-99:2%8`") @AnyOf({String.class, Integer.class})
+                @Nullable Object array,
+        @AnyOf({String.class, DependencyList.class}) @Nullable Object dependencies,
+        @Nullable String reservation,
+        @AnyOf({Integer.class, RetryPolicy.class}) @Nullable Object retries,
+        @Doc("the same as `retries`") @Nullable RetryPolicy faultTolerance,
+        @Nullable Checkpointing checkpoint,
+        @Nullable Preemption preemption,
+        @Nullable Elastic elastic,
+        @Doc("levels are `node`, `rack`, `block`, `row` and `cluster`")
+                @Nullable Topology topology) {
+
+    public record Metadata(@Nullable String name, @Nullable Map<String, String> labels) {}
+
+    public record Resources(
+            @AnyOf({String.class, Double.class, GpuSelection.class}) @Nullable Object gpus,
+            @Quantity @Nullable Object cpus,
+            @Quantity @Nullable Object memory,
+            @Quantity @Nullable Object bandwidth,
+            @Quantity @Nullable Object scratch,
+            @Quantity @Nullable Object power) {}
+
+    public record WorkerRole(
+            String name,
+            @Nullable Integer workers,
+            @AnyOf({String.class, Double.class, GpuSelection.class}) @Nullable Object gpus,
+            @Quantity @Nullable Object cpus,
+            @Quantity @Nullable Object memory,
+            @Quantity @Nullable Object bandwidth,
+            @Quantity @Nullable Object scratch,
+            @Quantity @Nullable Object power,
+            @Nullable Resources resources) {}
+
+    public record MapInputs(
+            @AnyOf({String.class, String[].class}) Object inputs, @Nullable String output) {}
+
+    public record OutputFile(String file, @Nullable Boolean append) {}
+
+    public record Timing(
+            @Quantity @Nullable Object limit,
+            @Doc("a time, a duration from now, or a map")
+                    @AnyOf({String.class, Double.class, Deadline.class})
+                    @Nullable Object deadline,
+            @Quantity @Nullable Object begin,
+            @Quantity @Nullable Object expected) {}
+
+    public record Deadline(
+            @Nullable String at,
+            @Quantity @Nullable Object in,
+            @Values({"best-effort", "preferred", "guaranteed"}) @Nullable String admission) {}
+
+    public record Recurrence(
+            String cron,
+            @Nullable String zone,
+            @Values({"skip", "queue"}) @Nullable String overlap,
+            @Nullable Boolean paused) {}
+
+    public record Checkpointing(
+            @Nullable String signal,
+            @Quantity @Nullable Object grace,
+            @Quantity @Nullable Object lead,
+            @Nullable Boolean resumes,
+            @Nullable Boolean onNotice,
+            @Quantity @Nullable Object every,
+            @Quantity @Nullable Object restart,
+            @Nullable String path,
+            @Values({"stoker", "path"}) @Nullable String store) {}
+
+    public record Preemption(@Nullable Boolean preemptible, @Quantity @Nullable Object minRun) {}
+
+    public record Elastic(
+            @Nullable Integer min,
+            @Nullable Integer max,
+            @Nullable Integer step,
+            @Quantity @Nullable Object pause) {}
+
+    public record Topology(
+            @Nullable String required,
+            @Nullable String preferred,
+            @Quantity @Nullable Object preferredFor,
+            @Nullable Integer segment,
+            @Nullable String segmentLevel,
+            @Nullable String exclusive,
+            @Nullable Apart apart,
+            @Nullable Integer spares) {}
+
+    public record Apart(String key, @Nullable String level) {}
+}

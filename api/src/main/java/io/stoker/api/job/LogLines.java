@@ -1,0 +1,34 @@
+package io.stoker.api.job;
+
+import io.stoker.api.schema.Doc;
+import io.stoker.api.schema.Timestamp;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+@Doc(
+        "Log lines of several ranks in the order of time. Ask again with `cursor` "
+                + "while `more` is true, and from time to time after that to follow. `Accept: "
+                + "text/plain` gives text.")
+public record LogLines(
+        String apiVersion,
+        String kind,
+        long job,
+        @Nullable Integer attempt,
+        List<Line> items,
+        @Doc("ranks whose lines may be incomplete, and why") List<MissingRank> missing,
+        int ranks,
+        String cursor,
+        boolean more) {
+
+    public record Line(
+            int rank,
+            @Doc(
+                            "by the clock of the rank's node; up to 0.1 s late, and more on a busy node "
+                                    + "or after hours of steady output")
+                    @Timestamp
+                    String at,
+            String text,
+            @Doc("whether the rank's next line continues it") boolean open) {}
+
+    public record MissingRank(int rank, String node, String message) {}
+}

@@ -1,0 +1,35 @@
+package io.stoker.api.job;
+
+import io.stoker.api.NamedMetadata;
+import io.stoker.api.schema.Doc;
+import io.stoker.api.schema.Omitted;
+import io.stoker.api.schema.Timestamp;
+import io.stoker.api.schema.Values;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+@Doc("A job that runs by a cron rule.")
+public record Schedule(
+        String apiVersion,
+        String kind,
+        NamedMetadata metadata,
+        Spec spec,
+        Status status,
+        @Doc("in the reply to a submission: whether a schedule of this name existed") @Omitted
+                @Nullable Boolean replaced,
+        @Omitted @Nullable Boolean dryRun) {
+
+    public record Spec(
+            String cron,
+            String zone,
+            @Values({"skip", "queue"}) String overlap,
+            boolean paused,
+            JobSpecification job) {}
+
+    public record Status(
+            List<String> nextTimes,
+            @Timestamp @Nullable String waitingDueAt,
+            @Doc("newest first") List<Run> runs) {}
+
+    public record Run(@Timestamp @Nullable String dueAt, long jobId, @Nullable String state) {}
+}

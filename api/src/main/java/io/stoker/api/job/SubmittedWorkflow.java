@@ -1,0 +1,23 @@
+package io.stoker.api.job;
+
+import io.stoker.api.schema.Doc;
+import io.stoker.api.schema.Omitted;
+import io.stoker.api.schema.SchemaName;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+@Doc("The jobs of a workflow.")
+@SchemaName("Workflow")
+public record SubmittedWorkflow(
+        String apiVersion,
+        String kind,
+        Metadata metadata,
+        List<Step> jobs,
+        @Omitted @Nullable Boolean dryRun) {
+
+    public record Metadata(String name) {}
+
+    public record Step(
+            String name, @Doc("null in a dry run") @Nullable Long id, Map<String, String> needs) {}
+}

@@ -1,0 +1,43 @@
+package io.stoker.api.node;
+
+import io.stoker.api.schema.Doc;
+import io.stoker.api.schema.Values;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+@Doc("One GPU.")
+public record Gpu(
+        String apiVersion,
+        String kind,
+        String node,
+        int nodeId,
+        int index,
+        String uuid,
+        String type,
+        long memoryMib,
+        String realm,
+        boolean virtual,
+        @Doc(
+                        "`idle`, `allocated`, `draining` (free, on a drained node), `faulted`, "
+                                + "`suspect` or `down`")
+                String state,
+        int heldMilli,
+        @Values({"none", "memory", "hardware"}) String sharing,
+        List<Slice> migSlices,
+        List<Holder> jobs,
+        @Doc("null for a virtual GPU") @Nullable Telemetry telemetry) {
+
+    public record Slice(String uuid, String profile, int start) {}
+
+    public record Holder(long id, String name, int rank, int milli) {}
+
+    public record Telemetry(
+            boolean simulated,
+            double utilizationRatio,
+            long memoryUsedBytes,
+            double temperatureCelsius,
+            double powerWatts,
+            double energyJoules,
+            long xid,
+            long eccUncorrected) {}
+}

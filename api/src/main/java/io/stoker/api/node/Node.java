@@ -1,0 +1,57 @@
+package io.stoker.api.node;
+
+import io.stoker.api.schema.Doc;
+import io.stoker.api.schema.Timestamp;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+@Doc("A node. The three measured values of its status are null where no GPU sends " + "telemetry.")
+public record Node(String apiVersion, String kind, Metadata metadata, Spec spec, Status status) {
+
+    public record Metadata(
+            int id, String name, Map<String, String> labels, String resourceVersion) {}
+
+    public record Spec(
+            String realm,
+            String address,
+            String block,
+            String rack,
+            String row,
+            long cpuMilli,
+            long memoryMib,
+            double leaseSeconds,
+            List<List<Integer>> islands,
+            List<Device> gpus) {}
+
+    public record Device(int index, String uuid, String type, long memoryMib, boolean virtual) {}
+
+    public record Status(
+            @Doc("`UP`, `SUSPECT` or `LOST`") String state,
+            @Doc("`up`, `suspect`, `lost`, `drained` (empty) or `draining` (still has work)")
+                    String display,
+            @Timestamp @Nullable String stateSince,
+            String stateReason,
+            boolean drained,
+            String drainReason,
+            @Timestamp @Nullable String lastHeardAt,
+            @Nullable Double lastHeardSeconds,
+            GpuCounts gpus,
+            Cpu cpu,
+            Storage memory,
+            Bandwidth bandwidth,
+            Storage scratch,
+            @Nullable Double utilizationRatio,
+            @Nullable Double maxTemperatureCelsius,
+            @Nullable Double powerWatts,
+            @Doc("jobs that hold something on it") List<Long> jobs) {}
+
+    public record GpuCounts(
+            int total, int idle, int allocated, int faulted, long heldMilli, int virtual) {}
+
+    public record Cpu(long totalMilli, long heldMilli) {}
+
+    public record Storage(long totalMib, long heldMib) {}
+
+    public record Bandwidth(long totalMbps, long heldMbps) {}
+}

@@ -1,0 +1,28 @@
+package io.stoker.api.policy;
+
+import io.stoker.api.schema.Doc;
+import io.stoker.api.schema.Values;
+import java.util.List;
+
+@Doc("The scheduling policies, and the names that each accepts.")
+public record Policy(String apiVersion, String kind, Spec spec, Choices choices) {
+
+    public record Spec(
+            String order,
+            String place,
+            String backfill,
+            String preemption,
+            @Values({"off", "on"}) String defragment,
+            boolean elastic,
+            boolean strict,
+            int ageingPerHour,
+            double reserveAfterSeconds,
+            double usageHalfLifeSeconds) {}
+
+    public record Choices(
+            List<String> order,
+            List<String> place,
+            List<String> backfill,
+            List<String> preemption,
+            List<String> defragment) {}
+}

@@ -1,0 +1,22 @@
+package io.stoker.api.policy;
+
+import io.stoker.api.schema.Doc;
+import io.stoker.api.schema.RequestBody;
+import io.stoker.api.schema.Values;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+@Doc("Scheduling policies to change.")
+@RequestBody
+public record PolicyChange(
+        @Nullable String order,
+        @Nullable String place,
+        @Nullable String backfill,
+        @Nullable String preemption,
+        @Values({"off", "on"}) @Nullable String defragment,
+        @Nullable Boolean elastic,
+        @Nullable Boolean strict,
+        @Nullable Integer ageingPerHour,
+        @Nullable Double reserveAfterSeconds,
+        @Nullable Double usageHalfLifeSeconds,
+        @Doc("the same keys, one level down") @Nullable Map<String, Object> spec) {}

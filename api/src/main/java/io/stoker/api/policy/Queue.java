@@ -1,0 +1,40 @@
+package io.stoker.api.policy;
+
+import io.stoker.api.NamedMetadata;
+import io.stoker.api.schema.Doc;
+import io.stoker.api.schema.Timestamp;
+import org.jspecify.annotations.Nullable;
+
+@Doc("A queue with its quota, limits and load.")
+public record Queue(
+        String apiVersion, String kind, NamedMetadata metadata, Spec spec, Status status) {
+
+    public record Spec(
+            boolean paused,
+            int weight,
+            long quotaGpuMilli,
+            @Doc("-1 for no limit") long borrowGpuMilli,
+            @Doc("-1 for no limit") long lendGpuMilli,
+            @Doc("0 for no limit, as for the next three") long maxGpuMilli,
+            int maxJobsRunning,
+            long maxGpuMilliPerUser,
+            int maxJobsPerUser,
+            double budgetGpuSeconds,
+            double budgetWindowSeconds,
+            String order,
+            String place) {}
+
+    public record Status(
+            int pending,
+            int scheduled,
+            int running,
+            int finished,
+            int held,
+            long heldGpuMilli,
+            long borrowedGpuMilli,
+            long pendingGpuMilli,
+            long recentGpuMilli,
+            double spentGpuSeconds,
+            @Timestamp @Nullable String budgetRefillsAt,
+            @Nullable Double oldestPendingSeconds) {}
+}

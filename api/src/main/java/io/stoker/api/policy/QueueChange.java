@@ -1,0 +1,25 @@
+package io.stoker.api.policy;
+
+import io.stoker.api.schema.Doc;
+import io.stoker.api.schema.Range;
+import io.stoker.api.schema.RequestBody;
+import org.jspecify.annotations.Nullable;
+
+@Doc("Settings of a queue. Those that are left out stay as they are.")
+@RequestBody
+public record QueueChange(
+        @Nullable Boolean paused,
+        @Range(min = 1, max = 1_000_000) @Nullable Integer weight,
+        @Range(min = 0, max = 1_000_000_000_000L) @Nullable Long quotaGpuMilli,
+        @Range(min = -1, max = 1_000_000_000_000L) @Nullable Long borrowGpuMilli,
+        @Range(min = -1, max = 1_000_000_000_000L) @Nullable Long lendGpuMilli,
+        @Range(min = 0, max = 1_000_000_000_000L) @Nullable Long maxGpuMilli,
+        @Range(min = 0, max = 1_000_000_000) @Nullable Integer maxJobsRunning,
+        @Range(min = 0, max = 1_000_000_000_000L) @Nullable Long maxGpuMilliPerUser,
+        @Range(min = 0, max = 1_000_000_000) @Nullable Integer maxJobsPerUser,
+        @Nullable Double budgetGpuSeconds,
+        @Nullable Double budgetWindowSeconds,
+        @Nullable String order,
+        @Nullable String place,
+        @Doc("lets a quota or limit fall below what the queue's jobs use now")
+                @Nullable Boolean belowUse) {}
