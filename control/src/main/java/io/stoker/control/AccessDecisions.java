@@ -37,23 +37,23 @@ final class AccessDecisions {
                             .formatted(state.tokens.size()));
         }
         events.add(new Event.TokenCreated(token, c.by()));
-        return Decider.done(events, 0);
+        return Decision.done(events, 0);
     }
 
     static Decision revoke(ClusterState state, Command.RevokeToken c) {
         AccessToken token = state.tokens.get(c.id());
         return token == null
-                ? Decider.refused(new Rejection.UnknownToken(c.id()))
-                : Decider.done(new Event.TokenRevoked(token.id(), token.user(), c.by()));
+                ? Decision.refused(new Rejection.UnknownToken(c.id()))
+                : Decision.done(new Event.TokenRevoked(token.id(), token.user(), c.by()));
     }
 
     static Decision setKey(ClusterState state, Command.SetSigningKey c) {
         return state.signingKey.isPresent()
-                ? Decider.nothing("the cluster has its signing key")
-                : Decider.done(new Event.SigningKeySet(c.key()));
+                ? Decision.nothing("the cluster has its signing key")
+                : Decision.done(new Event.SigningKeySet(c.key()));
     }
 
     private static Decision refused(String why) {
-        return Decider.refused(new Rejection.TokenRefused(why));
+        return Decision.refused(new Rejection.TokenRefused(why));
     }
 }

@@ -176,20 +176,17 @@ public final class Advisor {
     }
 
     private Trial attempt(PendingJob job) {
-        // The waiting tasks of an array are one entry of the queue.
-        Job array =
-                fork.jobs.get(job.jobId()) == null ? ArrayEvolver.arrayOf(fork, job.jobId()) : null;
-        Optional<PendingJob> before = fork.pending.job(job.jobId());
-        boolean waited = fork.pending.remove(array == null ? job.jobId() : array.id);
-        fork.pending.add(job);
         CyclePlan cycle =
-                Planner.plan(fork.scheduling, fork.policy, fork::queuePaused, now, MOST_PLACEMENTS);
-        fork.pending.remove(job.jobId());
-        if (waited && array != null) {
-            fork.enqueue(array);
-        } else if (waited) {
-            before.ifPresent(fork.pending::add);
-        }
+                Forks.withWaiting(
+                        fork,
+                        job,
+                        () ->
+                                Planner.plan(
+                                        fork.scheduling,
+                                        fork.policy,
+                                        fork::queuePaused,
+                                        now,
+                                        MOST_PLACEMENTS));
         Plan plan = cycle.plan();
         List<Allocation> place = new ArrayList<>(placeOf(plan.placements(), job.jobId()));
         place.addAll(placeOf(plan.claims(), job.jobId()));

@@ -94,12 +94,12 @@ final class ArrayDecisions {
                 task -> {
                     Attempt live = task.liveAttempt();
                     if (live != null) {
-                        events.addAll(Decider.endAttempt(task, live, cause, message));
+                        events.addAll(JobEnds.endAttempt(task, live, cause, message));
                     }
                     events.add(new Event.JobFinished(task.id, end, cause, 0, message));
                 });
         events.add(new Event.JobFinished(array.id, end, cause, 0, message));
-        return Decider.done(events, array.id);
+        return Decision.done(events, array.id);
     }
 
     static Decision hold(ClusterState state, Job array, String by) {
@@ -116,8 +116,8 @@ final class ArrayDecisions {
                     }
                 });
         return events.isEmpty()
-                ? Decider.nothing("array %d is held already".formatted(array.id))
-                : Decider.done(events, array.id);
+                ? Decision.nothing("array %d is held already".formatted(array.id))
+                : Decision.done(events, array.id);
     }
 
     static Decision release(ClusterState state, Job array, String by) {
@@ -134,8 +134,8 @@ final class ArrayDecisions {
                     }
                 });
         return events.isEmpty()
-                ? Decider.nothing("no task of array %d is held".formatted(array.id))
-                : Decider.done(events, array.id);
+                ? Decision.nothing("no task of array %d is held".formatted(array.id))
+                : Decision.done(events, array.id);
     }
 
     static Decision requeue(ClusterState state, Job array, Command.RequeueJob c) {
@@ -151,8 +151,8 @@ final class ArrayDecisions {
                                                         c.at(), task.id, c.by(), c.reason()))
                                         .events()));
         return events.isEmpty()
-                ? Decider.nothing("no task of array %d runs".formatted(array.id))
-                : Decider.done(events, array.id);
+                ? Decision.nothing("no task of array %d runs".formatted(array.id))
+                : Decision.done(events, array.id);
     }
 
     static Decision setPriority(ClusterState state, Job array, Command.SetPriority c) {
@@ -162,7 +162,7 @@ final class ArrayDecisions {
                 state,
                 array,
                 task -> events.add(new Event.PriorityChanged(task.id, c.priority(), c.by())));
-        return Decider.done(events, array.id);
+        return Decision.done(events, array.id);
     }
 
     private static void forEachOpen(ClusterState state, Job array, Consumer<Job> action) {

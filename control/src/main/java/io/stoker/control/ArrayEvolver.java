@@ -15,7 +15,7 @@ final class ArrayEvolver {
 
     /// {@return the array whose numbers include this one, null when there is none}
     static @Nullable Job arrayOf(ClusterState state, long jobId) {
-        var found = state.arrays.floorEntry(jobId);
+        var found = state.arraysInOrder.floorEntry(jobId);
         Job array = found == null ? null : found.getValue();
         return array != null
                         && array.tasks != null

@@ -6,6 +6,7 @@ import io.stoker.model.Cause;
 import io.stoker.model.WorkerImage;
 import io.stoker.model.WorkerState;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -75,7 +76,7 @@ final class Attempt {
     /// {@return workers and spares, in rank order}
     List<Worker> all() {
         if (spares.isEmpty()) {
-            return workers;
+            return workers();
         }
         var all = new ArrayList<>(workers);
         all.addAll(spares);
@@ -102,5 +103,13 @@ final class Attempt {
                 message,
                 savedMillis,
                 keptMillis);
+    }
+
+    List<Worker> workers() {
+        return Collections.unmodifiableList(workers);
+    }
+
+    List<Worker> spares() {
+        return Collections.unmodifiableList(spares);
     }
 }

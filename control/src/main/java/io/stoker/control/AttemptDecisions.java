@@ -43,7 +43,7 @@ final class AttemptDecisions {
             String why = "its nodes are kept by " + kept.get();
             // Who was in the way took so long that the job would end too late there.
             return job.claimed
-                    ? Decider.done(new Event.ClaimDropped(job.id, why))
+                    ? Decision.done(new Event.ClaimDropped(job.id, why))
                     : stale(gang, why);
         }
         if (!state.free.permits(job.spec.topology(), gang.workers())) {
@@ -79,7 +79,7 @@ final class AttemptDecisions {
         }
         var placed =
                 new Event.GangPlaced(job.id, job.attemptCount + 1, state.nextEpoch, gang.workers());
-        return ArrayDecisions.withRecord(state, job.id, Decider.done(placed));
+        return ArrayDecisions.withRecord(state, job.id, Decision.done(placed));
     }
 
     /// {@return the reservation that keeps a job off these places if it starts now}
@@ -121,7 +121,7 @@ final class AttemptDecisions {
     }
 
     private static Decision stale(GangPlacement gang, String why) {
-        return Decider.refused(new Rejection.PlacementStale(gang.jobId(), why));
+        return Decision.refused(new Rejection.PlacementStale(gang.jobId(), why));
     }
 
     static Decision started(ClusterState state, Command.ReportWorkerStarted c) {
@@ -132,32 +132,32 @@ final class AttemptDecisions {
                 || attempt.epoch != c.epoch()
                 || c.rank() < 0
                 || c.rank() >= attempt.workers.size()) {
-            return Decider.refused(new Rejection.StaleEpoch(c.jobId(), c.epoch()));
+            return Decision.refused(new Rejection.StaleEpoch(c.jobId(), c.epoch()));
         }
         if (attempt.workers.get(c.rank()).state != WorkerState.ORDERED) {
-            return Decider.nothing("job %d rank %d started already".formatted(job.id, c.rank()));
+            return Decision.nothing("job %d rank %d started already".formatted(job.id, c.rank()));
         }
         var events = new ArrayList<Event>(2);
         events.add(new Event.WorkerStarted(job.id, attempt.epoch, c.rank()));
         if (attempt.startedAt == 0 && attempt.started + 1 == attempt.workers.size()) {
             events.add(new Event.JobStarted(job.id, attempt.number));
         }
-        return Decider.done(events, job.id);
+        return Decision.done(events, job.id);
     }
 
     static Decision exited(ClusterState state, Command.ReportWorkerExited c) {
         Job job = state.jobs.get(c.jobId());
         Attempt attempt = job == null ? null : job.attemptOf(c.epoch());
         if (job == null || attempt == null || c.rank() < 0 || c.rank() >= attempt.workers.size()) {
-            return Decider.refused(new Rejection.StaleEpoch(c.jobId(), c.epoch()));
+            return Decision.refused(new Rejection.StaleEpoch(c.jobId(), c.epoch()));
         }
         Worker worker = attempt.workers.get(c.rank());
         if (worker.exited()) {
-            return Decider.nothing("job %d rank %d ended already".formatted(job.id, c.rank()));
+            return Decision.nothing("job %d rank %d ended already".formatted(job.id, c.rank()));
         }
         var events = new ArrayList<Event>(8);
         exit(state, c.at(), worker, c.exit(), events);
-        return Decider.done(events, job.id);
+        return Decision.done(events, job.id);
     }
 
     /// Adds what follows from the end of one worker that had not ended before.
@@ -194,9 +194,9 @@ final class AttemptDecisions {
                 if (!begun) {
                     events.add(new Event.JobStarted(job.id, attempt.number));
                 }
-                events.addAll(Decider.endAttempt(job, attempt, Cause.SUCCESS, ""));
+                events.addAll(JobEnds.endAttempt(job, attempt, Cause.SUCCESS, ""));
                 events.add(new Event.AllocationReleased(job.id, attempt.epoch, worker.rank()));
-                Decider.finish(job.id, JobState.COMPLETED, Cause.SUCCESS, 0, "", events);
+                JobEnds.finish(job.id, JobState.COMPLETED, Cause.SUCCESS, 0, "", events);
             }
             return;
         }
@@ -208,7 +208,7 @@ final class AttemptDecisions {
                     new Event.AttemptEnded(
                             job.id, attempt.number, attempt.epoch, Cause.SUCCESS, ""));
             releaseAll(attempt, events);
-            Decider.finish(job.id, JobState.COMPLETED, Cause.SUCCESS, 0, "", events);
+            JobEnds.finish(job.id, JobState.COMPLETED, Cause.SUCCESS, 0, "", events);
             return;
         }
         String message =
@@ -234,10 +234,10 @@ final class AttemptDecisions {
         boolean limit = exit.cause() == Cause.TIMEOUT;
         String message = limit ? overLimit(job) : "did not end before its deadline";
         events.add(new Event.WorkerExited(job.id, epoch, worker.rank(), exit));
-        events.addAll(Decider.endAttempt(job, worker.attempt, exit.cause(), message));
+        events.addAll(JobEnds.endAttempt(job, worker.attempt, exit.cause(), message));
         events.add(new Event.AllocationReleased(job.id, epoch, worker.rank()));
         JobState end = limit ? JobState.TIMED_OUT : JobState.DEADLINE_MISSED;
-        Decider.finish(job.id, end, exit.cause(), 0, message, events);
+        JobEnds.finish(job.id, end, exit.cause(), 0, message, events);
     }
 
     private static String overLimit(Job job) {
@@ -258,15 +258,15 @@ final class AttemptDecisions {
                 || attempt == null
                 || attempt.epoch != c.epoch()
                 || attempt.startedAt == 0) {
-            return Decider.refused(new Rejection.StaleEpoch(c.jobId(), c.epoch()));
+            return Decision.refused(new Rejection.StaleEpoch(c.jobId(), c.epoch()));
         }
         long limit = job.spec.time().limitMillis();
         if (limit == 0 || c.at() - attempt.startedAt < limit) {
-            return Decider.nothing("job %d is within its limit".formatted(job.id));
+            return Decision.nothing("job %d is within its limit".formatted(job.id));
         }
         String message = overLimit(job);
-        var events = new ArrayList<>(Decider.endAttempt(job, attempt, Cause.TIMEOUT, message));
-        Decider.finish(job.id, JobState.TIMED_OUT, Cause.TIMEOUT, 0, message, events);
+        var events = new ArrayList<>(JobEnds.endAttempt(job, attempt, Cause.TIMEOUT, message));
+        JobEnds.finish(job.id, JobState.TIMED_OUT, Cause.TIMEOUT, 0, message, events);
         return new Decision(events, Optional.empty(), job.id, false);
     }
 

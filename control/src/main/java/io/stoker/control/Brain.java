@@ -4,10 +4,9 @@ import io.stoker.model.Command;
 import io.stoker.model.Event;
 import io.stoker.model.Order;
 import io.stoker.scheduler.CycleReport;
-import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /// One replica of the control plane as a step function: an input and its time in, effects out.
 ///
@@ -29,10 +28,8 @@ public final class Brain {
     /// What Stoker does on its own, in the order in which it does it.
     private final List<Loop> loops;
 
-    /// The same by kind of event, without those that it never concerns.
-    private Hearers[] hearers = {};
-
-    private record Hearers(Class<?> kind, List<Loop> loops) {}
+    /// Made on first use, also after a simulation was resumed: lambdas cannot be saved.
+    private transient @Nullable Subscriptions subscriptions;
 
     private final Out out = new Out();
     private boolean leading;
@@ -94,7 +91,7 @@ public final class Brain {
             }
             case Input.Silent s -> {
                 if (leading) {
-                    leases.silent(now, s, state(), out);
+                    leases.silent(now, s.nodeId(), s.heardAt(), state(), out);
                 }
             }
             case Input.Observed o -> state().free.observe(o.nodeId(), o.condition());
@@ -110,7 +107,11 @@ public final class Brain {
             }
             case Input.WitnessAnswered w -> {
                 if (leading) {
-                    leases.answered(now, w, state(), out);
+                    leases.answered(
+                            now,
+                            new WitnessAnswer(w.nodeId(), w.subject(), w.askedAt(), w.leftMillis()),
+                            state(),
+                            out);
                 }
             }
             case Input.Wake() -> wake(now);
@@ -169,30 +170,14 @@ public final class Brain {
         }
     }
 
-    /// Tells the loops of an event. What happens to every job concerns few of them, so each kind of
-    /// event has a list of its own, which those leave that say it is not for them.
     private void tell(long at, Event event) {
-        List<Loop> concerned = hearersOf(event.getClass());
-        for (int i = 0; i < concerned.size(); i++) {
-            if (!concerned.get(i).observe(at, event, state(), out)) {
-                concerned.remove(i--);
+        if (subscriptions == null) {
+            subscriptions = new Subscriptions();
+            for (Loop loop : loops) {
+                loop.subscribe(subscriptions);
             }
         }
-        scheduling.observe(at, event, state(), out);
-    }
-
-    /// Frequent kinds are met early, so a search from the front costs less than a hash.
-    private List<Loop> hearersOf(Class<?> kind) {
-        for (Hearers known : hearers) {
-            if (known.kind() == kind) {
-                return known.loops();
-            }
-        }
-        List<Loop> all = new ArrayList<>(loops);
-        all.remove(scheduling); // It hears everything, and last.
-        hearers = Arrays.copyOf(hearers, hearers.length + 1);
-        hearers[hearers.length - 1] = new Hearers(kind, all);
-        return all;
+        subscriptions.deliver(at, event, state(), out);
     }
 
     private static Outcome outcome(long index, Decision decision) {

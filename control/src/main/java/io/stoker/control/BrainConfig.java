@@ -20,7 +20,8 @@ public record BrainConfig(
         long planTickMillis,
         boolean plansUnasked,
         int mostPlacementsPerPlan,
-        long repeatOrderMillis) {
+        long repeatOrderMillis)
+        implements Timings {
 
     /// Suspect after 3 s, 20 s more for a new leader, look every 500 ms, plan every 10 s, 1,000
     /// gangs a plan, repeat after 10 s.

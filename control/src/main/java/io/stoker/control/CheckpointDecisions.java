@@ -4,7 +4,6 @@ import io.stoker.model.CheckpointReport;
 import io.stoker.model.Checkpoints;
 import io.stoker.model.Command;
 import io.stoker.model.Event;
-import io.stoker.model.Realm;
 import io.stoker.model.Rejection;
 import io.stoker.model.SaveReason;
 import java.util.List;
@@ -25,11 +24,11 @@ final class CheckpointDecisions {
                 || attempt.number != job.attemptCount
                 || c.rank() < 0
                 || c.rank() >= attempt.workers.size()) {
-            return Decider.refused(new Rejection.StaleEpoch(c.jobId(), c.epoch()));
+            return Decision.refused(new Rejection.StaleEpoch(c.jobId(), c.epoch()));
         }
         Checkpoints known = job.checkpoints;
         if (known.knows(c.epoch(), c.rank(), c.number()) || known.has(c.epoch(), c.report())) {
-            return Decider.nothing("job %d rank %d said so already".formatted(job.id, c.rank()));
+            return Decision.nothing("job %d rank %d said so already".formatted(job.id, c.rank()));
         }
         CheckpointReport report = c.report();
         SaveReason why =
@@ -52,27 +51,22 @@ final class CheckpointDecisions {
     static Decision ask(ClusterState state, Command.AskCheckpoint c) {
         Job job = state.jobs.get(c.jobId());
         if (job == null) {
-            return Decider.refused(new Rejection.UnknownJob(c.jobId()));
+            return Decision.refused(new Rejection.UnknownJob(c.jobId()));
         }
         Attempt attempt = job.liveAttempt();
         if (attempt == null || attempt.startedAt == 0) {
             return refused(job, "only a running job can save");
         }
-        if (!maySave(job)) {
+        if (!job.maySave()) {
             return refused(
                     job,
                     "it cannot be asked to save: say `checkpoint: {signal: USR1}` in its job file");
         }
         if (job.checkpoints.asked().isPresent()) {
-            return Decider.nothing("job %d was asked to save already".formatted(job.id));
+            return Decision.nothing("job %d was asked to save already".formatted(job.id));
         }
         var asked = new Checkpoints.Asked(attempt.epoch, c.at(), c.untilAt(), c.why(), c.by());
         return done(job, new Event.CheckpointAsked(job.id, asked));
-    }
-
-    /// {@return whether its workers are real, and listen}
-    static boolean maySave(Job job) {
-        return job.spec.realm() == Realm.REAL && job.spec.stop().savesOnNotice();
     }
 
     /// Nobody waits for the answer any more: its time is over, or nobody is left to give it.
@@ -83,11 +77,11 @@ final class CheckpointDecisions {
                         ? Optional.empty()
                         : job.checkpoints.asked().filter(one -> one.epoch() == c.epoch());
         if (job == null || asked.isEmpty()) {
-            return Decider.nothing("job %d has answered".formatted(c.jobId()));
+            return Decision.nothing("job %d has answered".formatted(c.jobId()));
         }
         return c.at() >= asked.get().untilAt() || !holds(job, c.epoch())
                 ? done(job, new Event.CheckpointMissed(job.id, asked.get()))
-                : Decider.nothing("job %d may still answer".formatted(job.id));
+                : Decision.nothing("job %d may still answer".formatted(job.id));
     }
 
     /// {@return whether a worker of an attempt is still there}
@@ -97,10 +91,10 @@ final class CheckpointDecisions {
     }
 
     private static Decision done(Job job, Event event) {
-        return Decider.done(List.of(event), job.id);
+        return Decision.done(List.of(event), job.id);
     }
 
     private static Decision refused(Job job, String wanted) {
-        return Decider.refused(new Rejection.WrongState(job.id, job.state, wanted));
+        return Decision.refused(new Rejection.WrongState(job.id, job.state, wanted));
     }
 }

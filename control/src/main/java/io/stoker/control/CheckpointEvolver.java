@@ -49,7 +49,7 @@ final class CheckpointEvolver {
                 cause.withNotice()
                         && attempt.startedAt != 0
                         && attempt.exited == 0
-                        && CheckpointDecisions.maySave(job);
+                        && job.maySave();
         job.checkpoints =
                 job.checkpoints.withAsked(
                         saves

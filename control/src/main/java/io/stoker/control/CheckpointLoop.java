@@ -54,48 +54,61 @@ final class CheckpointLoop implements Loop {
     }
 
     @Override
-    public boolean observe(long at, Event event, ClusterState state, Actions actions) {
-        int before = dues.size();
-        switch (event) {
-            case Event.JobStarted e -> {
-                Job job = state.jobs.get(e.jobId());
-                Attempt live = job == null ? null : job.liveAttempt();
-                if (job != null && live != null) {
-                    awaitLimit(job, live);
-                }
+    public void subscribe(Subscriptions on) {
+        on.event(
+                Event.JobStarted.class,
+                rearming((_, e, state, _) -> {
+                    Job job = state.jobs.get(e.jobId());
+                    Attempt live = job == null ? null : job.liveAttempt();
+                    if (job != null && live != null) {
+                        awaitLimit(job, live);
+                    }
+                }));
+        on.event(
+                Event.AttemptEnded.class,
+                rearming((_, e, state, _) -> {
+                    Job job = state.jobs.get(e.jobId());
+                    if (job != null) {
+                        job.checkpoints.asked().ifPresent(asked -> awaitAnswer(job.id, asked));
+                    }
+                }));
+        on.event(
+                Event.CheckpointAsked.class,
+                rearming((_, e, _, _) -> awaitAnswer(e.jobId(), e.asked())));
+        on.event(
+                Event.AllocationReleased.class,
+                rearming((at, e, state, actions) -> {
+                    Job job = state.jobs.get(e.jobId());
+                    if (job != null
+                            && job.checkpoints.asked().isPresent()
+                            && !CheckpointDecisions.holds(job, e.epoch())) {
+                        actions.propose(new Command.GiveUpCheckpoint(at, e.jobId(), e.epoch()));
+                    }
+                }));
+        on.event(
+                Event.NodeDrained.class,
+                rearming((at, e, state, actions) ->
+                        askHolders(at, e.nodeId(), SaveReason.DRAIN, e.by(), state, actions)));
+        on.event(
+                Event.ReservationChanged.class,
+                rearming((at, e, state, actions) -> {
+                    awaitMaintenance(e.reservation());
+                    boolean beginsAtOnce = e.reservation().open() && !e.by().isEmpty();
+                    if (beginsAtOnce && e.reservation().spec().maintenance()) {
+                        askAll(at, e.reservation(), state, actions);
+                    }
+                }));
+    }
+
+    /// Asks for a wake-up when the handler has added a time.
+    private <E extends Event> Subscriptions.Handler<E> rearming(Subscriptions.Handler<E> handler) {
+        return (at, event, state, actions) -> {
+            int before = dues.size();
+            handler.handle(at, event, state, actions);
+            if (dues.size() > before) {
+                askForNext(actions);
             }
-            case Event.AttemptEnded e -> {
-                Job job = state.jobs.get(e.jobId());
-                if (job != null) {
-                    job.checkpoints.asked().ifPresent(asked -> awaitAnswer(job.id, asked));
-                }
-            }
-            case Event.CheckpointAsked e -> awaitAnswer(e.jobId(), e.asked());
-            case Event.AllocationReleased e -> {
-                Job job = state.jobs.get(e.jobId());
-                if (job != null
-                        && job.checkpoints.asked().isPresent()
-                        && !CheckpointDecisions.holds(job, e.epoch())) {
-                    actions.propose(new Command.GiveUpCheckpoint(at, e.jobId(), e.epoch()));
-                }
-            }
-            case Event.NodeDrained e ->
-                    askHolders(at, e.nodeId(), SaveReason.DRAIN, e.by(), state, actions);
-            case Event.ReservationChanged e -> {
-                awaitMaintenance(e.reservation());
-                boolean beginsAtOnce = e.reservation().open() && !e.by().isEmpty();
-                if (beginsAtOnce && e.reservation().spec().maintenance()) {
-                    askAll(at, e.reservation(), state, actions);
-                }
-            }
-            default -> {
-                return false;
-            }
-        }
-        if (dues.size() > before) {
-            askForNext(actions);
-        }
-        return true;
+        };
     }
 
     private void awaitAnswer(long jobId, Checkpoints.Asked asked) {
@@ -105,7 +118,7 @@ final class CheckpointLoop implements Loop {
     private void awaitLimit(Job job, Attempt attempt) {
         long limit = job.spec.time().limitMillis();
         long lead = job.spec.stop().leadMillis();
-        if (limit > 0 && lead > 0 && CheckpointDecisions.maySave(job)) {
+        if (limit > 0 && lead > 0 && job.maySave()) {
             long at = attempt.startedAt + Math.max(0, limit - lead);
             dues.add(new Due(at, Kind.LIMIT, job.id, attempt.epoch));
         }
@@ -167,7 +180,7 @@ final class CheckpointLoop implements Loop {
         Set<Job> jobs = new LinkedHashSet<>();
         for (Worker worker : node.holders()) {
             boolean runs = worker.attempt.live() && worker.attempt.startedAt != 0;
-            if (runs && CheckpointDecisions.maySave(worker.job)) {
+            if (runs && worker.job.maySave()) {
                 jobs.add(worker.job);
             }
         }

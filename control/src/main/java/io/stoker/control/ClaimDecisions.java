@@ -117,7 +117,7 @@ final class ClaimDecisions {
                 }
             }
             var claimed = new Event.GangClaimed(job.id, claim.workers());
-            Decision kept = Decider.done(List.of(claimed), job.id);
+            Decision kept = Decision.done(List.of(claimed), job.id);
             events.addAll(ArrayDecisions.withRecord(state, job.id, kept).events());
         }
         if (!leads) {
@@ -132,7 +132,7 @@ final class ClaimDecisions {
         if (!state.scheduling.hasPowerLater(all, epochs(victims))) {
             return stale(group.jobId(), "its nodes would draw more than their power budget");
         }
-        return Decider.done(events, group.jobId());
+        return Decision.done(events, group.jobId());
     }
 
     private static Set<Long> epochs(Set<Attempt> attempts) {
@@ -149,7 +149,7 @@ final class ClaimDecisions {
                     case RECLAIM -> "stopped because job %d's queue wants its share back";
                     case MIGRATION -> "moved to make room for job %d";
                 };
-        events.addAll(Decider.endAttempt(job, live, cause, message.formatted(eviction.forJobId())));
+        events.addAll(JobEnds.endAttempt(job, live, cause, message.formatted(eviction.forJobId())));
         events.add(new Event.JobRequeued(job.id, cause, job.retries, 0, -1));
     }
 

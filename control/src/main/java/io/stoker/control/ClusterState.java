@@ -10,13 +10,14 @@ import io.stoker.model.JobImage;
 import io.stoker.model.NodeImage;
 import io.stoker.model.NodeLease;
 import io.stoker.model.PolicySpec;
-import io.stoker.model.PowerBudget;
 import io.stoker.model.QueueSpec;
 import io.stoker.model.ReservationImage;
+import io.stoker.model.Resource;
 import io.stoker.model.ScheduleImage;
 import io.stoker.model.SigningKey;
 import io.stoker.model.StateImage;
 import io.stoker.model.StateImage.KeyImage;
+import io.stoker.model.Subject;
 import io.stoker.scheduler.capacity.FreeIndex;
 import io.stoker.scheduler.job.Endings;
 import io.stoker.scheduler.placement.EmptyCluster;
@@ -26,6 +27,8 @@ import io.stoker.scheduler.state.Policies;
 import io.stoker.scheduler.state.SchedulerState;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
@@ -39,6 +42,9 @@ import org.jspecify.annotations.Nullable;
 /// queue are indexes over the rest: they follow each change and can be rebuilt from it.
 public final class ClusterState {
 
+    /// The first tables have components of their own in [StateImage].
+    private static final int OWN_COMPONENTS = 3;
+
     long appliedIndex;
     long lastAt;
     long nextJobId = 1;
@@ -46,17 +52,18 @@ public final class ClusterState {
     int nextNodeId = 0;
     long nextFaultId = 1;
     final JobTable jobs = new JobTable();
-    final TreeMap<Long, Job> arrays = new TreeMap<>();
+    final TreeMap<Long, Job> arraysInOrder = new TreeMap<>();
+    final Table<Long, Job> arrays = new Table<>(arraysInOrder);
     final ArrayList<@Nullable Node> nodeSlots = new ArrayList<>();
-    final TreeMap<String, Node> nodesByName = new TreeMap<>();
-    final TreeMap<String, QueueSpec> queues = new TreeMap<>();
-    final TreeMap<Long, FaultImage> faults = new TreeMap<>();
+    final Table<String, Node> nodesByName = new Table<>(new TreeMap<>());
+    final Table<String, QueueSpec> queues = new Table<>(new TreeMap<>());
+    final Table<Long, FaultImage> faults = new Table<>(new TreeMap<>());
 
     /// Those of them that are open. Decisions look at no others, of which there are many.
-    final TreeMap<Long, FaultImage> openFaults = new TreeMap<>();
+    final Table<Long, FaultImage> openFaults = new Table<>(new TreeMap<>());
 
-    final LinkedHashMap<String, KeyImage> keys = new LinkedHashMap<>();
-    final LinkedHashMap<String, Long> externalIds = new LinkedHashMap<>();
+    final Table<String, KeyImage> keys = new Table<>(new LinkedHashMap<>());
+    final Table<String, Long> externalIds = new Table<>(new LinkedHashMap<>());
     final ArrayDeque<Job> finished = new ArrayDeque<>();
 
     private boolean looksAtConditions;
@@ -65,11 +72,15 @@ public final class ClusterState {
     final SharedParts parts = new SharedParts();
     PolicySpec policy = PolicySpec.DEFAULT;
     GeneratorSpec generator = GeneratorSpec.OFF;
-    final TreeMap<String, ScheduleImage> schedules = new TreeMap<>();
-    final TreeMap<PowerDomain, PowerBudget> powerBudgets = new TreeMap<>();
-    final TreeMap<String, ReservationImage> reservations = new TreeMap<>();
-    final TreeMap<String, AccessToken> tokens = new TreeMap<>();
-    final TreeMap<Integer, NodeLease> leases = new TreeMap<>();
+    final ScheduleTable schedules = new ScheduleTable();
+    final PowerBudgetTable powerBudgets = new PowerBudgetTable();
+    final ReservationTable reservations = new ReservationTable();
+    final Table<String, AccessToken> tokens = new Table<>(new TreeMap<>());
+    final LeaseTable leases = new LeaseTable();
+
+    /// The one list of resource kinds. Its order is that of the image, so a new kind goes last.
+    final List<ResourceTable<?, ?>> tables = List.of(powerBudgets, schedules, reservations, leases);
+
     Optional<SigningKey> signingKey = Optional.empty();
     int featureLevel = FeatureLevel.FIRST;
     GpuTime forgotten = GpuTime.ZERO;
@@ -188,11 +199,6 @@ public final class ClusterState {
                                 .anyMatch(Policies::looksAtConditions);
     }
 
-    /// {@return all power budgets, by level and domain}
-    public List<PowerBudget> powerBudgets() {
-        return List.copyOf(powerBudgets.values());
-    }
-
     /// {@return what all controllers understand, see [FeatureLevel]}
     public int featureLevel() {
         return featureLevel;
@@ -211,6 +217,25 @@ public final class ClusterState {
     /// {@return a copy of one reservation}
     public Optional<ReservationImage> reservation(String name) {
         return Optional.ofNullable(reservations.get(name));
+    }
+
+    /// {@return the resource that a subject names; empty when it is gone, or no resource}
+    public Optional<Resource> resource(Subject subject) {
+        return tables.stream().flatMap(table -> table.find(subject).stream()).findFirst();
+    }
+
+    /// {@return terminal jobs, oldest first}
+    public Collection<Job> finished() {
+        return Collections.unmodifiableCollection(finished);
+    }
+
+    /// {@return how many terminal jobs the state keeps}
+    public int finishedCount() {
+        return finished.size();
+    }
+
+    public PowerBudgetTable powerBudgets() {
+        return powerBudgets;
     }
 
     /// {@return a copy of everything: what a snapshot holds}
@@ -232,15 +257,18 @@ public final class ClusterState {
                 finished.stream().map(job -> job.id).toList(),
                 policy,
                 generator,
-                List.copyOf(schedules.values()),
+                schedules.image(),
                 scheduling.usage(),
-                List.copyOf(powerBudgets.values()),
+                powerBudgets.image(),
                 forgotten,
-                List.copyOf(reservations.values()),
+                reservations.image(),
                 tally.image(),
                 access(),
                 featureLevel,
-                List.copyOf(leases.values()));
+                tables.stream()
+                        .skip(OWN_COMPONENTS)
+                        .<Resource>flatMap(table -> table.image().stream())
+                        .toList());
     }
 
     /// {@return SHA-256 over [#image], in hexadecimal: equal states have equal digests}

@@ -1,14 +1,10 @@
 package io.stoker.control;
 
-import io.stoker.model.Cause;
 import io.stoker.model.Command;
 import io.stoker.model.Event;
-import io.stoker.model.JobState;
 import io.stoker.model.Rejection;
 import io.stoker.scheduler.state.Policies;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 
 /// Chooses the events that a command leads to, or the rejection; changes nothing. Jobs and nodes
 /// have rooms of their own: [JobDecisions], [AttemptDecisions], [NodeDecisions].
@@ -69,45 +65,48 @@ final class Decider {
             case Command.DeleteReservation c -> ReservationDecisions.delete(state, c);
             case Command.TurnReservation c -> ReservationDecisions.turn(state, c);
             case Command.SetPolicy c -> setPolicy(c);
-            case Command.SetGenerator c -> done(new Event.GeneratorChanged(c.generator(), c.by()));
+            case Command.SetGenerator c ->
+                    Decision.done(new Event.GeneratorChanged(c.generator(), c.by()));
         };
     }
 
     private static Decision setPolicy(Command.SetPolicy c) {
         if (Policies.order(c.policy()).isEmpty()) {
-            return refused(unknownPolicy("order", c.policy().order(), Policies.orderNames()));
+            return Decision.refused(
+                    unknownPolicy("order", c.policy().order(), Policies.orderNames()));
         }
         if (Policies.placement(c.policy().place()).isEmpty()) {
-            return refused(unknownPolicy("place", c.policy().place(), Policies.placementNames()));
+            return Decision.refused(
+                    unknownPolicy("place", c.policy().place(), Policies.placementNames()));
         }
         if (!Policies.backfillNames().contains(c.policy().backfill())) {
-            return refused(
+            return Decision.refused(
                     unknownPolicy("backfill", c.policy().backfill(), Policies.backfillNames()));
         }
         if (!Policies.preemptionNames().contains(c.policy().preemption())) {
-            return refused(
+            return Decision.refused(
                     unknownPolicy(
                             "preemption", c.policy().preemption(), Policies.preemptionNames()));
         }
         if (c.policy().preemption().equals("priority")
                 && !Policies.knowsPriorities(c.policy().order())) {
-            return refused(
+            return Decision.refused(
                     unknownPolicy(
                             "preemption",
                             "priority under the order " + c.policy().order(),
                             List.of("off", "order")));
         }
         if (!Policies.defragmentNames().contains(c.policy().defragment())) {
-            return refused(
+            return Decision.refused(
                     unknownPolicy(
                             "defragment", c.policy().defragment(), Policies.defragmentNames()));
         }
         if (c.policy().defragment().equals("on") && !Policies.movesGoWith(c.policy().backfill())) {
-            return refused(
+            return Decision.refused(
                     unknownPolicy(
                             "defragment", "on beside conservative backfilling", List.of("off")));
         }
-        return done(new Event.PolicyChanged(c.policy(), c.by()));
+        return Decision.done(new Event.PolicyChanged(c.policy(), c.by()));
     }
 
     static Rejection unknownPolicy(String field, String name, List<String> known) {
@@ -116,60 +115,7 @@ final class Decider {
 
     private static Decision raise(ClusterState state, Command.RaiseFeatureLevel c) {
         return c.level() > state.featureLevel
-                ? done(new Event.FeatureLevelRaised(c.level()))
-                : nothing("the feature level is %d already".formatted(state.featureLevel));
-    }
-
-    static Decision done(Event event) {
-        return done(List.of(event), 0);
-    }
-
-    static Decision done(List<Event> events, long subject) {
-        return new Decision(events, Optional.empty(), subject, false);
-    }
-
-    static Decision refused(Rejection rejection) {
-        return new Decision(List.of(), Optional.of(rejection), 0, false);
-    }
-
-    static Decision nothing(String why) {
-        return refused(new Rejection.NothingToDo(why));
-    }
-
-    /// Adds the end of a job.
-    static void finish(
-            long jobId, JobState end, Cause cause, int code, String message, List<Event> events) {
-        events.add(new Event.JobFinished(jobId, end, cause, code, message));
-    }
-
-    /// {@return the oldest finished jobs that are more than the state keeps; a job whose workers
-    /// are not gone yet keeps itself and those after it}
-    static List<Event> surplus(ClusterState state) {
-        int surplus = state.finished.size() - Limits.FINISHED_JOBS_KEPT;
-        if (surplus <= 0) {
-            return List.of();
-        }
-        var events = new ArrayList<Event>(surplus);
-        for (Job oldest : state.finished) {
-            if (events.size() == surplus || !oldest.over()) {
-                break;
-            }
-            events.add(new Event.JobForgotten(oldest.id));
-        }
-        return events;
-    }
-
-    /// {@return the events that end a live attempt: its exited workers give back what they held,
-    /// the others are to be stopped}
-    static List<Event> endAttempt(Job job, Attempt attempt, Cause cause, String message) {
-        var events = new ArrayList<Event>();
-        events.add(new Event.AttemptEnded(job.id, attempt.number, attempt.epoch, cause, message));
-        for (Worker worker : attempt.workers) {
-            if (worker.exited() && worker.holding) {
-                events.add(new Event.AllocationReleased(job.id, attempt.epoch, worker.rank()));
-            }
-        }
-        SpareDecisions.release(attempt, events);
-        return events;
+                ? Decision.done(new Event.FeatureLevelRaised(c.level()))
+                : Decision.nothing("the feature level is %d already".formatted(state.featureLevel));
     }
 }

@@ -27,4 +27,20 @@ public record Decision(
             List<Event> events, Optional<Rejection> rejection, long subject, boolean replayed) {
         this(events, rejection, subject, replayed, Collections.emptySortedMap());
     }
+
+    static Decision done(Event event) {
+        return done(List.of(event), 0);
+    }
+
+    static Decision done(List<Event> events, long subject) {
+        return new Decision(events, Optional.empty(), subject, false);
+    }
+
+    static Decision refused(Rejection rejection) {
+        return new Decision(List.of(), Optional.of(rejection), 0, false);
+    }
+
+    static Decision nothing(String why) {
+        return refused(new Rejection.NothingToDo(why));
+    }
 }

@@ -42,13 +42,13 @@ final class DependencyDecisions {
     static Decision set(ClusterState state, Command.SetDependencies c) {
         Job job = ArrayDecisions.find(state, c.jobId());
         if (job == null) {
-            return Decider.refused(new Rejection.UnknownJob(c.jobId()));
+            return Decision.refused(new Rejection.UnknownJob(c.jobId()));
         }
         if (job.array != null) {
-            return Decider.refused(new Rejection.WaitsWithArray(job.id, job.array.id));
+            return Decision.refused(new Rejection.WaitsWithArray(job.id, job.array.id));
         }
         if (job.state != JobState.PENDING) {
-            return Decider.refused(
+            return Decision.refused(
                     new Rejection.WrongState(
                             job.id,
                             job.state,
@@ -56,14 +56,14 @@ final class DependencyDecisions {
         }
         Optional<Rejection> unknown = unknown(state, job.spec.withDependencies(c.dependencies()));
         if (unknown.isPresent()) {
-            return Decider.refused(unknown.get());
+            return Decision.refused(unknown.get());
         }
         state.waits.listNames(state);
         List<Long> circle = circle(state, job, c.dependencies());
         if (!circle.isEmpty()) {
-            return Decider.refused(new Rejection.DependencyCycle(circle));
+            return Decision.refused(new Rejection.DependencyCycle(circle));
         }
-        return Decider.done(
+        return Decision.done(
                 List.of(new Event.DependenciesChanged(job.id, c.dependencies(), c.by())), job.id);
     }
 

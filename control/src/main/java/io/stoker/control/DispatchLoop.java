@@ -23,7 +23,7 @@ final class DispatchLoop implements Loop {
     /// What the rest of a gang gets once its checkpoint is safe.
     private static final long AFTER_SAVE_MILLIS = 5_000;
 
-    private final BrainConfig config;
+    private final Timings config;
 
     /// Soft: orders of late, in the order they were sent. Whether one was answered is read off the
     /// state when its time comes, so that answering costs nothing here.
@@ -39,7 +39,7 @@ final class DispatchLoop implements Loop {
         }
     }
 
-    DispatchLoop(BrainConfig config) {
+    DispatchLoop(Timings config) {
         this.config = config;
     }
 
@@ -53,52 +53,58 @@ final class DispatchLoop implements Loop {
     }
 
     @Override
-    public boolean observe(long at, Event event, ClusterState state, Actions actions) {
-        switch (event) {
-            case Event.GangPlaced e -> {
-                Job job = state.jobs.get(e.jobId());
-                Attempt attempt = job == null ? null : job.attemptOf(e.epoch());
-                if (attempt != null) {
-                    Muster muster = Muster.of(state, attempt);
-                    for (Worker worker : attempt.workers) {
-                        start(at, worker, muster, actions);
-                    }
-                }
-            }
-            case Event.GangGrown e ->
-                    resized(at, e.jobId(), e.epoch(), state, actions, ranksOf(e.joining()));
-            case Event.GangShrunk e ->
-                    resized(at, e.jobId(), e.epoch(), state, actions, e.leaving());
-            case Event.AttemptEnded e -> {
-                Job job = state.jobs.get(e.jobId());
-                Attempt attempt = job == null ? null : job.attemptOf(e.epoch());
-                if (attempt != null) {
-                    for (Worker worker : attempt.workers) {
-                        if (worker.state == WorkerState.STOPPING) {
-                            stop(at, worker, actions);
+    public void subscribe(Subscriptions on) {
+        on.event(
+                Event.GangPlaced.class,
+                (at, e, state, actions) -> {
+                    Job job = state.jobs.get(e.jobId());
+                    Attempt attempt = job == null ? null : job.attemptOf(e.epoch());
+                    if (attempt != null) {
+                        Muster muster = Muster.of(state, attempt);
+                        for (Worker worker : attempt.workers) {
+                            start(at, worker, muster, actions);
                         }
                     }
-                }
-            }
-            case Event.CheckpointAsked e -> {
-                Job job = state.jobs.get(e.jobId());
-                Attempt attempt = job == null ? null : job.attemptOf(e.asked().epoch());
-                if (attempt != null) {
-                    for (Worker worker : attempt.workers) {
-                        askToSave(at, worker, e.asked(), actions);
+                });
+        on.event(
+                Event.GangGrown.class,
+                (at, e, state, actions) ->
+                        resized(at, e.jobId(), e.epoch(), state, actions, ranksOf(e.joining())));
+        on.event(
+                Event.GangShrunk.class,
+                (at, e, state, actions) ->
+                        resized(at, e.jobId(), e.epoch(), state, actions, e.leaving()));
+        on.event(
+                Event.AttemptEnded.class,
+                (at, e, state, actions) -> {
+                    Job job = state.jobs.get(e.jobId());
+                    Attempt attempt = job == null ? null : job.attemptOf(e.epoch());
+                    if (attempt != null) {
+                        for (Worker worker : attempt.workers) {
+                            if (worker.state == WorkerState.STOPPING) {
+                                stop(at, worker, actions);
+                            }
+                        }
                     }
-                }
-            }
-            case Event.CheckpointReported e -> {
-                if (e.complete() || e.report().outcome() == Outcome.UNANSWERED) {
-                    answered(at, e, state, actions);
-                }
-            }
-            default -> {
-                return false;
-            }
-        }
-        return true;
+                });
+        on.event(
+                Event.CheckpointAsked.class,
+                (at, e, state, actions) -> {
+                    Job job = state.jobs.get(e.jobId());
+                    Attempt attempt = job == null ? null : job.attemptOf(e.asked().epoch());
+                    if (attempt != null) {
+                        for (Worker worker : attempt.workers) {
+                            askToSave(at, worker, e.asked(), actions);
+                        }
+                    }
+                });
+        on.event(
+                Event.CheckpointReported.class,
+                (at, e, state, actions) -> {
+                    if (e.complete() || e.report().outcome() == Outcome.UNANSWERED) {
+                        answered(at, e, state, actions);
+                    }
+                });
     }
 
     private static void askToSave(

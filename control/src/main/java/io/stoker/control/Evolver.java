@@ -6,7 +6,6 @@ import io.stoker.model.FaultImage;
 import io.stoker.model.JobSpec;
 import io.stoker.model.JobState;
 import io.stoker.model.NodeState;
-import io.stoker.model.PowerBudget;
 import io.stoker.model.StateImage.KeyImage;
 import io.stoker.model.WorkerState;
 import io.stoker.scheduler.reservation.Claims;
@@ -20,6 +19,16 @@ final class Evolver {
     static final int CLOSED_FAULTS_KEPT = 500;
 
     private Evolver() {}
+
+    /// Moves the state's clock to the time of the entry that is about to be applied.
+    static void begin(ClusterState state, long at) {
+        state.lastAt = at;
+        state.scheduling.clock(at);
+    }
+
+    static void applied(ClusterState state, long index) {
+        state.appliedIndex = index;
+    }
 
     static void evolve(ClusterState state, long at, Event event) {
         switch (event) {
@@ -205,31 +214,13 @@ final class Evolver {
                 state.scheduling.setPolicy(e.policy());
                 state.placementsChanged();
             }
-            case Event.ScheduleChanged e -> SchedulesEvolver.changed(state, e);
-            case Event.PowerBudgetChanged e -> {
-                PowerBudget budget = e.budget();
-                state.powerBudgets.put(new PowerDomain(budget.level(), budget.domain()), budget);
-                state.free.budget(budget);
-            }
-            case Event.PowerBudgetDeleted e -> {
-                state.powerBudgets.remove(new PowerDomain(e.level(), e.domain()));
-                state.free.unbudget(e.level(), e.domain());
-            }
-            case Event.ScheduleDeleted e -> state.schedules.remove(e.name());
-            case Event.ScheduleRan e -> SchedulesEvolver.ran(state, e);
-            case Event.ScheduleSkipped e -> SchedulesEvolver.skipped(state, e);
+            case Event.ScheduleEvent e -> state.schedules.evolve(e);
+            case Event.PowerEvent e -> state.powerBudgets.evolve(state, e);
             case Event.TokenCreated e -> state.tokens.put(e.token().id(), e.token());
             case Event.TokenRevoked e -> state.tokens.remove(e.id());
             case Event.SigningKeySet e -> state.signingKey = Optional.of(e.key());
             case Event.FeatureLevelRaised e -> state.featureLevel = e.level();
-            case Event.ReservationChanged e -> {
-                state.reservations.put(e.reservation().spec().name(), e.reservation());
-                state.scheduling.reserve(e.reservation());
-            }
-            case Event.ReservationEnded e -> {
-                state.reservations.remove(e.name());
-                state.scheduling.unreserve(e.name());
-            }
+            case Event.ReservationEvent e -> state.reservations.evolve(state, e);
             case Event.GeneratorChanged e -> state.generator = e.generator();
         }
     }
@@ -303,7 +294,7 @@ final class Evolver {
         Invariant.require(!job.state.terminal(), "I3: job %d is terminal", job.id, 0);
         job.state = JobState.PENDING;
         job.queuedAt = at;
-        if (FailureDecisions.beginsWindow(job, e)) {
+        if (job.beginsWindow(e)) {
             job.retriesSince = at;
         }
         job.retries = e.retries();
@@ -416,7 +407,7 @@ final class Evolver {
             return;
         }
         int[] surplus = {CLOSED_FAULTS_KEPT};
-        state.faults.values().removeIf(fault -> fault.closedAt() != 0 && surplus[0]-- > 0);
+        state.faults.removeIf(fault -> fault.closedAt() != 0 && surplus[0]-- > 0);
     }
 
     /// The job wants something else from now on, whether it waits or runs.

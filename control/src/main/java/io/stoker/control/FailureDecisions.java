@@ -62,12 +62,12 @@ final class FailureDecisions {
             String why =
                     "restarted %d times in a row without a new checkpoint; last: %s"
                             .formatted(rules.noProgressRestarts(), message);
-            Decider.finish(job.id, JobState.FAILED, exit.cause(), exit.code(), why, events);
+            JobEnds.finish(job.id, JobState.FAILED, exit.cause(), exit.code(), why, events);
             return;
         }
         switch (action) {
             case FAIL ->
-                    Decider.finish(
+                    JobEnds.finish(
                             job.id, JobState.FAILED, exit.cause(), exit.code(), message, events);
             case HOLD -> {
                 events.add(new Event.JobRequeued(job.id, exit.cause(), 0, 0, avoided));
@@ -104,7 +104,7 @@ final class FailureDecisions {
         long window = job.spec.failures().windowMillis();
         int before = window > 0 && at - job.retriesSince >= window ? 0 : job.retries;
         if (before >= job.spec.retries().maxRetries() || OwnWish.isLast(job, exit)) {
-            Decider.finish(job.id, JobState.FAILED, exit.cause(), exit.code(), message, events);
+            JobEnds.finish(job.id, JobState.FAILED, exit.cause(), exit.code(), message, events);
             return;
         }
         int retry = before + 1;
@@ -130,13 +130,6 @@ final class FailureDecisions {
             vain += attempt.epoch > savedIn && failed ? 1 : 0;
         }
         return vain >= Job.ATTEMPTS_KEPT ? all : vain;
-    }
-
-    /// {@return whether a return to the queue is the first retry of a window}
-    static boolean beginsWindow(Job job, Event.JobRequeued e) {
-        return job.spec.failures().windowMillis() > 0
-                && e.retries() == 1
-                && e.cause().blame() == Cause.Blame.JOB;
     }
 
     /// {@return the pause before a job goes on whose place failed it} None after one failure, or
@@ -202,16 +195,16 @@ final class FailureDecisions {
         Job job = state.jobs.get(c.jobId());
         Attempt attempt = job == null ? null : job.liveAttempt();
         if (job == null || attempt == null || attempt.epoch != c.epoch()) {
-            return Decider.refused(new Rejection.StaleEpoch(c.jobId(), c.epoch()));
+            return Decision.refused(new Rejection.StaleEpoch(c.jobId(), c.epoch()));
         }
         if (job.spec.failures().hangMillis() == 0) {
-            return Decider.nothing("job %d may be silent".formatted(job.id));
+            return Decision.nothing("job %d may be silent".formatted(job.id));
         }
         int nodeId = attempt.size() == 1 ? attempt.workers.getFirst().allocation.nodeId() : -1;
-        var events = new ArrayList<>(Decider.endAttempt(job, attempt, Cause.HANG, c.message()));
+        var events = new ArrayList<>(JobEnds.endAttempt(job, attempt, Cause.HANG, c.message()));
         var exit = new WorkerExit(0, Cause.HANG, c.message());
         after(state, c.at(), job, exit, c.message(), nodeId, events);
-        return Decider.done(events, job.id);
+        return Decision.done(events, job.id);
     }
 
     static Decision straggler(ClusterState state, Command.ReportStraggler c) {
@@ -222,9 +215,9 @@ final class FailureDecisions {
                 || attempt.epoch != c.epoch()
                 || c.rank() < 0
                 || c.rank() >= attempt.workers.size()) {
-            return Decider.refused(new Rejection.StaleEpoch(c.jobId(), c.epoch()));
+            return Decision.refused(new Rejection.StaleEpoch(c.jobId(), c.epoch()));
         }
-        return Decider.done(
+        return Decision.done(
                 List.of(
                         new Event.StragglerFound(
                                 job.id, c.epoch(), c.rank(), c.stepMicros(), c.medianMicros())),

@@ -69,9 +69,7 @@ public final class ForecastRun {
         this.ends = new ForecastEnds(runTimes);
         this.startAt = now;
         this.now = now;
-        for (Node node : fork.nodes()) {
-            node.spec = node.spec.withLease(0);
-        }
+        Forks.dropLeases(fork);
         brain =
                 new Brain(
                         new BrainConfig(NEVER, 0, NEVER, NEVER, false, Integer.MAX_VALUE, NEVER),

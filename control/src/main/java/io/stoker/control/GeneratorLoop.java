@@ -31,12 +31,10 @@ final class GeneratorLoop implements Loop {
     }
 
     @Override
-    public boolean observe(long at, Event event, ClusterState state, Actions actions) {
-        if (event instanceof Event.GeneratorChanged changed) {
-            restart(at, changed.generator(), actions);
-            return true;
-        }
-        return false;
+    public void subscribe(Subscriptions on) {
+        on.event(
+                Event.GeneratorChanged.class,
+                (at, e, _, actions) -> restart(at, e.generator(), actions));
     }
 
     private void restart(long now, GeneratorSpec spec, Actions actions) {

@@ -65,18 +65,6 @@ public final class Invariants {
         return List.copyOf(broken);
     }
 
-    /// Names of the invariants that [#check] looks at, with what they say.
-    public static List<String> names() {
-        return List.of(
-                "I1 no GPU share is held twice",
-                "I2 a live attempt has all its workers allocated",
-                "I3 one live attempt at most, terminal states are final",
-                "I4 one idempotency key or task id names one job",
-                "I6 every GPU-second is accounted once",
-                "I8 what is kept for a gang will be free once those told to stop are gone",
-                "I10 automation keeps at most its share of nodes out of service");
-    }
-
     private void shares() {
         for (Node node : state.nodes()) {
             int gpus = node.spec.gpus().size();

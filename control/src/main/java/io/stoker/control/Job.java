@@ -4,12 +4,14 @@ import io.stoker.model.Allocation;
 import io.stoker.model.AttemptImage;
 import io.stoker.model.Cause;
 import io.stoker.model.Checkpoints;
+import io.stoker.model.Event;
 import io.stoker.model.GpuTime;
 import io.stoker.model.JobImage;
 import io.stoker.model.JobSpec;
 import io.stoker.model.JobState;
 import io.stoker.model.PreemptionRules;
 import io.stoker.model.Promise;
+import io.stoker.model.Realm;
 import io.stoker.scheduler.job.PendingJob;
 import io.stoker.scheduler.job.Progress;
 import java.util.ArrayList;
@@ -142,7 +144,7 @@ final class Job {
             }
         }
         kept.add(attempt);
-        attempts = kept;
+        attempts = List.copyOf(kept);
     }
 
     /// Takes an attempt over from an image, in their order.
@@ -220,5 +222,17 @@ final class Job {
                 Optional.ofNullable(promise),
                 checkpoints,
                 retriesSince);
+    }
+
+    /// {@return whether a return to the queue is the first retry of a window}
+    boolean beginsWindow(Event.JobRequeued e) {
+        return spec.failures().windowMillis() > 0
+                && e.retries() == 1
+                && e.cause().blame() == Cause.Blame.JOB;
+    }
+
+    /// {@return whether its workers are real, and listen}
+    boolean maySave() {
+        return spec.realm() == Realm.REAL && spec.stop().savesOnNotice();
     }
 }

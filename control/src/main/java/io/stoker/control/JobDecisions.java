@@ -23,7 +23,7 @@ final class JobDecisions {
         }
         JobSpec spec = c.spec();
         Optional<Rejection> refusal = refuses(state, spec);
-        return refusal.isPresent() ? Decider.refused(refusal.get()) : accept(state, c, spec);
+        return refusal.isPresent() ? Decision.refused(refusal.get()) : accept(state, c, spec);
     }
 
     /// {@return why a job may not be submitted, whatever its size}
@@ -58,14 +58,14 @@ final class JobDecisions {
         if (tooLarge == null) {
             return PromiseDecisions.admit(state, c.at(), id, spec, events);
         }
-        Decider.finish(id, JobState.REJECTED, Cause.UNSCHEDULABLE, 0, tooLarge.message(), events);
+        JobEnds.finish(id, JobState.REJECTED, Cause.UNSCHEDULABLE, 0, tooLarge.message(), events);
         return new Decision(events, Optional.of(tooLarge), id, false);
     }
 
     static Decision cancel(ClusterState state, Command.CancelJob c) {
         Job job = ArrayDecisions.find(state, c.jobId());
         if (job == null) {
-            return Decider.refused(new Rejection.UnknownJob(c.jobId()));
+            return Decision.refused(new Rejection.UnknownJob(c.jobId()));
         }
         if (job.state.terminal()) {
             return wrongState(job, "only a job that has not ended can be cancelled");
@@ -77,11 +77,11 @@ final class JobDecisions {
     static Decision missDeadline(ClusterState state, Command.MissDeadline c) {
         Job job = state.jobs.get(c.jobId());
         if (job == null) {
-            return Decider.refused(new Rejection.UnknownJob(c.jobId()));
+            return Decision.refused(new Rejection.UnknownJob(c.jobId()));
         }
         long deadline = job.spec.time().deadlineAt();
         if (job.state.terminal() || deadline == 0 || c.at() < deadline) {
-            return Decider.nothing("job %d has missed no deadline".formatted(job.id));
+            return Decision.nothing("job %d has missed no deadline".formatted(job.id));
         }
         return end(
                 state,
@@ -99,16 +99,16 @@ final class JobDecisions {
         var events = new ArrayList<Event>();
         Attempt live = job.liveAttempt();
         if (live != null) {
-            events.addAll(Decider.endAttempt(job, live, cause, message));
+            events.addAll(JobEnds.endAttempt(job, live, cause, message));
         }
-        Decider.finish(job.id, end, cause, 0, message, events);
-        return ArrayDecisions.withRecord(state, job.id, Decider.done(events, job.id));
+        JobEnds.finish(job.id, end, cause, 0, message, events);
+        return ArrayDecisions.withRecord(state, job.id, Decision.done(events, job.id));
     }
 
     static Decision hold(ClusterState state, Command.HoldJob c) {
         Job job = ArrayDecisions.find(state, c.jobId());
         if (job == null) {
-            return Decider.refused(new Rejection.UnknownJob(c.jobId()));
+            return Decision.refused(new Rejection.UnknownJob(c.jobId()));
         }
         if (job.tasks != null && !job.state.terminal()) {
             return ArrayDecisions.hold(state, job, c.by());
@@ -117,16 +117,16 @@ final class JobDecisions {
             return wrongState(job, "only a pending job can be held; requeue a running one first");
         }
         if (!job.heldBy.isEmpty()) {
-            return Decider.nothing("job %d is held by %s already".formatted(job.id, job.heldBy));
+            return Decision.nothing("job %d is held by %s already".formatted(job.id, job.heldBy));
         }
         return ArrayDecisions.withRecord(
-                state, job.id, Decider.done(List.of(new Event.JobHeld(job.id, c.by())), job.id));
+                state, job.id, Decision.done(List.of(new Event.JobHeld(job.id, c.by())), job.id));
     }
 
     static Decision release(ClusterState state, Command.ReleaseJob c) {
         Job job = ArrayDecisions.find(state, c.jobId());
         if (job == null) {
-            return Decider.refused(new Rejection.UnknownJob(c.jobId()));
+            return Decision.refused(new Rejection.UnknownJob(c.jobId()));
         }
         if (job.state.terminal()) {
             return wrongState(job, "it has ended");
@@ -135,18 +135,18 @@ final class JobDecisions {
             return ArrayDecisions.release(state, job, c.by());
         }
         if (job.heldBy.isEmpty()) {
-            return Decider.nothing("job %d is not held".formatted(job.id));
+            return Decision.nothing("job %d is not held".formatted(job.id));
         }
         return ArrayDecisions.withRecord(
                 state,
                 job.id,
-                Decider.done(List.of(new Event.JobReleased(job.id, c.by())), job.id));
+                Decision.done(List.of(new Event.JobReleased(job.id, c.by())), job.id));
     }
 
     static Decision requeue(ClusterState state, Command.RequeueJob c) {
         Job job = ArrayDecisions.find(state, c.jobId());
         if (job == null) {
-            return Decider.refused(new Rejection.UnknownJob(c.jobId()));
+            return Decision.refused(new Rejection.UnknownJob(c.jobId()));
         }
         if (job.tasks != null && !job.state.terminal()) {
             return ArrayDecisions.requeue(state, job, c);
@@ -156,18 +156,18 @@ final class JobDecisions {
             return job.state.terminal()
                     ? wrongState(
                             job, "only a scheduled or running job can be requeued; submit it again")
-                    : Decider.nothing("job %d waits in its queue already".formatted(job.id));
+                    : Decision.nothing("job %d waits in its queue already".formatted(job.id));
         }
         String message = "requeued by " + c.by() + (c.reason().isEmpty() ? "" : ": " + c.reason());
-        var events = new ArrayList<>(Decider.endAttempt(job, live, Cause.REQUEUED, message));
+        var events = new ArrayList<>(JobEnds.endAttempt(job, live, Cause.REQUEUED, message));
         events.add(new Event.JobRequeued(job.id, Cause.REQUEUED, job.retries, 0, -1));
-        return Decider.done(events, job.id);
+        return Decision.done(events, job.id);
     }
 
     static Decision setPriority(ClusterState state, Command.SetPriority c) {
         Job job = ArrayDecisions.find(state, c.jobId());
         if (job == null) {
-            return Decider.refused(new Rejection.UnknownJob(c.jobId()));
+            return Decision.refused(new Rejection.UnknownJob(c.jobId()));
         }
         if (job.state.terminal()) {
             return wrongState(job, "it has ended");
@@ -178,7 +178,7 @@ final class JobDecisions {
         return ArrayDecisions.withRecord(
                 state,
                 job.id,
-                Decider.done(
+                Decision.done(
                         List.of(new Event.PriorityChanged(job.id, c.priority(), c.by())), job.id));
     }
 
@@ -195,11 +195,11 @@ final class JobDecisions {
             }
         }
         return events.isEmpty()
-                ? Decider.nothing("job %d does not pause until then".formatted(c.jobId()))
-                : Decider.done(events, c.jobId());
+                ? Decision.nothing("job %d does not pause until then".formatted(c.jobId()))
+                : Decision.done(events, c.jobId());
     }
 
     private static Decision wrongState(Job job, String wanted) {
-        return Decider.refused(new Rejection.WrongState(job.id, job.state, wanted));
+        return Decision.refused(new Rejection.WrongState(job.id, job.state, wanted));
     }
 }

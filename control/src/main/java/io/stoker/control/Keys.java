@@ -26,7 +26,7 @@ final class Keys {
         return Optional.of(
                 known.key().bodyHash() == key.bodyHash()
                         ? new Decision(List.of(), Optional.empty(), known.jobId(), true)
-                        : Decider.refused(new Rejection.KeyReused(key.key(), known.jobId())));
+                        : Decision.refused(new Rejection.KeyReused(key.key(), known.jobId())));
     }
 
     /// Adds that a request's key is remembered from now on.

@@ -17,10 +17,11 @@ final class LeaseDecisions {
         NodeLease before = state.leases.get(c.nodeId());
         long version = before == null ? 0 : before.version();
         if (state.node(c.nodeId()) == null || version != c.replaces()) {
-            return Decider.nothing("node %d is gone, or has newer witnesses".formatted(c.nodeId()));
+            return Decision.nothing(
+                    "node %d is gone, or has newer witnesses".formatted(c.nodeId()));
         }
         var lease = new NodeLease(c.nodeId(), version + 1, c.contact(), c.witnesses(), 0, "");
-        return Decider.done(
+        return Decision.done(
                 new Event.NodeLeaseChanged(
                         before == null
                                 ? lease
@@ -35,15 +36,15 @@ final class LeaseDecisions {
         }
         if (c.millis() == 0) {
             return lease.stopMillis() == 0 || lease.stoppedIn().equals(c.seen())
-                    ? Decider.nothing("node %s has no stop to end".formatted(node.spec.name()))
-                    : Decider.done(new Event.NodeLeaseChanged(lease.withStop(0, "")));
+                    ? Decision.nothing("node %s has no stop to end".formatted(node.spec.name()))
+                    : Decision.done(new Event.NodeLeaseChanged(lease.withStop(0, "")));
         }
         var events = new ArrayList<Event>();
         if (node.state == NodeState.UP) {
             events.add(new Event.NodeSuspected(node.id));
         }
         events.add(new Event.NodeLeaseChanged(lease.withStop(c.millis(), c.seen())));
-        return Decider.done(events, node.id);
+        return Decision.done(events, node.id);
     }
 
     static Decision loseWorkers(ClusterState state, Command.LoseWorkers c) {
@@ -59,7 +60,7 @@ final class LeaseDecisions {
                 worker -> lost(worker, c.expiredMillis()),
                 "the lease of node %s expired".formatted(node.spec.name()),
                 events);
-        return Decider.done(events, node.id);
+        return Decision.done(events, node.id);
     }
 
     /// {@return whether a worker has stopped, so long after the lease of its node expired}
@@ -72,6 +73,6 @@ final class LeaseDecisions {
     }
 
     private static Decision outdated(int nodeId) {
-        return Decider.nothing("node %d is lost, or has registered since".formatted(nodeId));
+        return Decision.nothing("node %d is lost, or has registered since".formatted(nodeId));
     }
 }

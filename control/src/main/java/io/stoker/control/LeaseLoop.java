@@ -24,7 +24,7 @@ import java.util.BitSet;
 /// which falls silent is suspected and lost in the same millisecond either way.
 final class LeaseLoop implements Loop {
 
-    private final BrainConfig config;
+    private final Timings config;
     private final NodeContact contact;
     private final WitnessQueries queries;
     private long[] heardAt = new long[16];
@@ -39,7 +39,7 @@ final class LeaseLoop implements Loop {
     /// clusters of many nodes cost nothing here.
     private boolean leased;
 
-    LeaseLoop(BrainConfig config) {
+    LeaseLoop(Timings config) {
         this.config = config;
         this.graceMillis = config.reconnectGraceMillis();
         this.contact = new NodeContact(config.suspectAfterMillis());
@@ -71,21 +71,19 @@ final class LeaseLoop implements Loop {
     }
 
     @Override
-    public boolean observe(long at, Event event, ClusterState state, Actions actions) {
-        switch (event) {
-            case Event.NodeJoined e -> {
-                contact.joined(at, e.nodeId());
-                joined(at, e.nodeId(), e.spec().leaseMillis(), actions);
-            }
-            case Event.NodeReturned e -> joined(at, e.nodeId(), e.spec().leaseMillis(), actions);
-            case Event.NodeLeaseChanged e -> heard(at, e.lease().nodeId());
-            case Event.NodeLost e -> unwatch(e.nodeId());
-            case Event.NodeRemoved e -> unwatch(e.nodeId());
-            default -> {
-                return false;
-            }
-        }
-        return true;
+    public void subscribe(Subscriptions on) {
+        on.event(
+                Event.NodeJoined.class,
+                (at, e, _, actions) -> {
+                    contact.joined(at, e.nodeId());
+                    joined(at, e.nodeId(), e.spec().leaseMillis(), actions);
+                });
+        on.event(
+                Event.NodeReturned.class,
+                (at, e, _, actions) -> joined(at, e.nodeId(), e.spec().leaseMillis(), actions));
+        on.event(Event.NodeLeaseChanged.class, (at, e, _, _) -> heard(at, e.lease().nodeId()));
+        on.event(Event.NodeLost.class, (_, e, _, _) -> unwatch(e.nodeId()));
+        on.event(Event.NodeRemoved.class, (_, e, _, _) -> unwatch(e.nodeId()));
     }
 
     private void unwatch(int nodeId) {
@@ -141,7 +139,7 @@ final class LeaseLoop implements Loop {
         }
     }
 
-    void answered(long now, Input.WitnessAnswered answer, ClusterState state, Actions actions) {
+    void answered(long now, WitnessAnswer answer, ClusterState state, Actions actions) {
         queries.answered(now, answer, state, actions);
     }
 
@@ -152,11 +150,10 @@ final class LeaseLoop implements Loop {
     }
 
     /// Nobody vouches for a node any more.
-    void silent(long now, Input.Silent silent, ClusterState state, Actions actions) {
-        int nodeId = silent.nodeId();
+    void silent(long now, int nodeId, long heardAt, ClusterState state, Actions actions) {
         Node node = state.node(nodeId);
         if (node != null && node.spec.leaseMillis() != 0 && node.state != NodeState.LOST) {
-            heard(silent.heardAt(), nodeId);
+            heard(heardAt, nodeId);
             watch(now, nodeId, actions);
         }
     }

@@ -1,7 +1,5 @@
 package io.stoker.control;
 
-import io.stoker.model.Event;
-
 /// One concern of the leader. A loop sees events and reads the state; it answers with commands to
 /// propose, orders to send, or a time to be woken at. It never changes the state, and what it
 /// remembers is soft: [#lead] rebuilds it.
@@ -10,11 +8,8 @@ interface Loop {
     /// This replica leads from now on: forget, and take up the state as it is.
     void lead(long now, ClusterState state, Actions actions);
 
-    /// Something happened.
-    ///
-    /// @param at time of the journal entry
-    /// @return false when no event of this kind ever concerns the loop: it is told of none any more
-    boolean observe(long at, Event event, ClusterState state, Actions actions);
+    /// Declares the events that this loop listens to. The answer must always be the same.
+    void subscribe(Subscriptions on);
 
     /// A time that this loop or another one asked for has come. A loop that still waits for a time
     /// asks for it again.

@@ -30,12 +30,12 @@ final class NodeDecisions {
         if (node == null) {
             int id = state.nextNodeId;
             String text = new Registration(c.incarnation(), c.number()).text();
-            return Decider.done(List.of(new Event.NodeJoined(id, c.spec(), text)), id);
+            return Decision.done(List.of(new Event.NodeJoined(id, c.spec(), text)), id);
         }
         var last = Registration.read(node.incarnation);
         var registration = new Registration(c.incarnation(), c.number());
         if (registration.overtakenBy(last)) {
-            return Decider.nothing(
+            return Decision.nothing(
                     "node %s has registered again since".formatted(node.spec.name()));
         }
         var events = new ArrayList<Event>();
@@ -55,7 +55,7 @@ final class NodeDecisions {
                 events.add(new Event.FaultClosed(fault.id(), "recovery"));
             }
         }
-        return Decider.done(events, node.id);
+        return Decision.done(events, node.id);
     }
 
     // A worker that was only ordered has left no trace yet, so its order is sent again; one that
@@ -72,29 +72,29 @@ final class NodeDecisions {
     static Decision suspect(ClusterState state, Command.SuspectNode c) {
         Node node = state.node(c.nodeId());
         if (node == null || node.state != NodeState.UP) {
-            return Decider.nothing("node %d is not up".formatted(c.nodeId()));
+            return Decision.nothing("node %d is not up".formatted(c.nodeId()));
         }
-        return Decider.done(List.of(new Event.NodeSuspected(node.id)), node.id);
+        return Decision.done(List.of(new Event.NodeSuspected(node.id)), node.id);
     }
 
     static Decision clear(ClusterState state, Command.ClearSuspicion c) {
         Node node = state.node(c.nodeId());
         if (node == null || node.state != NodeState.SUSPECT) {
-            return Decider.nothing("node %d is not suspected".formatted(c.nodeId()));
+            return Decision.nothing("node %d is not suspected".formatted(c.nodeId()));
         }
-        return Decider.done(List.of(new Event.NodeCleared(node.id)), node.id);
+        return Decision.done(List.of(new Event.NodeCleared(node.id)), node.id);
     }
 
     static Decision lose(ClusterState state, Command.LoseNode c) {
         Node node = state.node(c.nodeId());
         if (node == null) {
-            return Decider.refused(new Rejection.UnknownNode("number " + c.nodeId()));
+            return Decision.refused(new Rejection.UnknownNode("number " + c.nodeId()));
         }
         if (node.state == NodeState.LOST) {
-            return Decider.nothing("node %s is lost already".formatted(node.spec.name()));
+            return Decision.nothing("node %s is lost already".formatted(node.spec.name()));
         }
         if (!c.seen().isEmpty() && !c.seen().equals(node.incarnation)) {
-            return Decider.nothing("node %s has registered since".formatted(node.spec.name()));
+            return Decision.nothing("node %s has registered since".formatted(node.spec.name()));
         }
         var events = new ArrayList<Event>();
         events.add(new Event.NodeLost(node.id, c.reason()));
@@ -112,7 +112,7 @@ final class NodeDecisions {
                 _ -> true,
                 "node %s was lost: %s".formatted(node.spec.name(), c.reason()),
                 events);
-        return Decider.done(events, node.id);
+        return Decision.done(events, node.id);
     }
 
     /// Adds the end of every worker of a node that is gone. Several workers of one gang end its
@@ -181,29 +181,29 @@ final class NodeDecisions {
     static Decision drain(ClusterState state, Command.DrainNode c) {
         Node node = state.node(c.nodeId());
         if (node == null) {
-            return Decider.refused(new Rejection.UnknownNode("number " + c.nodeId()));
+            return Decision.refused(new Rejection.UnknownNode("number " + c.nodeId()));
         }
         if (node.drained) {
-            return Decider.nothing("node %s is drained already".formatted(node.spec.name()));
+            return Decision.nothing("node %s is drained already".formatted(node.spec.name()));
         }
-        return Decider.done(List.of(new Event.NodeDrained(node.id, c.by(), c.reason())), node.id);
+        return Decision.done(List.of(new Event.NodeDrained(node.id, c.by(), c.reason())), node.id);
     }
 
     static Decision undrain(ClusterState state, Command.UndrainNode c) {
         Node node = state.node(c.nodeId());
         if (node == null) {
-            return Decider.refused(new Rejection.UnknownNode("number " + c.nodeId()));
+            return Decision.refused(new Rejection.UnknownNode("number " + c.nodeId()));
         }
         if (!node.drained) {
-            return Decider.nothing("node %s is not drained".formatted(node.spec.name()));
+            return Decision.nothing("node %s is not drained".formatted(node.spec.name()));
         }
-        return Decider.done(List.of(new Event.NodeUndrained(node.id, c.by())), node.id);
+        return Decision.done(List.of(new Event.NodeUndrained(node.id, c.by())), node.id);
     }
 
     static Decision remove(ClusterState state, Command.RemoveNode c) {
         Node node = state.node(c.nodeId());
         if (node == null) {
-            return Decider.refused(new Rejection.UnknownNode("number " + c.nodeId()));
+            return Decision.refused(new Rejection.UnknownNode("number " + c.nodeId()));
         }
         if (!node.holders().isEmpty()) {
             return busy(
@@ -214,13 +214,13 @@ final class NodeDecisions {
         if (node.state != NodeState.LOST && !node.drained) {
             return busy(node, "only a drained or lost node can be removed; drain it first");
         }
-        return Decider.done(List.of(new Event.NodeRemoved(node.id, c.by())), node.id);
+        return Decision.done(List.of(new Event.NodeRemoved(node.id, c.by())), node.id);
     }
 
     static Decision fault(ClusterState state, Command.ReportFault c) {
         Node node = state.node(c.nodeId());
         if (node == null) {
-            return Decider.refused(new Rejection.UnknownNode("number " + c.nodeId()));
+            return Decision.refused(new Rejection.UnknownNode("number " + c.nodeId()));
         }
         FaultReport report = c.fault();
         if (report.gpu() >= node.spec.gpus().size()) {
@@ -239,7 +239,7 @@ final class NodeDecisions {
         if (deadGpu) {
             stopWorkersOn(state, c.at(), node, 1L << report.gpu(), report.message(), events);
         }
-        return Decider.done(events, repeated.map(FaultImage::id).orElse(state.nextFaultId));
+        return Decision.done(events, repeated.map(FaultImage::id).orElse(state.nextFaultId));
     }
 
     /// Agents repeat a fault until it is acknowledged; a repetition opens no second one.
@@ -295,7 +295,7 @@ final class NodeDecisions {
                 SpareDecisions.strike(worker, struck, events);
             } else if (seen.add(worker.job.id)) {
                 String text = "a GPU of node %s failed: %s".formatted(node.spec.name(), message);
-                events.addAll(Decider.endAttempt(worker.job, worker.attempt, Cause.GPU, text));
+                events.addAll(JobEnds.endAttempt(worker.job, worker.attempt, Cause.GPU, text));
                 var exit = new WorkerExit(0, Cause.GPU, text);
                 FailureDecisions.after(state, at, worker.job, exit, text, node.id, events);
             }
@@ -305,12 +305,12 @@ final class NodeDecisions {
     static Decision clearFault(ClusterState state, Command.ClearFault c) {
         FaultImage fault = state.faults.get(c.faultId());
         if (fault == null || fault.closedAt() != 0) {
-            return Decider.refused(new Rejection.UnknownFault(c.faultId()));
+            return Decision.refused(new Rejection.UnknownFault(c.faultId()));
         }
-        return Decider.done(List.of(new Event.FaultClosed(c.faultId(), c.by())), c.faultId());
+        return Decision.done(List.of(new Event.FaultClosed(c.faultId(), c.by())), c.faultId());
     }
 
     private static Decision busy(Node node, String wanted) {
-        return Decider.refused(new Rejection.NodeBusy(node.spec.name(), wanted));
+        return Decision.refused(new Rejection.NodeBusy(node.spec.name(), wanted));
     }
 }

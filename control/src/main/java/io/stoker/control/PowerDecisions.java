@@ -15,19 +15,19 @@ final class PowerDecisions {
         PowerBudget budget = c.budget();
         Optional<Long> drawn = state.free.drawnMilliwatts(budget.level(), budget.domain());
         if (drawn.isEmpty()) {
-            return Decider.refused(new Rejection.UnknownDomain(budget.level(), budget.domain()));
+            return Decision.refused(new Rejection.UnknownDomain(budget.level(), budget.domain()));
         }
         long watts = Math.ceilDiv(drawn.get(), 1_000);
         return watts > budget.watts()
-                ? Decider.refused(
+                ? Decision.refused(
                         new Rejection.PowerBudgetBelowUse(
                                 budget.level(), budget.domain(), budget.watts(), watts))
-                : Decider.done(new Event.PowerBudgetChanged(budget, c.by()));
+                : Decision.done(new Event.PowerBudgetChanged(budget, c.by()));
     }
 
     static Decision delete(ClusterState state, Command.DeletePowerBudget c) {
         return state.powerBudgets.containsKey(new PowerDomain(c.level(), c.domain()))
-                ? Decider.done(new Event.PowerBudgetDeleted(c.level(), c.domain(), c.by()))
-                : Decider.refused(new Rejection.NoPowerBudget(c.level(), c.domain()));
+                ? Decision.done(new Event.PowerBudgetDeleted(c.level(), c.domain(), c.by()))
+                : Decision.refused(new Rejection.NoPowerBudget(c.level(), c.domain()));
     }
 }

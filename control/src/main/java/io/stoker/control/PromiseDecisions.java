@@ -40,7 +40,7 @@ final class PromiseDecisions {
     static Decision admit(ClusterState state, long at, long id, JobSpec spec, List<Event> events) {
         TimeRules time = spec.time();
         if (time.deadlineAt() == 0) {
-            return Decider.done(events, id);
+            return Decision.done(events, id);
         }
         long now = Math.max(at, state.lastAt);
         Optional<String> impossible = impossible(now, time);
@@ -49,7 +49,7 @@ final class PromiseDecisions {
                     state, id, new Rejection.DeadlineImpossible(id, impossible.get()), events);
         }
         if (!time.admission().wantsPromise()) {
-            return Decider.done(events, id);
+            return Decision.done(events, id);
         }
         boolean must = time.admission() == Admission.GUARANTEED;
         Optional<String> unsupported = unsupported(state, spec);
@@ -60,19 +60,19 @@ final class PromiseDecisions {
                             id,
                             new Rejection.DeadlineImpossible(id, unsupported.get()),
                             events)
-                    : Decider.done(events, id);
+                    : Decision.done(events, id);
         }
         PromiseSearch search = new PromiseSearch(state.scheduling, now, state.policy.elastic());
         PromisedPlaces slots = state.scheduling.promised();
         Optional<Promise> found = search.earliest(slots, id, spec, true).promise();
         if (found.isPresent()) {
             events.add(new Event.DeadlinePromised(id, found.get()));
-            return Decider.done(events, id);
+            return Decision.done(events, id);
         }
         List<Event> anew = planAnew(state, search, id, spec);
         if (!anew.isEmpty()) {
             events.addAll(anew);
-            return Decider.done(events, id);
+            return Decision.done(events, id);
         }
         return must
                 ? refuse(
@@ -80,12 +80,12 @@ final class PromiseDecisions {
                         id,
                         infeasible(id, spec, search.earliest(slots, id, spec, false)),
                         events)
-                : Decider.done(events, id);
+                : Decision.done(events, id);
     }
 
     private static Decision refuse(
             ClusterState state, long id, Rejection rejection, List<Event> events) {
-        Decider.finish(id, JobState.REJECTED, Cause.DEADLINE, 0, rejection.message(), events);
+        JobEnds.finish(id, JobState.REJECTED, Cause.DEADLINE, 0, rejection.message(), events);
         return new Decision(events, Optional.of(rejection), id, false);
     }
 
@@ -267,7 +267,7 @@ final class PromiseDecisions {
             }
         }
         return events.isEmpty()
-                ? Decider.nothing("every promise holds as it is")
-                : Decider.done(events, 0);
+                ? Decision.nothing("every promise holds as it is")
+                : Decision.done(events, 0);
     }
 }

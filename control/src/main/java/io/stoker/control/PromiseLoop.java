@@ -3,6 +3,7 @@ package io.stoker.control;
 import io.stoker.model.Command;
 import io.stoker.model.Event;
 import io.stoker.scheduler.reservation.PromisedPlaces;
+import java.util.List;
 
 /// Has promises looked at again when capacity came or went, and when a place that was kept was not
 /// taken in time.
@@ -22,28 +23,30 @@ final class PromiseLoop implements Loop {
     }
 
     @Override
-    public boolean observe(long at, Event event, ClusterState state, Actions actions) {
-        switch (event) {
-            case Event.NodeLost _,
-                    Event.NodeDrained _,
-                    Event.NodeRemoved _,
-                    Event.NodeJoined _,
-                    Event.NodeReturned _,
-                    Event.NodeUndrained _,
-                    Event.FaultOpened _,
-                    Event.FaultClosed _,
-                    Event.JobRequeued _ -> {
-                if (!state.scheduling.promised().isEmpty()) {
-                    dirty = true;
-                    actions.wakeAt(at);
-                }
-            }
-            case Event.DeadlinePromised _, Event.DeadlineAtRisk _ -> askForNext(state, actions);
-            default -> {
-                return false;
-            }
+    public void subscribe(Subscriptions on) {
+        for (var type :
+                List.of(
+                        Event.NodeLost.class,
+                        Event.NodeDrained.class,
+                        Event.NodeRemoved.class,
+                        Event.NodeJoined.class,
+                        Event.NodeReturned.class,
+                        Event.NodeUndrained.class,
+                        Event.FaultOpened.class,
+                        Event.FaultClosed.class,
+                        Event.JobRequeued.class)) {
+            on.event(
+                    type,
+                    (at, _, state, actions) -> {
+                        if (!state.scheduling.promised().isEmpty()) {
+                            dirty = true;
+                            actions.wakeAt(at);
+                        }
+                    });
         }
-        return true;
+        for (var type : List.of(Event.DeadlinePromised.class, Event.DeadlineAtRisk.class)) {
+            on.event(type, (_, _, state, actions) -> askForNext(state, actions));
+        }
     }
 
     @Override

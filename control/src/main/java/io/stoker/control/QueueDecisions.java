@@ -18,21 +18,21 @@ final class QueueDecisions {
     static Decision put(ClusterState state, Command.PutQueue c) {
         String order = c.queue().order();
         if (!order.isEmpty() && !Policies.ownOrderNames().contains(order)) {
-            return Decider.refused(
+            return Decision.refused(
                     Decider.unknownPolicy("queue.order", order, Policies.ownOrderNames()));
         }
         String place = c.queue().place();
         if (!place.isEmpty() && !Policies.placementNames().contains(place)) {
-            return Decider.refused(
+            return Decision.refused(
                     Decider.unknownPolicy("queue.place", place, Policies.placementNames()));
         }
         Optional<QueueSpec> before = Optional.ofNullable(state.queues.get(c.queue().name()));
-        return Decider.done(new Event.QueueChanged(c.queue(), before, c.by()));
+        return Decision.done(new Event.QueueChanged(c.queue(), before, c.by()));
     }
 
     static Decision delete(ClusterState state, Command.DeleteQueue c) {
         if (!state.queues.containsKey(c.name())) {
-            return Decider.refused(new Rejection.UnknownQueue(c.name()));
+            return Decision.refused(new Rejection.UnknownQueue(c.name()));
         }
         if (c.name().equals(JobSpec.DEFAULT_QUEUE)) {
             return inUse(c.name(), "jobs that name no queue go there");
@@ -53,7 +53,7 @@ final class QueueDecisions {
                                 .formatted(schedule.spec().name()));
             }
         }
-        return Decider.done(new Event.QueueDeleted(c.name(), c.by()));
+        return Decision.done(new Event.QueueDeleted(c.name(), c.by()));
     }
 
     private static boolean uses(Job job, String queue) {
@@ -61,6 +61,6 @@ final class QueueDecisions {
     }
 
     private static Decision inUse(String queue, String why) {
-        return Decider.refused(new Rejection.QueueInUse(queue, why));
+        return Decision.refused(new Rejection.QueueInUse(queue, why));
     }
 }

@@ -1,5 +1,6 @@
 package io.stoker.control;
 
+import io.stoker.model.Event;
 import io.stoker.model.PendingReason;
 import io.stoker.model.PowerBudget;
 import io.stoker.model.QueueSpec;
@@ -89,8 +90,7 @@ record Relief(String change, Runnable make, Runnable undo) {
     }
 
     private static void define(ClusterState fork, QueueSpec queue) {
-        fork.queues.put(queue.name(), queue);
-        fork.scheduling.define(queue);
+        Evolver.evolve(fork, fork.lastAt, new Event.QueueChanged(queue, Optional.empty(), ""));
     }
 
     private static Relief power(ClusterState fork, PendingReason.PowerBudget no) {

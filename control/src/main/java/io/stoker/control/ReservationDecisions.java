@@ -39,12 +39,12 @@ final class ReservationDecisions {
         }
         for (String queue : spec.queues()) {
             if (!state.queues.containsKey(queue)) {
-                return Decider.refused(new Rejection.UnknownQueue(queue));
+                return Decision.refused(new Rejection.UnknownQueue(queue));
             }
         }
         for (String node : spec.place().nodes()) {
             if (!state.nodesByName.containsKey(node)) {
-                return Decider.refused(new Rejection.UnknownNode(node));
+                return Decision.refused(new Rejection.UnknownNode(node));
             }
         }
         List<Integer> nodes = nodesFor(state, spec, c.firstAt());
@@ -53,7 +53,7 @@ final class ReservationDecisions {
             return refused(spec, wrong.get());
         }
         boolean open = c.firstAt() <= c.at();
-        return Decider.done(
+        return Decision.done(
                 new Event.ReservationChanged(
                         new ReservationImage(spec, c.firstAt(), open, nodes), c.by()));
     }
@@ -85,22 +85,22 @@ final class ReservationDecisions {
     }
 
     private static Decision refused(ReservationSpec spec, String why) {
-        return Decider.refused(new Rejection.ReservationRefused(spec.name(), why));
+        return Decision.refused(new Rejection.ReservationRefused(spec.name(), why));
     }
 
     static Decision delete(ClusterState state, Command.DeleteReservation c) {
         return state.reservations.containsKey(c.name())
-                ? Decider.done(new Event.ReservationEnded(c.name(), c.by()))
-                : Decider.refused(new Rejection.UnknownReservation(c.name()));
+                ? Decision.done(new Event.ReservationEnded(c.name(), c.by()))
+                : Decision.refused(new Rejection.UnknownReservation(c.name()));
     }
 
     static Decision turn(ClusterState state, Command.TurnReservation c) {
         ReservationImage now = state.reservations.get(c.name());
         if (now == null || now.startAt() != c.startAt() || c.at() < now.startAt()) {
-            return Decider.nothing("reservation %s has moved on".formatted(c.name()));
+            return Decision.nothing("reservation %s has moved on".formatted(c.name()));
         }
         if (c.at() >= now.endAt()) {
-            return Decider.done(
+            return Decision.done(
                     c.nextAt() > now.startAt()
                             ? new Event.ReservationChanged(
                                     new ReservationImage(
@@ -112,7 +112,7 @@ final class ReservationDecisions {
                             : new Event.ReservationEnded(c.name(), ""));
         }
         if (now.open()) {
-            return Decider.nothing("reservation %s is open already".formatted(c.name()));
+            return Decision.nothing("reservation %s is open already".formatted(c.name()));
         }
         // Nodes that joined the domain meanwhile belong to it; GPUs keep the nodes that jobs have
         // been kept off.
@@ -120,7 +120,7 @@ final class ReservationDecisions {
                 now.spec().place().gpus() > 0
                         ? now.nodes()
                         : nodesFor(state, now.spec(), now.startAt());
-        return Decider.done(
+        return Decision.done(
                 new Event.ReservationChanged(
                         new ReservationImage(now.spec(), now.startAt(), true, nodes), ""));
     }

@@ -19,18 +19,14 @@ final class ReservationLoop implements Loop {
     }
 
     @Override
-    public boolean observe(long at, Event event, ClusterState state, Actions actions) {
-        switch (event) {
-            case Event.ReservationChanged e -> {
-                proposed.remove(e.reservation().spec().name());
-                askForNext(state, actions);
-            }
-            case Event.ReservationEnded e -> proposed.remove(e.name());
-            default -> {
-                return false;
-            }
-        }
-        return true;
+    public void subscribe(Subscriptions on) {
+        on.event(
+                Event.ReservationChanged.class,
+                (_, e, state, actions) -> {
+                    proposed.remove(e.reservation().spec().name());
+                    askForNext(state, actions);
+                });
+        on.event(Event.ReservationEnded.class, (_, e, _, _) -> proposed.remove(e.name()));
     }
 
     @Override

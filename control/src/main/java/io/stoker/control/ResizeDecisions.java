@@ -85,7 +85,7 @@ final class ResizeDecisions {
         } finally {
             state.free.rollback(mark);
         }
-        return Decider.done(
+        return Decision.done(
                 List.of(new Event.GangGrown(job.id, attempt.epoch, resize.joining())), job.id);
     }
 
@@ -107,7 +107,7 @@ final class ResizeDecisions {
 
     private static Decision shrink(Job job, Attempt attempt, Resize resize) {
         return resize.leaving().equals(highest(attempt, resize.leaving().size()))
-                ? Decider.done(
+                ? Decision.done(
                         List.of(new Event.GangShrunk(job.id, attempt.epoch, resize.leaving())),
                         job.id)
                 : stale(resize, "others than its highest ranks were to leave");
@@ -125,6 +125,6 @@ final class ResizeDecisions {
     }
 
     private static Decision stale(Resize resize, String why) {
-        return Decider.refused(new Rejection.PlacementStale(resize.jobId(), why));
+        return Decision.refused(new Rejection.PlacementStale(resize.jobId(), why));
     }
 }

@@ -23,7 +23,7 @@ final class ScaleDecisions {
     static Decision scale(ClusterState state, Command.ScaleJob c) {
         Job job = ArrayDecisions.find(state, c.jobId());
         if (job == null) {
-            return Decider.refused(new Rejection.UnknownJob(c.jobId()));
+            return Decision.refused(new Rejection.UnknownJob(c.jobId()));
         }
         if (job.state.terminal()) {
             return wrongState(job, "it has ended");
@@ -33,7 +33,7 @@ final class ScaleDecisions {
         }
         ElasticRules rules = job.spec.elastic();
         if (!rules.active()) {
-            return Decider.refused(
+            return Decision.refused(
                     new Rejection.SizeRefused(
                             job.id,
                             c.workers(),
@@ -41,7 +41,7 @@ final class ScaleDecisions {
         }
         if (c.workers() != 0
                 && !job.spec.withElastic(rules.withWanted(0)).allowsSize(c.workers())) {
-            return Decider.refused(
+            return Decision.refused(
                     new Rejection.SizeRefused(
                             job.id, c.workers(), "expected " + rules.sizes() + " as elastic says"));
         }
@@ -49,7 +49,7 @@ final class ScaleDecisions {
             return wrongState(job, "a place is being made for it; scale it once it runs");
         }
         if (c.workers() == rules.wantedWorkers()) {
-            return Decider.nothing(
+            return Decision.nothing(
                     c.workers() == 0
                             ? "nobody chose a size for job %d".formatted(job.id)
                             : "job %d is to have %d workers already"
@@ -73,10 +73,10 @@ final class ScaleDecisions {
             List<Integer> leaving = ResizeDecisions.highest(attempt, surplus);
             events.add(new Event.GangShrunk(job.id, attempt.epoch, leaving));
         }
-        return Decider.done(events, job.id);
+        return Decision.done(events, job.id);
     }
 
     private static Decision wrongState(Job job, String wanted) {
-        return Decider.refused(new Rejection.WrongState(job.id, job.state, wanted));
+        return Decision.refused(new Rejection.WrongState(job.id, job.state, wanted));
     }
 }

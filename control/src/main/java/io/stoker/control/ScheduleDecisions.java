@@ -23,42 +23,42 @@ final class ScheduleDecisions {
         }
         String queue = c.schedule().job().queue();
         if (!state.queues.containsKey(queue)) {
-            return Decider.refused(new Rejection.UnknownQueue(queue));
+            return Decision.refused(new Rejection.UnknownQueue(queue));
         }
         boolean replaces = state.schedules.containsKey(c.schedule().name());
         if (!replaces && state.schedules.size() >= Limits.MOST_SCHEDULES) {
-            return Decider.refused(new Rejection.TooManySchedules(Limits.MOST_SCHEDULES));
+            return Decision.refused(new Rejection.TooManySchedules(Limits.MOST_SCHEDULES));
         }
         var events = new ArrayList<Event>(2);
         events.add(new Event.ScheduleChanged(c.schedule(), c.nextAt(), c.by()));
         Keys.remember(state, c.at(), c.idempotencyKey(), 0, events);
-        return Decider.done(events, replaces ? 1 : 0);
+        return Decision.done(events, replaces ? 1 : 0);
     }
 
     static Decision delete(ClusterState state, Command.DeleteSchedule c) {
         return state.schedules.containsKey(c.name())
-                ? Decider.done(new Event.ScheduleDeleted(c.name(), c.by()))
-                : Decider.refused(new Rejection.UnknownSchedule(c.name()));
+                ? Decision.done(new Event.ScheduleDeleted(c.name(), c.by()))
+                : Decision.refused(new Rejection.UnknownSchedule(c.name()));
     }
 
     static Decision run(ClusterState state, Command.RunSchedule c) {
         ScheduleImage schedule = state.schedules.get(c.name());
         if (schedule == null) {
-            return Decider.refused(new Rejection.UnknownSchedule(c.name()));
+            return Decision.refused(new Rejection.UnknownSchedule(c.name()));
         }
         if (schedule.spec().paused()) {
-            return Decider.nothing("schedule %s is paused".formatted(c.name()));
+            return Decision.nothing("schedule %s is paused".formatted(c.name()));
         }
         boolean waited = schedule.waitingDueAt() != 0 && c.dueAt() == schedule.waitingDueAt();
         if (!waited && c.dueAt() != schedule.nextAt()) {
-            return Decider.nothing(
+            return Decision.nothing(
                     "schedule %s: time %d was taken care of before".formatted(c.name(), c.dueAt()));
         }
         long nextAt = waited ? schedule.nextAt() : c.nextAt();
         if (!lastRunEnded(state, schedule)) {
             boolean waits = schedule.spec().overlap() == ScheduleSpec.Overlap.QUEUE;
             return waited
-                    ? Decider.nothing("the last run of %s goes on".formatted(c.name()))
+                    ? Decision.nothing("the last run of %s goes on".formatted(c.name()))
                     : skipped(c, nextAt, waits, "the last run has not ended");
         }
         return submit(state, c, schedule, nextAt);
@@ -78,7 +78,7 @@ final class ScheduleDecisions {
     }
 
     private static Decision skipped(Command.RunSchedule c, long nextAt, boolean waits, String why) {
-        return Decider.done(new Event.ScheduleSkipped(c.name(), c.dueAt(), nextAt, waits, why));
+        return Decision.done(new Event.ScheduleSkipped(c.name(), c.dueAt(), nextAt, waits, why));
     }
 
     /// {@return whether nothing of the last run is left to wait for}

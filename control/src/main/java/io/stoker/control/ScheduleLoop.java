@@ -25,25 +25,20 @@ final class ScheduleLoop implements Loop {
     }
 
     @Override
-    public boolean observe(long at, Event event, ClusterState state, Actions actions) {
-        switch (event) {
-            case Event.ScheduleChanged e -> moved(e.schedule().name(), state, actions);
-            case Event.ScheduleDeleted e -> moved(e.name(), state, actions);
-            case Event.ScheduleRan e -> moved(e.name(), state, actions);
-            case Event.ScheduleSkipped e -> moved(e.name(), state, actions);
-            case Event.JobFinished e -> {
-                Job job = state.schedules.isEmpty() ? null : state.jobs.get(e.jobId());
-                String name = job == null ? null : job.spec.labels().get(ScheduleSpec.LABEL);
-                ScheduleImage schedule = name == null ? null : state.schedules.get(name);
-                if (schedule != null) {
-                    runWaiting(at, schedule, state, actions);
-                }
-            }
-            default -> {
-                return false;
-            }
-        }
-        return true;
+    public void subscribe(Subscriptions on) {
+        on.event(
+                Event.ScheduleEvent.class,
+                (_, e, state, actions) -> moved(e.name(), state, actions));
+        on.event(
+                Event.JobFinished.class,
+                (at, e, state, actions) -> {
+                    Job job = state.schedules.isEmpty() ? null : state.jobs.get(e.jobId());
+                    String name = job == null ? null : job.spec.labels().get(ScheduleSpec.LABEL);
+                    ScheduleImage schedule = name == null ? null : state.schedules.get(name);
+                    if (schedule != null) {
+                        runWaiting(at, schedule, state, actions);
+                    }
+                });
     }
 
     private void moved(String name, ClusterState state, Actions actions) {

@@ -21,7 +21,7 @@ final class SchedulingLoop implements Loop {
     /// Pause before a gang that was refused at commit is planned again.
     private static final long REPLAN_MILLIS = 50;
 
-    private final BrainConfig config;
+    private final Timings config;
     private boolean dirty;
     private int plansInFlight;
     private long pausedUntil;
@@ -48,7 +48,7 @@ final class SchedulingLoop implements Loop {
     /// When the next elastic gang that pauses may be resized again.
     private long pauseOverAt = Long.MAX_VALUE;
 
-    SchedulingLoop(BrainConfig config) {
+    SchedulingLoop(Timings config) {
         this.config = config;
     }
 
@@ -63,7 +63,11 @@ final class SchedulingLoop implements Loop {
     }
 
     @Override
-    public boolean observe(long at, Event event, ClusterState state, Actions actions) {
+    public void subscribe(Subscriptions on) {
+        on.event(Event.class, this::observe);
+    }
+
+    private void observe(long at, Event event, ClusterState state, Actions actions) {
         if (!dirty
                 && (waits(state) || leftWaiting || mayGrow(state))
                 && (callsForACycle(event) || startsElastic(event, state))) {
@@ -73,7 +77,6 @@ final class SchedulingLoop implements Loop {
             stirred = true;
             askForTick(at, state, actions);
         }
-        return true;
     }
 
     /// {@return whether gangs may grow although nobody waits}

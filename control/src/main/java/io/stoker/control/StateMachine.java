@@ -41,18 +41,17 @@ public final class StateMachine {
                 state.appliedIndex + 1);
         // Leaders' clocks may differ; time in the state never runs backwards.
         long at = Math.max(command.at(), state.lastAt);
-        state.lastAt = at;
-        state.scheduling.clock(at);
+        Evolver.begin(state, at);
         Decision decision =
                 command instanceof Command.CommitPlan plan ? place(at, plan) : decide(at, command);
-        state.appliedIndex = index;
+        Evolver.applied(state, index);
         return decision;
     }
 
     private Decision decide(long at, Command command) {
         Decision decision = Decider.decide(state, command);
         evolve(at, decision.events());
-        boolean surplus = state.finished.size() > Limits.FINISHED_JOBS_KEPT;
+        boolean surplus = state.finishedCount() > Limits.FINISHED_JOBS_KEPT;
         boolean follows = othersMayFollow();
         if (!surplus && !follows) {
             return decision;
@@ -65,7 +64,7 @@ public final class StateMachine {
             add(at, ArrayDecisions.free(state, at, all), all);
             add(at, ClaimDecisions.follow(state, all), all);
         }
-        add(at, Decider.surplus(state), all);
+        add(at, JobEnds.surplus(state), all);
         if (all.size() == decision.events().size()) {
             return decision;
         }

@@ -5,11 +5,8 @@ import io.stoker.model.AttemptImage;
 import io.stoker.model.GeneratorSpec;
 import io.stoker.model.JobImage;
 import io.stoker.model.NodeImage;
-import io.stoker.model.NodeLease;
 import io.stoker.model.NodeState;
-import io.stoker.model.PowerBudget;
 import io.stoker.model.QueueSpec;
-import io.stoker.model.ReservationImage;
 import io.stoker.model.StateImage;
 import io.stoker.model.WorkerImage;
 import io.stoker.model.WorkerState;
@@ -67,19 +64,10 @@ public final class StateRestorer {
         }
         image.faults().forEach(state::note);
         image.keys().forEach(key -> state.keys.put(key.key().key(), key));
-        for (PowerBudget budget : image.powerBudgets()) {
-            state.powerBudgets.put(new PowerDomain(budget.level(), budget.domain()), budget);
-            state.free.budget(budget);
-        }
         image.access().tokens().forEach(token -> state.tokens.put(token.id(), token));
         state.signingKey = image.access().signingKey();
         state.featureLevel = image.featureLevel();
-        image.resources(NodeLease.class).forEach(lease -> state.leases.put(lease.nodeId(), lease));
-        image.schedules().forEach(one -> state.schedules.put(one.spec().name(), one));
-        for (ReservationImage reservation : image.reservations()) {
-            state.reservations.put(reservation.spec().name(), reservation);
-            state.scheduling.reserve(reservation);
-        }
+        state.tables.forEach(table -> table.restore(state, image));
         state.placementsChanged();
         image.nodes().forEach(node -> addNode(state, node));
         state.pending.learnFrom(ServiceHistory.of(image.jobs()));

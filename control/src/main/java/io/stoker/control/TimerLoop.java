@@ -79,49 +79,60 @@ final class TimerLoop implements Loop {
     }
 
     @Override
-    public boolean observe(long at, Event event, ClusterState state, Actions actions) {
-        int before = timers.size();
-        switch (event) {
-            case Event.JobSubmitted e -> {
-                if (e.pausedUntil() != 0) {
-                    timers.add(new Timer(e.pausedUntil(), Timer.Kind.PAUSE, e.jobId(), 0));
-                }
-                if (e.spec().time().deadlineAt() != 0) {
-                    timers.add(
-                            new Timer(
-                                    e.spec().time().deadlineAt(),
-                                    Timer.Kind.DEADLINE,
-                                    e.jobId(),
-                                    0));
-                }
+    public void subscribe(Subscriptions on) {
+        on.event(
+                Event.JobSubmitted.class,
+                rearming((_, e, _, _) -> {
+                    if (e.pausedUntil() != 0) {
+                        timers.add(new Timer(e.pausedUntil(), Timer.Kind.PAUSE, e.jobId(), 0));
+                    }
+                    if (e.spec().time().deadlineAt() != 0) {
+                        timers.add(
+                                new Timer(
+                                        e.spec().time().deadlineAt(),
+                                        Timer.Kind.DEADLINE,
+                                        e.jobId(),
+                                        0));
+                    }
+                }));
+        on.event(
+                Event.TaskDiverged.class,
+                rearming((_, e, state, _) -> {
+                    Job task = state.jobs.get(e.jobId());
+                    if (task != null && task.pausedUntil != 0) {
+                        timers.add(new Timer(task.pausedUntil, Timer.Kind.PAUSE, e.jobId(), 0));
+                    }
+                }));
+        on.event(
+                Event.JobRequeued.class,
+                rearming((_, e, _, _) -> {
+                    if (e.pausedUntil() != 0) {
+                        timers.add(new Timer(e.pausedUntil(), Timer.Kind.PAUSE, e.jobId(), 0));
+                    }
+                }));
+        on.event(
+                Event.DependenciesChanged.class,
+                rearming((_, e, _, _) -> addDelays(e.jobId(), e.dependencies())));
+        on.event(
+                Event.JobStarted.class,
+                rearming((_, e, state, _) -> {
+                    Job job = state.jobs.get(e.jobId());
+                    Attempt live = job == null ? null : job.liveAttempt();
+                    if (job != null && live != null) {
+                        addLimit(job, live);
+                    }
+                }));
+    }
+
+    /// Asks for a wake-up when the handler has added a time.
+    private <E extends Event> Subscriptions.Handler<E> rearming(Subscriptions.Handler<E> handler) {
+        return (at, event, state, actions) -> {
+            int before = timers.size();
+            handler.handle(at, event, state, actions);
+            if (timers.size() > before) {
+                askForNext(actions);
             }
-            case Event.TaskDiverged e -> {
-                Job task = state.jobs.get(e.jobId());
-                if (task != null && task.pausedUntil != 0) {
-                    timers.add(new Timer(task.pausedUntil, Timer.Kind.PAUSE, e.jobId(), 0));
-                }
-            }
-            case Event.JobRequeued e -> {
-                if (e.pausedUntil() != 0) {
-                    timers.add(new Timer(e.pausedUntil(), Timer.Kind.PAUSE, e.jobId(), 0));
-                }
-            }
-            case Event.DependenciesChanged e -> addDelays(e.jobId(), e.dependencies());
-            case Event.JobStarted e -> {
-                Job job = state.jobs.get(e.jobId());
-                Attempt live = job == null ? null : job.liveAttempt();
-                if (job != null && live != null) {
-                    addLimit(job, live);
-                }
-            }
-            default -> {
-                return false;
-            }
-        }
-        if (timers.size() > before) {
-            askForNext(actions);
-        }
-        return true;
+        };
     }
 
     @Override

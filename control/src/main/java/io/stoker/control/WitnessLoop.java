@@ -43,22 +43,26 @@ final class WitnessLoop implements Loop {
     }
 
     @Override
-    public boolean observe(long at, Event event, ClusterState state, Actions actions) {
-        switch (event) {
-            case Event.NodeLeaseChanged e -> {
-                review(at, state, actions);
-                assign(e.lease().nodeId(), false, state, actions);
-            }
-            case Event.NodeLost e -> gone(at, e.nodeId(), state, actions);
-            case Event.NodeRemoved e -> gone(at, e.nodeId(), state, actions);
-            // Its new agent says again whether it is ready.
-            case Event.NodeReturned e -> gone(at, e.nodeId(), state, actions);
-            case Event.FeatureLevelRaised _ -> review(at, state, actions);
-            default -> {
-                return false;
-            }
-        }
-        return true;
+    public void subscribe(Subscriptions on) {
+        on.event(
+                Event.NodeLeaseChanged.class,
+                (at, e, state, actions) -> {
+                    review(at, state, actions);
+                    assign(e.lease().nodeId(), false, state, actions);
+                });
+        on.event(
+                Event.NodeLost.class,
+                (at, e, state, actions) -> gone(at, e.nodeId(), state, actions));
+        on.event(
+                Event.NodeRemoved.class,
+                (at, e, state, actions) -> gone(at, e.nodeId(), state, actions));
+        // Its new agent says again whether it is ready.
+        on.event(
+                Event.NodeReturned.class,
+                (at, e, state, actions) -> gone(at, e.nodeId(), state, actions));
+        on.event(
+                Event.FeatureLevelRaised.class,
+                (at, _, state, actions) -> review(at, state, actions));
     }
 
     private void gone(long at, int nodeId, ClusterState state, Actions actions) {

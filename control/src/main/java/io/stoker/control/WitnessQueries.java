@@ -60,7 +60,7 @@ final class WitnessQueries {
         }
     }
 
-    void answered(long now, Input.WitnessAnswered answer, ClusterState state, Actions actions) {
+    void answered(long now, WitnessAnswer answer, ClusterState state, Actions actions) {
         Inquiry inquiry = inquiries.get(answer.subject());
         NodeLease lease = state.leases.get(answer.subject());
         Node node = state.node(answer.subject());

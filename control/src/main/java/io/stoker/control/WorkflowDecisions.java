@@ -38,13 +38,13 @@ final class WorkflowDecisions {
                 refusal = refusal.or(() -> mismatch(job, steps.get(need.step()).job(), need));
             }
             if (refusal.isPresent()) {
-                return Decider.refused(new Rejection.WorkflowRefused(job.name(), refusal.get()));
+                return Decision.refused(new Rejection.WorkflowRefused(job.name(), refusal.get()));
             }
             events.add(
                     JobDecisions.submitted(numbers.get(i), waiting(steps.get(i), numbers), c.at()));
         }
         Keys.remember(state, c.at(), c.idempotencyKey(), numbers.getFirst(), events);
-        return Decider.done(events, numbers.getFirst());
+        return Decision.done(events, numbers.getFirst());
     }
 
     private static JobSpec waiting(Workflow.Step step, List<Long> numbers) {

@@ -23,6 +23,9 @@ public record NodeLease(
         String stoppedIn)
         implements Resource {
 
+    /// The kind of its [Subject].
+    public static final String KIND = "lease";
+
     /// Maximum number of witnesses of one node.
     public static final int MAX_WITNESSES = 7;
 
@@ -51,6 +54,6 @@ public record NodeLease(
 
     @Override
     public Subject subject() {
-        return Subject.of("lease", nodeId);
+        return Subject.of(KIND, nodeId);
     }
 }

@@ -199,7 +199,7 @@ public final class ViewStore implements Views {
                 touchedQueues.add(e.name());
             }
             case Event.PowerBudgetChanged _, Event.PowerBudgetDeleted _ ->
-                    powerBudgets = state.powerBudgets();
+                    powerBudgets = List.copyOf(state.powerBudgets().values());
             case Event.ScheduleChanged e -> showSchedule(state, e.schedule().name());
             case Event.ScheduleDeleted e -> showSchedule(state, e.name());
             case Event.ScheduleRan e -> showSchedule(state, e.name());
