@@ -1,8 +1,8 @@
 package io.stoker.bench;
 
-import io.stoker.control.Calibration;
-import io.stoker.control.Forecast;
-import io.stoker.control.StartEstimate;
+import io.stoker.control.forecast.Calibration;
+import io.stoker.control.forecast.Forecast;
+import io.stoker.control.forecast.StartEstimate;
 import io.stoker.model.Event;
 import io.stoker.scheduler.CycleReport;
 import io.stoker.simulator.edge.experiment.Experiment;

@@ -2,10 +2,10 @@ package io.stoker.bench;
 
 import io.stoker.control.Brain;
 import io.stoker.control.BrainConfig;
-import io.stoker.control.ClusterState;
 import io.stoker.control.Effect;
 import io.stoker.control.Input;
 import io.stoker.control.Outcome;
+import io.stoker.control.state.ClusterState;
 import io.stoker.model.Command;
 import io.stoker.model.Event;
 import io.stoker.model.JobSpec;

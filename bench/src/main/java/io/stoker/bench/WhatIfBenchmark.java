@@ -1,7 +1,7 @@
 package io.stoker.bench;
 
-import io.stoker.control.ClusterState;
-import io.stoker.control.StateMachine;
+import io.stoker.control.decide.StateMachine;
+import io.stoker.control.state.ClusterState;
 import io.stoker.model.Command;
 import io.stoker.model.Draws;
 import io.stoker.model.JobSpec;

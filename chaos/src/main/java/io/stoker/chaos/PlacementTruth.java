@@ -3,7 +3,7 @@ package io.stoker.chaos;
 import static io.stoker.chaos.Violation.require;
 
 import io.stoker.agent.core.WorkerKey;
-import io.stoker.control.ClusterState;
+import io.stoker.control.state.ClusterState;
 import io.stoker.model.Allocation;
 import io.stoker.model.Event;
 import io.stoker.model.Eviction;

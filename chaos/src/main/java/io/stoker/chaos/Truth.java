@@ -4,9 +4,9 @@ import static io.stoker.chaos.Violation.require;
 
 import io.stoker.agent.core.WorkerKey;
 import io.stoker.chaos.history.Watched;
-import io.stoker.control.ClusterState;
 import io.stoker.control.Effect;
-import io.stoker.control.Invariants;
+import io.stoker.control.check.Invariants;
+import io.stoker.control.state.ClusterState;
 import io.stoker.model.Allocation;
 import io.stoker.model.Event;
 import io.stoker.model.Order;

@@ -1,5 +1,22 @@
 package io.stoker.control;
 
+import io.stoker.control.decide.Decision;
+import io.stoker.control.decide.StateMachine;
+import io.stoker.control.loop.Actions;
+import io.stoker.control.loop.CheckpointLoop;
+import io.stoker.control.loop.DispatchLoop;
+import io.stoker.control.loop.GeneratorLoop;
+import io.stoker.control.loop.LeaseLoop;
+import io.stoker.control.loop.Loop;
+import io.stoker.control.loop.PromiseLoop;
+import io.stoker.control.loop.ReservationLoop;
+import io.stoker.control.loop.ScheduleLoop;
+import io.stoker.control.loop.SchedulingLoop;
+import io.stoker.control.loop.Subscriptions;
+import io.stoker.control.loop.TimerLoop;
+import io.stoker.control.loop.WitnessAnswer;
+import io.stoker.control.loop.WitnessLoop;
+import io.stoker.control.state.ClusterState;
 import io.stoker.model.Command;
 import io.stoker.model.Event;
 import io.stoker.model.Order;
@@ -94,7 +111,7 @@ public final class Brain {
                     leases.silent(now, s.nodeId(), s.heardAt(), state(), out);
                 }
             }
-            case Input.Observed o -> state().free.observe(o.nodeId(), o.condition());
+            case Input.Observed o -> state().free().observe(o.nodeId(), o.condition());
             case Input.Connected c -> {
                 if (leading) {
                     dispatch.connected(now, c.nodeId(), state(), out);

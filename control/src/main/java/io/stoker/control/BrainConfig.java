@@ -1,5 +1,7 @@
 package io.stoker.control;
 
+import io.stoker.control.loop.Timings;
+
 /// How the brain paces itself. Nothing here changes what a replay does.
 ///
 /// @param suspectAfterMillis silence after which a node gets no new work

@@ -2,6 +2,9 @@ package io.stoker.control;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.stoker.control.decide.ArrayDecisions;
+import io.stoker.control.state.ArrayEvolver;
+import io.stoker.control.state.Job;
 import io.stoker.model.ArrayRules;
 import io.stoker.model.ArrayTask;
 import io.stoker.model.Command;
@@ -189,9 +192,9 @@ class ArrayPropertyTest {
                         Job job = ArrayDecisions.find(t.state(), number);
                         Job array = ArrayEvolver.arrayOf(t.state(), number);
                         return job != null
-                                ? job.state
-                                : array != null && array.state.terminal()
-                                        ? array.state
+                                ? job.state()
+                                : array != null && array.state().terminal()
+                                        ? array.state()
                                         : JobState.REJECTED;
                     })
                     .toList();

@@ -2,6 +2,10 @@ package io.stoker.control;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.stoker.control.advice.Advisor;
+import io.stoker.control.decide.StateMachine;
+import io.stoker.control.state.ClusterState;
+import io.stoker.control.state.StateRestorer;
 import io.stoker.model.Command;
 import io.stoker.model.DependencyRules;
 import io.stoker.model.DependencyRules.Condition;

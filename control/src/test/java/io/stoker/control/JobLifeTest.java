@@ -4,6 +4,7 @@ import static io.stoker.model.JobState.PENDING;
 import static io.stoker.model.WorkerRequest.gpus;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.stoker.control.state.StateRestorer;
 import io.stoker.model.Cause;
 import io.stoker.model.Command;
 import io.stoker.model.JobSpec;

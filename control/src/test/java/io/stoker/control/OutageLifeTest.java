@@ -2,6 +2,10 @@ package io.stoker.control;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.stoker.control.loop.Strays;
+import io.stoker.control.loop.WitnessPool;
+import io.stoker.control.state.Node;
+import io.stoker.control.state.StateRestorer;
 import io.stoker.model.Cause;
 import io.stoker.model.Command;
 import io.stoker.model.FaultKind;
@@ -188,8 +192,8 @@ class OutageLifeTest {
 
         for (Node one : t.state().nodes()) {
             List<String> racks =
-                    pool.choose(one).stream().map(id -> t.state().node(id).spec.rack()).toList();
-            assertThat(racks).hasSize(NodeLease.MAX_WITNESSES).doesNotContain(one.spec.rack());
+                    pool.choose(one).stream().map(id -> t.state().node(id).spec().rack()).toList();
+            assertThat(racks).hasSize(NodeLease.MAX_WITNESSES).doesNotContain(one.spec().rack());
             assertThat(racks.stream().distinct().count()).isGreaterThanOrEqualTo(4);
         }
     }

@@ -2,6 +2,7 @@ package io.stoker.control;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.stoker.control.decide.StateMachine;
 import io.stoker.model.Command;
 import io.stoker.model.ElasticRules;
 import io.stoker.model.GangPlacement;
@@ -54,7 +55,7 @@ class QuotaAtCommitTest {
     }
 
     private Plan plan() {
-        return Planner.plan(t.state().scheduling, t.state().policy(), _ -> false, t.now, 100)
+        return Planner.plan(t.state().scheduling(), t.state().policy(), _ -> false, t.now, 100)
                 .plan();
     }
 

@@ -2,6 +2,11 @@ package io.stoker.control;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.stoker.control.check.Invariants;
+import io.stoker.control.decide.GangSizes;
+import io.stoker.control.decide.StateMachine;
+import io.stoker.control.state.ClusterState;
+import io.stoker.control.state.StateRestorer;
 import io.stoker.model.Cause;
 import io.stoker.model.Command;
 import io.stoker.model.DependencyRules;

@@ -2,6 +2,9 @@ package io.stoker.control;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.stoker.control.check.Invariants;
+import io.stoker.control.state.ClusterState;
+import io.stoker.control.state.StateRestorer;
 import io.stoker.model.Command;
 import io.stoker.model.JobImage;
 import io.stoker.model.JobSpec;

@@ -2,6 +2,8 @@ package io.stoker.control;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.stoker.control.check.Invariants;
+import io.stoker.control.state.ClusterState;
 import io.stoker.model.Command;
 import io.stoker.model.Event;
 import io.stoker.model.JobImage;
@@ -20,7 +22,7 @@ import java.util.Optional;
 /// A brain on a stage: an in-memory journal that commits at once, time that moves when told, orders
 /// that pile up for the test to look at. Every invariant is checked after each committed command,
 /// in long lives after some.
-final class Theatre {
+public final class Theatre {
 
     /// Commands after which everything is checked; in longer lives every 97th is enough.
     private static final int ALL_CHECKED = 2_000;
@@ -28,13 +30,13 @@ final class Theatre {
     final Brain brain;
     final List<Event> events = new ArrayList<>();
     final List<Order> orders = new ArrayList<>();
-    final List<Command> journal = new ArrayList<>();
+    public final List<Command> journal = new ArrayList<>();
     final List<Outcome> answers = new ArrayList<>();
     private final ArrayDeque<Effect.Propose> proposals = new ArrayDeque<>();
     private long wakeAt = Long.MAX_VALUE;
-    long now = 1_000_000;
+    public long now = 1_000_000;
 
-    Theatre() {
+    public Theatre() {
         this(new ClusterState(), 1_000_000);
     }
 
@@ -45,11 +47,11 @@ final class Theatre {
         step(new Input.Lead());
     }
 
-    ClusterState state() {
+    public ClusterState state() {
         return brain.state();
     }
 
-    void step(Input input) {
+    public void step(Input input) {
         brain.step(now, input, this::carryOut);
         settle();
     }
@@ -86,7 +88,7 @@ final class Theatre {
     }
 
     /// Moves time, waking the brain whenever it asked for it.
-    void pass(long millis) {
+    public void pass(long millis) {
         long end = now + millis;
         while (wakeAt <= end) {
             now = Math.max(now, wakeAt);
@@ -96,7 +98,7 @@ final class Theatre {
         now = end;
     }
 
-    Outcome ask(Command command) {
+    public Outcome ask(Command command) {
         answers.clear();
         step(new Input.Request(1, command));
         return answers.getFirst();
@@ -110,7 +112,7 @@ final class Theatre {
         return refusal(new Command.SubmitJob(now, spec, Optional.empty()));
     }
 
-    long submit(JobSpec spec) {
+    public long submit(JobSpec spec) {
         return done(new Command.SubmitJob(now, spec, Optional.empty()));
     }
 
@@ -128,7 +130,7 @@ final class Theatre {
                 .toList();
     }
 
-    int join(NodeSpec spec) {
+    public int join(NodeSpec spec) {
         return (int) done(new Command.RegisterNode(now, spec, "first", List.of()));
     }
 
@@ -136,32 +138,32 @@ final class Theatre {
         return ((Outcome.Done) ask(command)).subject();
     }
 
-    int joinReal(String name, int gpus, long leaseMillis) {
+    public int joinReal(String name, int gpus, long leaseMillis) {
         NodeSpec node = NodeSpec.simulated(name, gpus, "H100");
         return join(node.withRealm(Realm.REAL).withLease(leaseMillis));
     }
 
-    JobImage job(long id) {
+    public JobImage job(long id) {
         return state().jobImage(id).orElseThrow();
     }
 
-    JobState stateOf(long id) {
+    public JobState stateOf(long id) {
         return job(id).state();
     }
 
-    long epochOf(long id) {
+    public long epochOf(long id) {
         return job(id).attempts().getLast().epoch();
     }
 
     /// Reports every worker of the job's newest attempt as started.
-    void startAll(long id) {
+    public void startAll(long id) {
         int workers = job(id).attempts().getLast().workers().size();
         for (int rank = 0; rank < workers; rank++) {
             ask(new Command.ReportWorkerStarted(now, id, epochOf(id), rank));
         }
     }
 
-    Outcome exit(long id, int rank, WorkerExit exit) {
+    public Outcome exit(long id, int rank, WorkerExit exit) {
         return ask(new Command.ReportWorkerExited(now, id, epochOf(id), rank, exit));
     }
 

@@ -1,11 +1,11 @@
 package io.stoker.raft;
 
-import io.stoker.control.ClusterState;
-import io.stoker.control.Decision;
-import io.stoker.control.Invariant;
-import io.stoker.control.StateDifference;
-import io.stoker.control.StateMachine;
-import io.stoker.control.StateRestorer;
+import io.stoker.control.decide.Decision;
+import io.stoker.control.decide.StateMachine;
+import io.stoker.control.digest.StateDifference;
+import io.stoker.control.state.ClusterState;
+import io.stoker.control.state.Invariant;
+import io.stoker.control.state.StateRestorer;
 import io.stoker.model.Command;
 import io.stoker.model.Event;
 import io.stoker.model.StateImage;

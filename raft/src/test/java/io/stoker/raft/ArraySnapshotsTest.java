@@ -2,9 +2,9 @@ package io.stoker.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.stoker.control.ClusterState;
-import io.stoker.control.StateMachine;
-import io.stoker.control.StateRestorer;
+import io.stoker.control.decide.StateMachine;
+import io.stoker.control.state.ClusterState;
+import io.stoker.control.state.StateRestorer;
 import io.stoker.model.ArrayRules;
 import io.stoker.model.Command;
 import io.stoker.model.FeatureLevel;

@@ -3,7 +3,7 @@ package io.stoker.raft;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.stoker.control.StateDigest;
+import io.stoker.control.digest.StateDigest;
 import io.stoker.model.Command;
 import io.stoker.model.JobSpec;
 import io.stoker.model.StateImage;

@@ -1,8 +1,8 @@
 package io.stoker.raft;
 
-import io.stoker.control.ClusterState;
-import io.stoker.control.StateMachine;
-import io.stoker.control.StateRestorer;
+import io.stoker.control.decide.StateMachine;
+import io.stoker.control.state.ClusterState;
+import io.stoker.control.state.StateRestorer;
 import io.stoker.model.Command;
 import io.stoker.model.StateImage;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.stoker.cli.verb;
 
-import io.stoker.control.ClusterState;
+import io.stoker.control.state.ClusterState;
 import io.stoker.model.Event;
 import io.stoker.model.GpuRequest;
 import io.stoker.model.JobSpec;

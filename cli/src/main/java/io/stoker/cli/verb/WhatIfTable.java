@@ -5,7 +5,7 @@ import io.stoker.cli.output.Listing;
 import io.stoker.cli.output.OutputFormat;
 import io.stoker.cli.output.Spans;
 import io.stoker.cli.wire.Json;
-import io.stoker.control.RunTimeBasis;
+import io.stoker.control.forecast.RunTimeBasis;
 import io.stoker.simulator.whatif.Measure;
 import io.stoker.simulator.whatif.Outlook;
 import java.time.Instant;

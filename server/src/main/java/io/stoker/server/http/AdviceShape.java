@@ -2,7 +2,7 @@ package io.stoker.server.http;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.stoker.control.Advice;
+import io.stoker.control.advice.Advice;
 import java.util.Locale;
 
 /// What trying a job on a fork of the state found out, as JSON.

@@ -2,10 +2,10 @@ package io.stoker.server.http;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.stoker.control.Advice;
-import io.stoker.control.Advisor;
-import io.stoker.control.Forecast;
-import io.stoker.control.StartEstimate;
+import io.stoker.control.advice.Advice;
+import io.stoker.control.advice.Advisor;
+import io.stoker.control.forecast.Forecast;
+import io.stoker.control.forecast.StartEstimate;
 import io.stoker.model.Allocation;
 import io.stoker.model.JobSpec;
 import io.stoker.model.NodeImage;

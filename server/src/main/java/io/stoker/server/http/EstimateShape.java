@@ -1,8 +1,8 @@
 package io.stoker.server.http;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.stoker.control.Calibration;
-import io.stoker.control.StartEstimate;
+import io.stoker.control.forecast.Calibration;
+import io.stoker.control.forecast.StartEstimate;
 import java.util.OptionalLong;
 
 /// Estimates of starts, and how good they were, as JSON.

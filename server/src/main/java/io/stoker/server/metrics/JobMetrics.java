@@ -1,8 +1,8 @@
 package io.stoker.server.metrics;
 
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
-import io.stoker.control.Calibration;
-import io.stoker.control.StartEstimate;
+import io.stoker.control.forecast.Calibration;
+import io.stoker.control.forecast.StartEstimate;
 import io.stoker.model.Allocation;
 import io.stoker.model.ArrayRules;
 import io.stoker.model.AttemptImage;

@@ -1,7 +1,7 @@
 package io.stoker.server.shell;
 
-import io.stoker.control.Calibration;
-import io.stoker.control.StartEstimate;
+import io.stoker.control.forecast.Calibration;
+import io.stoker.control.forecast.StartEstimate;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;

@@ -2,7 +2,7 @@ package io.stoker.server.shell;
 
 import io.stoker.control.Input;
 import io.stoker.control.Outcome;
-import io.stoker.control.Registration;
+import io.stoker.control.decide.Registration;
 import io.stoker.model.Command;
 import io.stoker.model.NodeLease;
 import io.stoker.model.Order;

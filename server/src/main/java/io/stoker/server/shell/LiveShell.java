@@ -1,16 +1,16 @@
 package io.stoker.server.shell;
 
 import io.stoker.control.Brain;
-import io.stoker.control.ClusterState;
 import io.stoker.control.Effect;
 import io.stoker.control.Fleet;
 import io.stoker.control.Input;
-import io.stoker.control.Invariant;
-import io.stoker.control.Invariants;
 import io.stoker.control.Outcome;
-import io.stoker.control.PlanningFailure;
-import io.stoker.control.StateRestorer;
 import io.stoker.control.SteadyClock;
+import io.stoker.control.check.Invariants;
+import io.stoker.control.loop.PlanningFailure;
+import io.stoker.control.state.ClusterState;
+import io.stoker.control.state.Invariant;
+import io.stoker.control.state.StateRestorer;
 import io.stoker.model.Command;
 import io.stoker.model.Order;
 import io.stoker.model.StateImage;

@@ -1,6 +1,6 @@
 package io.stoker.server.shell;
 
-import io.stoker.control.Forecast;
+import io.stoker.control.forecast.Forecast;
 import io.stoker.model.JobImage;
 import io.stoker.model.JobState;
 import io.stoker.model.StateImage;

@@ -1,8 +1,8 @@
 package io.stoker.server.shell;
 
-import io.stoker.control.Calibration;
-import io.stoker.control.ClusterState;
-import io.stoker.control.StartEstimate;
+import io.stoker.control.forecast.Calibration;
+import io.stoker.control.forecast.StartEstimate;
+import io.stoker.control.state.ClusterState;
 import io.stoker.model.AccessImage;
 import io.stoker.model.Allocation;
 import io.stoker.model.AttemptImage;

@@ -1,7 +1,7 @@
 package io.stoker.server.shell;
 
-import io.stoker.control.Calibration;
-import io.stoker.control.StartEstimate;
+import io.stoker.control.forecast.Calibration;
+import io.stoker.control.forecast.StartEstimate;
 import io.stoker.model.Event;
 import io.stoker.model.FaultImage;
 import io.stoker.model.GeneratorSpec;

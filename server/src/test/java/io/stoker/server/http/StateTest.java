@@ -2,7 +2,7 @@ package io.stoker.server.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.stoker.control.StateRestorer;
+import io.stoker.control.state.StateRestorer;
 import io.stoker.model.Realm;
 import io.stoker.model.StateImage;
 import io.stoker.protocol.SnapshotCodec;

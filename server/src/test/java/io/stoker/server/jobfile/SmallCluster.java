@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.stoker.control.Brain;
 import io.stoker.control.BrainConfig;
-import io.stoker.control.ClusterState;
 import io.stoker.control.Effect;
 import io.stoker.control.Input;
-import io.stoker.control.Invariants;
-import io.stoker.control.StateRestorer;
+import io.stoker.control.check.Invariants;
+import io.stoker.control.state.ClusterState;
+import io.stoker.control.state.StateRestorer;
 import io.stoker.model.Command;
 import io.stoker.model.GpuSpec;
 import io.stoker.model.Isolation;

@@ -1,6 +1,6 @@
 package io.stoker.simulator.shell;
 
-import io.stoker.control.ClusterState;
+import io.stoker.control.state.ClusterState;
 import io.stoker.scheduler.job.Endings;
 import io.stoker.simulator.engine.EventQueue;
 import io.stoker.simulator.fleet.SimulatedFleet;

@@ -1,13 +1,13 @@
 package io.stoker.simulator.whatif;
 
-import io.stoker.control.ClusterState;
-import io.stoker.control.Decision;
-import io.stoker.control.ForecastRun;
-import io.stoker.control.LaterJob;
-import io.stoker.control.RunTimeBasis;
-import io.stoker.control.RunTimeDraws;
-import io.stoker.control.StateMachine;
-import io.stoker.control.StateRestorer;
+import io.stoker.control.decide.Decision;
+import io.stoker.control.decide.StateMachine;
+import io.stoker.control.forecast.ForecastRun;
+import io.stoker.control.forecast.LaterJob;
+import io.stoker.control.forecast.RunTimeBasis;
+import io.stoker.control.forecast.RunTimeDraws;
+import io.stoker.control.state.ClusterState;
+import io.stoker.control.state.StateRestorer;
 import io.stoker.model.Command;
 import io.stoker.model.GpuTime;
 import io.stoker.model.StateImage;

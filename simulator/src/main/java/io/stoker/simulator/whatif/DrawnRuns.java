@@ -1,7 +1,7 @@
 package io.stoker.simulator.whatif;
 
-import io.stoker.control.LaterJob;
-import io.stoker.control.RunTimeDraws;
+import io.stoker.control.forecast.LaterJob;
+import io.stoker.control.forecast.RunTimeDraws;
 import io.stoker.model.JobSpec;
 import io.stoker.model.WorkerExit;
 import io.stoker.model.Workload;

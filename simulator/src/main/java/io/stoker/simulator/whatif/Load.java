@@ -1,6 +1,6 @@
 package io.stoker.simulator.whatif;
 
-import io.stoker.control.LaterJob;
+import io.stoker.control.forecast.LaterJob;
 import io.stoker.model.DependencyRules;
 import io.stoker.model.JobSpec;
 import io.stoker.model.TimeRules;

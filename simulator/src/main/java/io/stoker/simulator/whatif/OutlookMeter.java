@@ -1,6 +1,6 @@
 package io.stoker.simulator.whatif;
 
-import io.stoker.control.ForecastRun;
+import io.stoker.control.forecast.ForecastRun;
 import io.stoker.model.Cause;
 import io.stoker.model.Event;
 import io.stoker.model.JobImage;

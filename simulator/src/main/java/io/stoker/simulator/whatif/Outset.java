@@ -1,6 +1,6 @@
 package io.stoker.simulator.whatif;
 
-import io.stoker.control.RunTimeHistory;
+import io.stoker.control.forecast.RunTimeHistory;
 import io.stoker.model.StateImage;
 import java.util.Map;
 import java.util.TreeMap;

@@ -1,8 +1,8 @@
 package io.stoker.simulator.whatif;
 
-import io.stoker.control.ClusterState;
-import io.stoker.control.LaterJob;
-import io.stoker.control.RunTimeHistory;
+import io.stoker.control.forecast.LaterJob;
+import io.stoker.control.forecast.RunTimeHistory;
+import io.stoker.control.state.ClusterState;
 import io.stoker.model.Event;
 import io.stoker.model.JobSpec;
 import io.stoker.model.JobState;

@@ -1,6 +1,6 @@
 package io.stoker.simulator.whatif;
 
-import io.stoker.control.RunTimeBasis;
+import io.stoker.control.forecast.RunTimeBasis;
 import io.stoker.model.JobImage;
 import io.stoker.model.StateImage;
 import java.util.ArrayList;

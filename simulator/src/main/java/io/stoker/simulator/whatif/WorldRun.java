@@ -1,9 +1,9 @@
 package io.stoker.simulator.whatif;
 
 import io.stoker.control.BrainConfig;
-import io.stoker.control.ClusterState;
-import io.stoker.control.LaterJob;
-import io.stoker.control.RunTimeDraws;
+import io.stoker.control.forecast.LaterJob;
+import io.stoker.control.forecast.RunTimeDraws;
+import io.stoker.control.state.ClusterState;
 import io.stoker.model.Event;
 import io.stoker.model.JobImage;
 import io.stoker.model.JobSpec;

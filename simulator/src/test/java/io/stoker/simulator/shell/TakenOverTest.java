@@ -3,7 +3,7 @@ package io.stoker.simulator.shell;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.stoker.control.BrainConfig;
-import io.stoker.control.StateRestorer;
+import io.stoker.control.state.StateRestorer;
 import io.stoker.model.CheckpointRules;
 import io.stoker.model.Event;
 import io.stoker.model.JobSpec;

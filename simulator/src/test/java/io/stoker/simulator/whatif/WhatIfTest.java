@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.within;
 
-import io.stoker.control.ClusterState;
-import io.stoker.control.Decision;
-import io.stoker.control.LaterJob;
-import io.stoker.control.RunTimeHistory;
-import io.stoker.control.StateMachine;
+import io.stoker.control.decide.Decision;
+import io.stoker.control.decide.StateMachine;
+import io.stoker.control.forecast.LaterJob;
+import io.stoker.control.forecast.RunTimeHistory;
+import io.stoker.control.state.ClusterState;
 import io.stoker.model.Allocation;
 import io.stoker.model.ArrayRules;
 import io.stoker.model.Command;

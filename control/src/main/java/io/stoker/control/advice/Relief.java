@@ -1,0 +1,105 @@
+package io.stoker.control.advice;
+
+import io.stoker.control.state.ClusterState;
+import io.stoker.control.state.Evolver;
+import io.stoker.model.Event;
+import io.stoker.model.PendingReason;
+import io.stoker.model.PowerBudget;
+import io.stoker.model.QueueSpec;
+import java.util.Optional;
+import java.util.function.UnaryOperator;
+
+/// What whoever runs the cluster could change for a job that a limit keeps waiting: just enough for
+/// that job. To be tried on a fork.
+///
+/// @param change what to change, in words
+/// @param make makes the change
+/// @param undo takes it back
+record Relief(String change, Runnable make, Runnable undo) {
+
+    /// {@return the change that removes a reason; empty for reasons that are no limits}
+    static Optional<Relief> of(ClusterState fork, PendingReason reason) {
+        return switch (reason) {
+            case PendingReason.QueuePaused no ->
+                    queue(fork, no.queue(), "resumed", spec -> spec.withPaused(false));
+            case PendingReason.QueueLimit no ->
+                    queue(
+                            fork,
+                            no.queue(),
+                            limits(no.gpuMilli() + no.wantedGpuMilli(), no.jobs() + 1),
+                            spec ->
+                                    spec.withLimits(
+                                            raised(
+                                                    no.maxGpuMilli(),
+                                                    no.gpuMilli() + no.wantedGpuMilli()),
+                                            (int) raised(no.maxJobs(), no.jobs() + 1)));
+            case PendingReason.UserLimit no ->
+                    queue(
+                            fork,
+                            no.queue(),
+                            limits(no.gpuMilli() + no.wantedGpuMilli(), no.jobs() + 1)
+                                    + " for each user",
+                            spec ->
+                                    spec.withUserLimits(
+                                            raised(
+                                                    no.maxGpuMilli(),
+                                                    no.gpuMilli() + no.wantedGpuMilli()),
+                                            (int) raised(no.maxJobs(), no.jobs() + 1)));
+            case PendingReason.BudgetExhausted no -> {
+                long wanted =
+                        no.spentGpuMillis() + no.committedGpuMillis() + no.wantedGpuMillis() + 1;
+                yield queue(
+                        fork,
+                        no.queue(),
+                        "a budget of %d GPU-hours".formatted(Math.ceilDiv(wanted, 3_600_000L)),
+                        spec -> spec.withBudget(wanted, spec.budgetWindowMillis()));
+            }
+            case PendingReason.QueueQuota no -> {
+                long quota = no.quotaGpuMilli() + no.wantedGpuMilli() - no.availableGpuMilli();
+                yield queue(
+                        fork,
+                        no.queue(),
+                        "a quota of %s GPUs".formatted(gpus(quota)),
+                        spec -> spec.withQuota(quota));
+            }
+            case PendingReason.PowerBudget no -> Optional.of(power(fork, no));
+            default -> Optional.empty();
+        };
+    }
+
+    private static long raised(long limit, long needed) {
+        return limit == 0 ? 0 : Math.max(limit, needed);
+    }
+
+    private static String limits(long gpuMilli, int jobs) {
+        return "room for %s GPUs in %d jobs".formatted(gpus(gpuMilli), jobs);
+    }
+
+    private static String gpus(long milli) {
+        return java.math.BigDecimal.valueOf(milli, 3).stripTrailingZeros().toPlainString();
+    }
+
+    private static Optional<Relief> queue(
+            ClusterState fork, String name, String words, UnaryOperator<QueueSpec> how) {
+        QueueSpec now = fork.queues().get(name);
+        return now == null
+                ? Optional.empty()
+                : Optional.of(
+                        new Relief(
+                                "queue %s: %s".formatted(name, words),
+                                () -> define(fork, how.apply(now)),
+                                () -> define(fork, now)));
+    }
+
+    private static void define(ClusterState fork, QueueSpec queue) {
+        Evolver.evolve(fork, fork.lastAt(), new Event.QueueChanged(queue, Optional.empty(), ""));
+    }
+
+    private static Relief power(ClusterState fork, PendingReason.PowerBudget no) {
+        PowerBudget now = new PowerBudget(no.level(), no.domain(), no.budgetWatts());
+        return new Relief(
+                "no power budget of " + PowerBudget.title(no.level(), no.domain()),
+                () -> fork.free().unbudget(no.level(), no.domain()),
+                () -> fork.free().budget(now));
+    }
+}

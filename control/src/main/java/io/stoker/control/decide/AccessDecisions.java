@@ -1,0 +1,61 @@
+package io.stoker.control.decide;
+
+import io.stoker.control.state.ClusterState;
+import io.stoker.control.state.Limits;
+import io.stoker.model.AccessToken;
+import io.stoker.model.Command;
+import io.stoker.model.Event;
+import io.stoker.model.Rejection;
+import java.util.ArrayList;
+import java.util.List;
+
+/// Decides who gets and who loses access. Whether who asks may ask for that was settled before, by
+/// who took the request.
+final class AccessDecisions {
+
+    private AccessDecisions() {}
+
+    static Decision create(ClusterState state, Command.CreateToken c) {
+        AccessToken token = c.token();
+        if (state.tokens().containsKey(token.id())) {
+            return refused("token %s is there already".formatted(token.id()));
+        }
+        if (token.expired(c.at())) {
+            return refused("expires: expected a time to come, found one that is over");
+        }
+        List<Event> events = new ArrayList<>();
+        // Two out for one in: what has expired leaves, however many there are.
+        for (AccessToken old : state.tokens().values()) {
+            if (events.size() == 2) {
+                break;
+            }
+            if (old.expired(c.at())) {
+                events.add(new Event.TokenRevoked(old.id(), old.user(), ""));
+            }
+        }
+        if (state.tokens().size() - events.size() >= Limits.MOST_TOKENS) {
+            return refused(
+                    "there are %d tokens, which is as many as there may be; revoke some that are not needed"
+                            .formatted(state.tokens().size()));
+        }
+        events.add(new Event.TokenCreated(token, c.by()));
+        return Decision.done(events, 0);
+    }
+
+    static Decision revoke(ClusterState state, Command.RevokeToken c) {
+        AccessToken token = state.tokens().get(c.id());
+        return token == null
+                ? Decision.refused(new Rejection.UnknownToken(c.id()))
+                : Decision.done(new Event.TokenRevoked(token.id(), token.user(), c.by()));
+    }
+
+    static Decision setKey(ClusterState state, Command.SetSigningKey c) {
+        return state.signingKey().isPresent()
+                ? Decision.nothing("the cluster has its signing key")
+                : Decision.done(new Event.SigningKeySet(c.key()));
+    }
+
+    private static Decision refused(String why) {
+        return Decision.refused(new Rejection.TokenRefused(why));
+    }
+}

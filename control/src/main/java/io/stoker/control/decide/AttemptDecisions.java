@@ -1,0 +1,294 @@
+package io.stoker.control.decide;
+
+import io.stoker.control.state.Attempt;
+import io.stoker.control.state.ClusterState;
+import io.stoker.control.state.Job;
+import io.stoker.control.state.Node;
+import io.stoker.control.state.Worker;
+import io.stoker.model.Allocation;
+import io.stoker.model.Cause;
+import io.stoker.model.Command;
+import io.stoker.model.Event;
+import io.stoker.model.FeatureLevel;
+import io.stoker.model.GangPlacement;
+import io.stoker.model.GpuRequest;
+import io.stoker.model.JobState;
+import io.stoker.model.LaunchRules;
+import io.stoker.model.MigProfile;
+import io.stoker.model.Rejection;
+import io.stoker.model.WorkerExit;
+import io.stoker.model.WorkerRequest;
+import io.stoker.model.WorkerState;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/// Decisions about attempts: where a gang starts, what its workers report, how it ends.
+final class AttemptDecisions {
+
+    private AttemptDecisions() {}
+
+    /// Decides one gang of a plan. The plan was made from an older state, so everything is checked
+    /// again; the free index is used for trial and left as it was.
+    static Decision place(ClusterState state, long at, GangPlacement gang) {
+        Job job = ArrayDecisions.find(state, gang.jobId());
+        if (job == null || !job.eligible()) {
+            return stale(gang, job == null ? "the job is gone" : "the job does not wait any more");
+        }
+        if (ArrayDecisions.throttled(job)) {
+            return stale(gang, "as many tasks of its array run as may");
+        }
+        String misfit = misfit(job, gang);
+        if (misfit != null) {
+            return stale(gang, misfit);
+        }
+        Optional<String> kept = keptOff(state, job, gang.workers());
+        if (kept.isPresent()) {
+            String why = "its nodes are kept by " + kept.get();
+            // Who was in the way took so long that the job would end too late there.
+            return job.claimed()
+                    ? Decision.done(new Event.ClaimDropped(job.id(), why))
+                    : stale(gang, why);
+        }
+        if (!state.free().permits(job.spec().topology(), gang.workers())) {
+            return stale(gang, "another job keeps a domain there to itself, or must not be met");
+        }
+        int mark = state.free().mark();
+        try {
+            if (!state.scheduling().promised().isEmpty()) {
+                state.scheduling()
+                        .promised()
+                        .hold(job.id(), job.spec(), at, state.free(), new ArrayList<>());
+            }
+            for (int i = 0; i < gang.workers().size(); i++) {
+                Allocation allocation = gang.workers().get(i);
+                Node node = state.node(allocation.nodeId());
+                if (node == null
+                        || node.spec().realm() != job.spec().realm()
+                        || !state.free().fits(allocation)) {
+                    return stale(
+                            gang,
+                            "node %d has no room for it any more".formatted(allocation.nodeId()));
+                }
+                // Nobody is looked at after the last one.
+                if (allocation.rank() < gang.workers().size() - 1) {
+                    state.free().allocate(allocation);
+                }
+            }
+        } finally {
+            state.free().rollback(mark);
+        }
+        if (!ClaimDecisions.leavesRoom(state, job.id(), gang.workers())) {
+            return stale(gang, "its place is kept for another job");
+        }
+        var placed =
+                new Event.GangPlaced(
+                        job.id(), job.attemptCount() + 1, state.nextEpoch(), gang.workers());
+        return ArrayDecisions.withRecord(state, job.id(), Decision.done(placed));
+    }
+
+    /// {@return the reservation that keeps a job off these places if it starts now}
+    static Optional<String> keptOff(ClusterState state, Job job, List<Allocation> places) {
+        if (state.scheduling().windows().isEmpty() && job.spec().reservation().isEmpty()) {
+            return Optional.empty();
+        }
+        return state.scheduling()
+                .windows()
+                .keepsOff(job.spec(), places, state.lastAt(), job.pending().remainingMillis());
+    }
+
+    /// {@return what is wrong with a place for this job, wherever it is; null for nothing}
+    static @Nullable String misfit(Job job, GangPlacement gang) {
+        if (!job.spec().mayStartWith(gang.workers().size())) {
+            return "it has %d workers, not %d"
+                    .formatted(gang.workers().size(), job.spec().workers());
+        }
+        int rank = 0;
+        for (Allocation allocation : gang.workers()) {
+            if (allocation.rank() != rank++
+                    || !answers(job.spec().workerOf(rank - 1), allocation)) {
+                return "rank %d is not what was asked for".formatted(rank - 1);
+            }
+        }
+        return null;
+    }
+
+    static boolean answers(WorkerRequest wanted, Allocation given) {
+        GpuRequest gpus = wanted.gpus();
+        return given.gpuCount() == gpus.count()
+                && given.milliEach() == gpus.milliEach()
+                && given.cpuMilli() == wanted.cpuMilli()
+                && given.memoryMib() == wanted.memoryMib()
+                && given.networkMbps() == wanted.networkMbps()
+                && given.scratchMib() == wanted.scratchMib()
+                && given.powerWatts() == wanted.powerWatts()
+                && (gpus.wantsMig()
+                        ? MigProfile.named(gpus.mig()).orElseThrow().covers(given.migSlices())
+                        : given.migSlices() == 0);
+    }
+
+    private static Decision stale(GangPlacement gang, String why) {
+        return Decision.refused(new Rejection.PlacementStale(gang.jobId(), why));
+    }
+
+    static Decision started(ClusterState state, Command.ReportWorkerStarted c) {
+        Job job = state.jobs().get(c.jobId());
+        Attempt attempt = job == null ? null : job.liveAttempt();
+        if (job == null
+                || attempt == null
+                || attempt.epoch() != c.epoch()
+                || c.rank() < 0
+                || c.rank() >= attempt.workers().size()) {
+            return Decision.refused(new Rejection.StaleEpoch(c.jobId(), c.epoch()));
+        }
+        if (attempt.workers().get(c.rank()).state() != WorkerState.ORDERED) {
+            return Decision.nothing("job %d rank %d started already".formatted(job.id(), c.rank()));
+        }
+        var events = new ArrayList<Event>(2);
+        events.add(new Event.WorkerStarted(job.id(), attempt.epoch(), c.rank()));
+        if (attempt.startedAt() == 0 && attempt.started() + 1 == attempt.workers().size()) {
+            events.add(new Event.JobStarted(job.id(), attempt.number()));
+        }
+        return Decision.done(events, job.id());
+    }
+
+    static Decision exited(ClusterState state, Command.ReportWorkerExited c) {
+        Job job = state.jobs().get(c.jobId());
+        Attempt attempt = job == null ? null : job.attemptOf(c.epoch());
+        if (job == null
+                || attempt == null
+                || c.rank() < 0
+                || c.rank() >= attempt.workers().size()) {
+            return Decision.refused(new Rejection.StaleEpoch(c.jobId(), c.epoch()));
+        }
+        Worker worker = attempt.workers().get(c.rank());
+        if (worker.exited()) {
+            return Decision.nothing("job %d rank %d ended already".formatted(job.id(), c.rank()));
+        }
+        var events = new ArrayList<Event>(8);
+        exit(state, c.at(), worker, c.exit(), events);
+        return Decision.done(events, job.id());
+    }
+
+    /// Adds what follows from the end of one worker that had not ended before.
+    static void exit(
+            ClusterState state, long at, Worker worker, WorkerExit reported, List<Event> events) {
+        Job job = worker.job();
+        Attempt attempt = worker.attempt();
+        if (!attempt.live() || worker.left()) {
+            events.add(new Event.WorkerExited(job.id(), attempt.epoch(), worker.rank(), reported));
+            events.add(new Event.AllocationReleased(job.id(), attempt.epoch(), worker.rank()));
+            return;
+        }
+        if (state.featureLevel() >= FeatureLevel.WITNESSES
+                && (reported.cause() == Cause.TIMEOUT || reported.cause() == Cause.DEADLINE)) {
+            stoppedByNode(worker, reported, events);
+            return;
+        }
+        WorkerExit exit = OwnWish.read(job, reported);
+        boolean goesOn =
+                exit.cause() == Cause.SUCCESS
+                        || !leads(worker) && FailureDecisions.goesOnWithout(job, exit);
+        boolean begun = attempt.startedAt() != 0;
+        if (goesOn && worker.state() == WorkerState.ORDERED) {
+            // It ended before its start was reported: it did start.
+            events.add(new Event.WorkerStarted(job.id(), attempt.epoch(), worker.rank()));
+            if (!begun && attempt.started() + 1 == attempt.workers().size()) {
+                events.add(new Event.JobStarted(job.id(), attempt.number()));
+                begun = true;
+            }
+        }
+        events.add(new Event.WorkerExited(job.id(), attempt.epoch(), worker.rank(), exit));
+        if (goesOn && attempt.exited() + 1 < attempt.size()) {
+            if (leads(worker)) {
+                if (!begun) {
+                    events.add(new Event.JobStarted(job.id(), attempt.number()));
+                }
+                events.addAll(JobEnds.endAttempt(job, attempt, Cause.SUCCESS, ""));
+                events.add(new Event.AllocationReleased(job.id(), attempt.epoch(), worker.rank()));
+                JobEnds.finish(job.id(), JobState.COMPLETED, Cause.SUCCESS, 0, "", events);
+            }
+            return;
+        }
+        Worker worst =
+                goesOn && !leads(worker) ? FailureDecisions.worst(attempt, worker, exit) : worker;
+        WorkerExit end = worst.exit() == null ? exit : worst.exit();
+        if (end.cause() == Cause.SUCCESS) {
+            events.add(
+                    new Event.AttemptEnded(
+                            job.id(), attempt.number(), attempt.epoch(), Cause.SUCCESS, ""));
+            releaseAll(attempt, events);
+            JobEnds.finish(job.id(), JobState.COMPLETED, Cause.SUCCESS, 0, "", events);
+            return;
+        }
+        String message =
+                attempt.size() == 1
+                        ? end.message()
+                        : "rank %d: %s".formatted(worst.rank(), end.message());
+        events.add(
+                new Event.AttemptEnded(
+                        job.id(), attempt.number(), attempt.epoch(), end.cause(), message));
+        for (Worker each : attempt.workers()) {
+            if (each.holding() && (each.exited() || each == worker)) {
+                events.add(new Event.AllocationReleased(job.id(), attempt.epoch(), each.rank()));
+            }
+        }
+        SpareDecisions.release(attempt, events);
+        FailureDecisions.after(state, at, job, end, message, worst.allocation().nodeId(), events);
+    }
+
+    /// The worker's node enforced a time limit or a deadline while it had no leader.
+    private static void stoppedByNode(Worker worker, WorkerExit exit, List<Event> events) {
+        Job job = worker.job();
+        long epoch = worker.attempt().epoch();
+        boolean limit = exit.cause() == Cause.TIMEOUT;
+        String message = limit ? overLimit(job) : "did not end before its deadline";
+        events.add(new Event.WorkerExited(job.id(), epoch, worker.rank(), exit));
+        events.addAll(JobEnds.endAttempt(job, worker.attempt(), exit.cause(), message));
+        events.add(new Event.AllocationReleased(job.id(), epoch, worker.rank()));
+        JobState end = limit ? JobState.TIMED_OUT : JobState.DEADLINE_MISSED;
+        JobEnds.finish(job.id(), end, exit.cause(), 0, message, events);
+    }
+
+    private static String overLimit(Job job) {
+        return "ran longer than its limit of %d s"
+                .formatted(job.spec().time().limitMillis() / 1_000);
+    }
+
+    /// {@return whether a job is done when this worker is: the others of a batch job only hold
+    /// their places for the steps of its script}
+    private static boolean leads(Worker worker) {
+        return worker.rank() == 0
+                && worker.job().spec().launch().launcher() == LaunchRules.Launcher.BATCH;
+    }
+
+    static Decision expire(ClusterState state, Command.ExpireAttempt c) {
+        Job job = state.jobs().get(c.jobId());
+        Attempt attempt = job == null ? null : job.liveAttempt();
+        if (job == null
+                || attempt == null
+                || attempt.epoch() != c.epoch()
+                || attempt.startedAt() == 0) {
+            return Decision.refused(new Rejection.StaleEpoch(c.jobId(), c.epoch()));
+        }
+        long limit = job.spec().time().limitMillis();
+        if (limit == 0 || c.at() - attempt.startedAt() < limit) {
+            return Decision.nothing("job %d is within its limit".formatted(job.id()));
+        }
+        String message = overLimit(job);
+        var events = new ArrayList<>(JobEnds.endAttempt(job, attempt, Cause.TIMEOUT, message));
+        JobEnds.finish(job.id(), JobState.TIMED_OUT, Cause.TIMEOUT, 0, message, events);
+        return new Decision(events, Optional.empty(), job.id(), false);
+    }
+
+    private static void releaseAll(Attempt attempt, List<Event> events) {
+        for (Worker each : attempt.all()) {
+            if (each.holding() && !each.left()) {
+                events.add(
+                        new Event.AllocationReleased(
+                                each.job().id(), attempt.epoch(), each.rank()));
+            }
+        }
+    }
+}

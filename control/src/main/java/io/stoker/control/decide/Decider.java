@@ -1,0 +1,123 @@
+package io.stoker.control.decide;
+
+import io.stoker.control.state.ClusterState;
+import io.stoker.model.Command;
+import io.stoker.model.Event;
+import io.stoker.model.Rejection;
+import io.stoker.scheduler.state.Policies;
+import java.util.List;
+
+/// Chooses the events that a command leads to, or the rejection; changes nothing. Jobs and nodes
+/// have rooms of their own: [JobDecisions], [AttemptDecisions], [NodeDecisions].
+public final class Decider {
+
+    private Decider() {}
+
+    /// Decides every command but [Command.CommitPlan], whose gangs are decided one by one by
+    /// [AttemptDecisions#place], each against the state that the earlier ones leave behind.
+    public static Decision decide(ClusterState state, Command command) {
+        return switch (command) {
+            case Command.SubmitJob c -> JobDecisions.submit(state, c);
+            case Command.SubmitWorkflow c -> WorkflowDecisions.submit(state, c);
+            case Command.CancelJob c -> JobDecisions.cancel(state, c);
+            case Command.HoldJob c -> JobDecisions.hold(state, c);
+            case Command.ReleaseJob c -> JobDecisions.release(state, c);
+            case Command.RequeueJob c -> JobDecisions.requeue(state, c);
+            case Command.SetPriority c -> JobDecisions.setPriority(state, c);
+            case Command.ScaleJob c -> ScaleDecisions.scale(state, c);
+            case Command.SetDependencies c -> DependencyDecisions.set(state, c);
+            case Command.EndPause c -> JobDecisions.endPause(state, c);
+            case Command.ExpireAttempt c -> AttemptDecisions.expire(state, c);
+            case Command.MissDeadline c -> JobDecisions.missDeadline(state, c);
+            case Command.ReviewPromises c -> PromiseDecisions.review(state, c.at());
+            case Command.CommitPlan _ ->
+                    throw new IllegalArgumentException("a plan is decided gang by gang");
+            case Command.ReportWorkerStarted c -> AttemptDecisions.started(state, c);
+            case Command.ReportWorkerExited c -> AttemptDecisions.exited(state, c);
+            case Command.ReportCheckpoint c -> CheckpointDecisions.report(state, c);
+            case Command.AskCheckpoint c -> CheckpointDecisions.ask(state, c);
+            case Command.GiveUpCheckpoint c -> CheckpointDecisions.giveUp(state, c);
+            case Command.EndHungAttempt c -> FailureDecisions.endHung(state, c);
+            case Command.ReportStraggler c -> FailureDecisions.straggler(state, c);
+            case Command.RegisterNode c -> NodeDecisions.register(state, c);
+            case Command.SuspectNode c -> NodeDecisions.suspect(state, c);
+            case Command.ClearSuspicion c -> NodeDecisions.clear(state, c);
+            case Command.LoseNode c -> NodeDecisions.lose(state, c);
+            case Command.SetWitnesses c -> LeaseDecisions.setWitnesses(state, c);
+            case Command.AnnounceStop c -> LeaseDecisions.announceStop(state, c);
+            case Command.LoseWorkers c -> LeaseDecisions.loseWorkers(state, c);
+            case Command.DrainNode c -> NodeDecisions.drain(state, c);
+            case Command.UndrainNode c -> NodeDecisions.undrain(state, c);
+            case Command.RemoveNode c -> NodeDecisions.remove(state, c);
+            case Command.ReportFault c -> NodeDecisions.fault(state, c);
+            case Command.ClearFault c -> NodeDecisions.clearFault(state, c);
+            case Command.PutQueue c -> QueueDecisions.put(state, c);
+            case Command.DeleteQueue c -> QueueDecisions.delete(state, c);
+            case Command.PutSchedule c -> ScheduleDecisions.put(state, c);
+            case Command.PutPowerBudget c -> PowerDecisions.put(state, c);
+            case Command.DeletePowerBudget c -> PowerDecisions.delete(state, c);
+            case Command.CreateToken c -> AccessDecisions.create(state, c);
+            case Command.RevokeToken c -> AccessDecisions.revoke(state, c);
+            case Command.SetSigningKey c -> AccessDecisions.setKey(state, c);
+            case Command.RaiseFeatureLevel c -> raise(state, c);
+            case Command.DeleteSchedule c -> ScheduleDecisions.delete(state, c);
+            case Command.RunSchedule c -> ScheduleDecisions.run(state, c);
+            case Command.CreateReservation c -> ReservationDecisions.create(state, c);
+            case Command.DeleteReservation c -> ReservationDecisions.delete(state, c);
+            case Command.TurnReservation c -> ReservationDecisions.turn(state, c);
+            case Command.SetPolicy c -> setPolicy(c);
+            case Command.SetGenerator c ->
+                    Decision.done(new Event.GeneratorChanged(c.generator(), c.by()));
+        };
+    }
+
+    private static Decision setPolicy(Command.SetPolicy c) {
+        if (Policies.order(c.policy()).isEmpty()) {
+            return Decision.refused(
+                    unknownPolicy("order", c.policy().order(), Policies.orderNames()));
+        }
+        if (Policies.placement(c.policy().place()).isEmpty()) {
+            return Decision.refused(
+                    unknownPolicy("place", c.policy().place(), Policies.placementNames()));
+        }
+        if (!Policies.backfillNames().contains(c.policy().backfill())) {
+            return Decision.refused(
+                    unknownPolicy("backfill", c.policy().backfill(), Policies.backfillNames()));
+        }
+        if (!Policies.preemptionNames().contains(c.policy().preemption())) {
+            return Decision.refused(
+                    unknownPolicy(
+                            "preemption", c.policy().preemption(), Policies.preemptionNames()));
+        }
+        if (c.policy().preemption().equals("priority")
+                && !Policies.knowsPriorities(c.policy().order())) {
+            return Decision.refused(
+                    unknownPolicy(
+                            "preemption",
+                            "priority under the order " + c.policy().order(),
+                            List.of("off", "order")));
+        }
+        if (!Policies.defragmentNames().contains(c.policy().defragment())) {
+            return Decision.refused(
+                    unknownPolicy(
+                            "defragment", c.policy().defragment(), Policies.defragmentNames()));
+        }
+        if (c.policy().defragment().equals("on") && !Policies.movesGoWith(c.policy().backfill())) {
+            return Decision.refused(
+                    unknownPolicy(
+                            "defragment", "on beside conservative backfilling", List.of("off")));
+        }
+        return Decision.done(new Event.PolicyChanged(c.policy(), c.by()));
+    }
+
+    static Rejection unknownPolicy(String field, String name, List<String> known) {
+        return new Rejection.UnknownPolicy(field, name, String.join(", ", known));
+    }
+
+    private static Decision raise(ClusterState state, Command.RaiseFeatureLevel c) {
+        return c.level() > state.featureLevel()
+                ? Decision.done(new Event.FeatureLevelRaised(c.level()))
+                : Decision.nothing(
+                        "the feature level is %d already".formatted(state.featureLevel()));
+    }
+}

@@ -1,0 +1,233 @@
+package io.stoker.control.decide;
+
+import io.stoker.control.state.Attempt;
+import io.stoker.control.state.ClusterState;
+import io.stoker.control.state.Job;
+import io.stoker.control.state.Worker;
+import io.stoker.model.Cause;
+import io.stoker.model.Command;
+import io.stoker.model.Event;
+import io.stoker.model.FailureRules;
+import io.stoker.model.FailureRules.Action;
+import io.stoker.model.FailureRules.Rule;
+import io.stoker.model.JobState;
+import io.stoker.model.Rejection;
+import io.stoker.model.WorkerExit;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/// Decisions about jobs whose attempt failed: another try, a hold, or the end.
+final class FailureDecisions {
+
+    private FailureDecisions() {}
+
+    /// {@return whether a gang goes on without a worker that failed so}
+    static boolean goesOnWithout(Job job, WorkerExit exit) {
+        return !job.spec().failures().killsOnBadExit() && exit.cause().blame() == Cause.Blame.JOB;
+    }
+
+    /// {@return the worker that speaks for a gang whose last worker ends now: the one with the
+    /// highest exit code, as with Slurm}
+    static Worker worst(Attempt attempt, Worker last, WorkerExit exit) {
+        Worker worst = last;
+        int code = exit.code();
+        for (Worker worker : attempt.workers()) {
+            if (!worker.left() && worker.exit() != null && worker.exit().code() > code) {
+                worst = worker;
+                code = worker.exit().code();
+            }
+        }
+        return worst;
+    }
+
+    /// Adds what follows for a job whose live attempt ends by a failure.
+    ///
+    /// @param nodeId the node that failed it, -1 when nobody can tell
+    static void after(
+            ClusterState state,
+            long at,
+            Job job,
+            WorkerExit exit,
+            String message,
+            int nodeId,
+            List<Event> events) {
+        if (exit.cause() == Cause.REQUEUED) {
+            OwnWish.again(job, at, exit.code(), events);
+            return;
+        }
+        FailureRules rules = job.spec().failures();
+        Optional<Rule> rule = rules.ruleFor(exit);
+        Action action = rule.map(Rule::action).orElse(Action.RETRY);
+        int avoided = rules.avoidsNodes() || action == Action.AVOID_NODE ? nodeId : -1;
+        if (stuck(job, at)) {
+            String why =
+                    "restarted %d times in a row without a new checkpoint; last: %s"
+                            .formatted(rules.noProgressRestarts(), message);
+            JobEnds.finish(job.id(), JobState.FAILED, exit.cause(), exit.code(), why, events);
+            return;
+        }
+        switch (action) {
+            case FAIL ->
+                    JobEnds.finish(
+                            job.id(), JobState.FAILED, exit.cause(), exit.code(), message, events);
+            case HOLD -> {
+                events.add(new Event.JobRequeued(job.id(), exit.cause(), 0, 0, avoided));
+                events.add(new Event.JobHeld(job.id(), "rule for " + word(exit)));
+            }
+            case RETRY, AVOID_NODE -> again(state, at, job, exit, message, nodeId, avoided, events);
+        }
+    }
+
+    private static String word(WorkerExit exit) {
+        return exit.cause() == Cause.USER_ERROR
+                ? "exit code " + exit.code()
+                : exit.cause().name().toLowerCase(Locale.ROOT).replace('_', ' ');
+    }
+
+    private static void again(
+            ClusterState state,
+            long at,
+            Job job,
+            WorkerExit exit,
+            String message,
+            int nodeId,
+            int avoided,
+            List<Event> events) {
+        if (exit.cause().blame() == Cause.Blame.INFRASTRUCTURE) {
+            long pauseMillis = pauseMillis(job, at);
+            long until = pauseMillis == 0 ? 0 : at + pauseMillis;
+            events.add(
+                    new Event.JobRequeued(job.id(), exit.cause(), job.retries(), until, avoided));
+            if (until == 0) {
+                SpareDecisions.replace(state, job, nodeId, events);
+            }
+            return;
+        }
+        long window = job.spec().failures().windowMillis();
+        int before = window > 0 && at - job.retriesSince() >= window ? 0 : job.retries();
+        if (before >= job.spec().retries().maxRetries() || OwnWish.isLast(job, exit)) {
+            JobEnds.finish(job.id(), JobState.FAILED, exit.cause(), exit.code(), message, events);
+            return;
+        }
+        int retry = before + 1;
+        int vain = Math.min(retry, failuresInVain(job, retry));
+        long backoffMillis = vain == 0 ? 0 : job.spec().retries().backoffMillis(vain);
+        long until = backoffMillis == 0 ? 0 : at + backoffMillis;
+        events.add(new Event.JobRequeued(job.id(), exit.cause(), retry, until, avoided));
+    }
+
+    /// {@return failures since the job last saved a checkpoint, with the one that is decided now}
+    /// Pauses are for what fails at once, again and again. A job that got further goes on at once;
+    /// its retries still bound it.
+    ///
+    /// @param all the answer for a job that never saved, or so long ago that nobody knows
+    private static int failuresInVain(Job job, int all) {
+        if (job.spec().failures().settledMillis() == 0 || job.checkpoints().newest().isEmpty()) {
+            return all;
+        }
+        long savedIn = job.checkpoints().newest().get().epoch();
+        int vain = 0;
+        for (Attempt attempt : job.attempts()) {
+            boolean failed = attempt.cause() == null || attempt.cause().blame() == Cause.Blame.JOB;
+            vain += attempt.epoch() > savedIn && failed ? 1 : 0;
+        }
+        return vain >= Job.ATTEMPTS_KEPT ? all : vain;
+    }
+
+    /// {@return the pause before a job goes on whose place failed it} None after one failure, or
+    /// after an attempt that ran for long or saved something: it is not the job's fault. But what
+    /// fails in a row is tried ever more rarely: there may be no good place left, or the job itself
+    /// breaks them.
+    private static long pauseMillis(Job job, long at) {
+        long settledMillis = job.spec().failures().settledMillis();
+        int quick = 0;
+        for (Attempt attempt : job.attempts().reversed()) {
+            boolean ended = attempt.live() || failedByItsPlace(attempt.cause());
+            if (!ended
+                    || ranMillis(attempt, at) >= settledMillis
+                    || savedMillis(job, attempt, at) > 0) {
+                break;
+            }
+            quick++;
+        }
+        if (quick >= Job.ATTEMPTS_KEPT) {
+            return job.spec().retries().maxBackoffMillis();
+        }
+        return quick < 2 ? 0 : job.spec().retries().backoffMillis(quick - 1);
+    }
+
+    private static boolean failedByItsPlace(@Nullable Cause cause) {
+        return cause == Cause.NODE || cause == Cause.GPU || cause == Cause.NETWORK;
+    }
+
+    private static long ranMillis(Attempt attempt, long at) {
+        return attempt.startedAt() == 0
+                ? 0
+                : (attempt.live() ? at : attempt.endedAt()) - attempt.startedAt();
+    }
+
+    /// {@return whether it was restarted as often as it may without a new checkpoint} Attempts that
+    /// ended for no failure say nothing.
+    private static boolean stuck(Job job, long at) {
+        int allowed = job.spec().failures().noProgressRestarts();
+        if (allowed == 0) {
+            return false;
+        }
+        int fruitless = 0;
+        for (Attempt attempt : job.attempts().reversed()) {
+            if (attempt.live()
+                    || failedByItsPlace(attempt.cause())
+                    || attempt.cause() != null && attempt.cause().blame() == Cause.Blame.JOB) {
+                if (savedMillis(job, attempt, at) > 0) {
+                    break;
+                }
+                fruitless++;
+            }
+        }
+        return fruitless > allowed;
+    }
+
+    private static long savedMillis(Job job, Attempt attempt, long at) {
+        return attempt.live() && job.checkpoints().newest().isEmpty()
+                ? job.spec()
+                        .checkpoint()
+                        .savedMillis(job.keptMillis(), ranMillis(attempt, at), false)
+                : attempt.savedMillis();
+    }
+
+    static Decision endHung(ClusterState state, Command.EndHungAttempt c) {
+        Job job = state.jobs().get(c.jobId());
+        Attempt attempt = job == null ? null : job.liveAttempt();
+        if (job == null || attempt == null || attempt.epoch() != c.epoch()) {
+            return Decision.refused(new Rejection.StaleEpoch(c.jobId(), c.epoch()));
+        }
+        if (job.spec().failures().hangMillis() == 0) {
+            return Decision.nothing("job %d may be silent".formatted(job.id()));
+        }
+        int nodeId = attempt.size() == 1 ? attempt.workers().getFirst().allocation().nodeId() : -1;
+        var events = new ArrayList<>(JobEnds.endAttempt(job, attempt, Cause.HANG, c.message()));
+        var exit = new WorkerExit(0, Cause.HANG, c.message());
+        after(state, c.at(), job, exit, c.message(), nodeId, events);
+        return Decision.done(events, job.id());
+    }
+
+    static Decision straggler(ClusterState state, Command.ReportStraggler c) {
+        Job job = state.jobs().get(c.jobId());
+        Attempt attempt = job == null ? null : job.liveAttempt();
+        if (job == null
+                || attempt == null
+                || attempt.epoch() != c.epoch()
+                || c.rank() < 0
+                || c.rank() >= attempt.workers().size()) {
+            return Decision.refused(new Rejection.StaleEpoch(c.jobId(), c.epoch()));
+        }
+        return Decision.done(
+                List.of(
+                        new Event.StragglerFound(
+                                job.id(), c.epoch(), c.rank(), c.stepMicros(), c.medianMicros())),
+                job.id());
+    }
+}

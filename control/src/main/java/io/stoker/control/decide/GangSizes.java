@@ -1,0 +1,153 @@
+package io.stoker.control.decide;
+
+import io.stoker.control.state.ClusterState;
+import io.stoker.model.GpuRequest;
+import io.stoker.model.Isolation;
+import io.stoker.model.JobSpec;
+import io.stoker.model.Level;
+import io.stoker.model.MigProfile;
+import io.stoker.model.Realm;
+import io.stoker.model.Rejection;
+import io.stoker.model.Role;
+import io.stoker.model.TopologyRules;
+import io.stoker.model.WorkerRequest;
+import io.stoker.scheduler.capacity.FreeIndex;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/// Gangs that could not start even if nothing else ran: refused when they are submitted, with the
+/// number that would fit.
+public final class GangSizes {
+
+    private GangSizes() {}
+
+    /// {@return why the gang never fits; null when it may, or when its realm has no nodes yet}
+    public static @Nullable Rejection tooLarge(ClusterState state, long jobId, JobSpec spec) {
+        FreeIndex free = state.free();
+        if (!free.hasNodes(spec.realm())) {
+            return null;
+        }
+        TopologyRules rules = spec.topology();
+        if (spec.roles().isEmpty()) {
+            int spares = rules.spares();
+            Rejection whole =
+                    check(
+                            free,
+                            jobId,
+                            spec.realm(),
+                            spec.worker(),
+                            spec.workers() + spares,
+                            rules.required(),
+                            spares == 0 ? "" : "%d of them spares, ".formatted(spares));
+            if (whole != null || rules.segmentWorkers() == 0) {
+                return whole;
+            }
+            return check(
+                    free,
+                    jobId,
+                    spec.realm(),
+                    spec.worker(),
+                    rules.segmentWorkers(),
+                    Optional.of(rules.segmentLevel()),
+                    "of each segment ");
+        }
+        for (Role role : spec.roles()) {
+            Rejection found =
+                    check(
+                            free,
+                            jobId,
+                            spec.realm(),
+                            role.worker(),
+                            role.workers(),
+                            rules.required(),
+                            "of role %s ".formatted(role.name()));
+            if (found != null) {
+                return found;
+            }
+        }
+        return state.empty().hasRoomFor(spec)
+                ? null
+                : new Rejection.RolesTooLarge(jobId, spec.roles());
+    }
+
+    private static @Nullable Rejection check(
+            FreeIndex free,
+            long jobId,
+            Realm realm,
+            WorkerRequest worker,
+            int workers,
+            Optional<Level> together,
+            String which) {
+        int most =
+                together.isPresent()
+                        ? free.mostWorkersTogether(realm, worker, together.get())
+                        : free.mostWorkers(realm, worker);
+        if (most >= workers) {
+            return null;
+        }
+        return noSuchGpus(free, jobId, realm, worker.gpus())
+                .orElseGet(() ->
+                        new Rejection.GangTooLarge(
+                                jobId, workers, most, which + describe(realm, worker, together)));
+    }
+
+    /// {@return what no GPU of the realm is, if that alone keeps the job from ever starting}
+    private static Optional<Rejection> noSuchGpus(
+            FreeIndex free, long jobId, Realm realm, GpuRequest gpus) {
+        if (gpus.wantsMig() && !has(free, realm, gpus)) {
+            List<String> known =
+                    MigProfile.names().stream()
+                            .filter(name -> has(free, realm, GpuRequest.mig(name, List.of())))
+                            .toList();
+            return Optional.of(new Rejection.NoSuchGpus(jobId, "gpus.mig", gpus.mig(), known));
+        }
+        boolean known =
+                gpus.types().isEmpty()
+                        || free.gpuTypes(realm).stream().anyMatch(gpus.types()::contains);
+        return known
+                ? Optional.empty()
+                : Optional.of(
+                        new Rejection.NoSuchGpus(
+                                jobId,
+                                "gpus.type",
+                                String.join(", ", gpus.types()),
+                                free.gpuTypes(realm)));
+    }
+
+    private static boolean has(FreeIndex free, Realm realm, GpuRequest gpus) {
+        return free.mostWorkers(realm, new WorkerRequest(gpus, 0, 0)) > 0;
+    }
+
+    private static String describe(Realm realm, WorkerRequest worker, Optional<Level> together) {
+        var gpus = worker.gpus();
+        String share =
+                gpus.wantsMig()
+                        ? "a MIG slice %s of".formatted(gpus.mig())
+                        : gpus.fractional()
+                                ? "0." + String.format(Locale.ROOT, "%03d", gpus.milliEach())
+                                : "" + gpus.count();
+        String type = gpus.types().isEmpty() ? "" : " of type " + String.join("|", gpus.types());
+        String near = together.map(level -> "all in one " + level.word() + ", ").orElse("");
+        String apart =
+                gpus.fractional() && !gpus.wantsMig() && gpus.isolation() != Isolation.NONE
+                        ? " with %s isolation".formatted(gpus.isolation().word())
+                        : "";
+        String io =
+                (worker.networkMbps() == 0 ? "" : ", %d Mbit/s".formatted(worker.networkMbps()))
+                        + (worker.scratchMib() == 0
+                                ? ""
+                                : ", %d MiB of scratch space".formatted(worker.scratchMib()));
+        return "%seach wants %s GPUs%s%s, %d thousandths of a core, %d MiB%s on one %s node"
+                .formatted(
+                        near,
+                        share,
+                        type,
+                        apart,
+                        worker.cpuMilli(),
+                        worker.memoryMib(),
+                        io,
+                        realm.name().toLowerCase(Locale.ROOT));
+    }
+}

@@ -1,0 +1,81 @@
+package io.stoker.control.decide;
+
+import io.stoker.control.state.ClusterState;
+import io.stoker.control.state.Node;
+import io.stoker.control.state.Worker;
+import io.stoker.model.Command;
+import io.stoker.model.Event;
+import io.stoker.model.LostAfter;
+import io.stoker.model.NodeLease;
+import io.stoker.model.NodeState;
+import java.util.ArrayList;
+import java.util.List;
+
+/// Decisions about witnesses, planned stops of agents, and workers on a node without a lease.
+public final class LeaseDecisions {
+
+    private LeaseDecisions() {}
+
+    static Decision setWitnesses(ClusterState state, Command.SetWitnesses c) {
+        NodeLease before = state.leases().get(c.nodeId());
+        long version = before == null ? 0 : before.version();
+        if (state.node(c.nodeId()) == null || version != c.replaces()) {
+            return Decision.nothing(
+                    "node %d is gone, or has newer witnesses".formatted(c.nodeId()));
+        }
+        var lease = new NodeLease(c.nodeId(), version + 1, c.contact(), c.witnesses(), 0, "");
+        return Decision.done(
+                new Event.NodeLeaseChanged(
+                        before == null
+                                ? lease
+                                : lease.withStop(before.stopMillis(), before.stoppedIn())));
+    }
+
+    static Decision announceStop(ClusterState state, Command.AnnounceStop c) {
+        Node node = state.node(c.nodeId());
+        NodeLease lease = state.leases().get(c.nodeId());
+        if (node == null || lease == null || !current(node, c.seen())) {
+            return outdated(c.nodeId());
+        }
+        if (c.millis() == 0) {
+            return lease.stopMillis() == 0 || lease.stoppedIn().equals(c.seen())
+                    ? Decision.nothing("node %s has no stop to end".formatted(node.spec().name()))
+                    : Decision.done(new Event.NodeLeaseChanged(lease.withStop(0, "")));
+        }
+        var events = new ArrayList<Event>();
+        if (node.state() == NodeState.UP) {
+            events.add(new Event.NodeSuspected(node.id()));
+        }
+        events.add(new Event.NodeLeaseChanged(lease.withStop(c.millis(), c.seen())));
+        return Decision.done(events, node.id());
+    }
+
+    static Decision loseWorkers(ClusterState state, Command.LoseWorkers c) {
+        Node node = state.node(c.nodeId());
+        if (node == null || !current(node, c.seen())) {
+            return outdated(c.nodeId());
+        }
+        List<Event> events = new ArrayList<>();
+        NodeDecisions.loseWorkers(
+                state,
+                c.at(),
+                node,
+                worker -> lost(worker, c.expiredMillis()),
+                "the lease of node %s expired".formatted(node.spec().name()),
+                events);
+        return Decision.done(events, node.id());
+    }
+
+    /// {@return whether a worker has stopped, so long after the lease of its node expired}
+    public static boolean lost(Worker worker, long expiredMillis) {
+        return LostAfter.millis(worker.job().spec()) <= expiredMillis;
+    }
+
+    private static boolean current(Node node, String seen) {
+        return node.state() != NodeState.LOST && node.incarnation().equals(seen);
+    }
+
+    private static Decision outdated(int nodeId) {
+        return Decision.nothing("node %d is lost, or has registered since".formatted(nodeId));
+    }
+}

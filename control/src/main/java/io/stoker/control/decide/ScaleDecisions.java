@@ -1,0 +1,87 @@
+package io.stoker.control.decide;
+
+import io.stoker.control.state.Attempt;
+import io.stoker.control.state.ClusterState;
+import io.stoker.control.state.Job;
+import io.stoker.model.Command;
+import io.stoker.model.ElasticRules;
+import io.stoker.model.Event;
+import io.stoker.model.JobState;
+import io.stoker.model.Rejection;
+import java.util.ArrayList;
+import java.util.List;
+
+/// Decisions about the size that a person chooses for an elastic job.
+///
+/// Workers that are too many leave at once, whatever the policy says. Those that are missing join
+/// when the scheduler finds room for them that no waiting job could use. The choice stays with the
+/// job, over its attempts, until it is changed or lifted.
+///
+/// Worked example: a gang has four workers and may have two to eight by two. Asked for eight it
+/// grows by four as soon as four GPUs are idle; asked for two then, ranks 2 to 7 leave.
+final class ScaleDecisions {
+
+    private ScaleDecisions() {}
+
+    static Decision scale(ClusterState state, Command.ScaleJob c) {
+        Job job = ArrayDecisions.find(state, c.jobId());
+        if (job == null) {
+            return Decision.refused(new Rejection.UnknownJob(c.jobId()));
+        }
+        if (job.state().terminal()) {
+            return wrongState(job, "it has ended");
+        }
+        if (job.tasks() != null) {
+            return wrongState(job, "it is an array; scale one of its tasks");
+        }
+        ElasticRules rules = job.spec().elastic();
+        if (!rules.active()) {
+            return Decision.refused(
+                    new Rejection.SizeRefused(
+                            job.id(),
+                            c.workers(),
+                            "expected a job with `elastic: {min: .., max: ..}` in its job file; others keep their size"));
+        }
+        if (c.workers() != 0
+                && !job.spec().withElastic(rules.withWanted(0)).allowsSize(c.workers())) {
+            return Decision.refused(
+                    new Rejection.SizeRefused(
+                            job.id(),
+                            c.workers(),
+                            "expected " + rules.sizes() + " as elastic says"));
+        }
+        if (job.claimed()) {
+            return wrongState(job, "a place is being made for it; scale it once it runs");
+        }
+        if (c.workers() == rules.wantedWorkers()) {
+            return Decision.nothing(
+                    c.workers() == 0
+                            ? "nobody chose a size for job %d".formatted(job.id())
+                            : "job %d is to have %d workers already"
+                                    .formatted(job.id(), c.workers()));
+        }
+        return ArrayDecisions.withRecord(state, job.id(), chosen(job, c));
+    }
+
+    private static Decision chosen(Job job, Command.ScaleJob c) {
+        List<Event> events = new ArrayList<>(2);
+        events.add(new Event.JobScaled(job.id(), c.workers(), c.by()));
+        Attempt attempt = job.liveAttempt();
+        int surplus = attempt == null || c.workers() == 0 ? 0 : attempt.size() - c.workers();
+        if (attempt != null && surplus > 0) {
+            if (job.state() != JobState.RUNNING) {
+                return wrongState(job, "its workers are being started; scale it once it runs");
+            }
+            if (attempt.exited() > 0) {
+                return wrongState(job, "its workers have begun to end");
+            }
+            List<Integer> leaving = ResizeDecisions.highest(attempt, surplus);
+            events.add(new Event.GangShrunk(job.id(), attempt.epoch(), leaving));
+        }
+        return Decision.done(events, job.id());
+    }
+
+    private static Decision wrongState(Job job, String wanted) {
+        return Decision.refused(new Rejection.WrongState(job.id(), job.state(), wanted));
+    }
+}

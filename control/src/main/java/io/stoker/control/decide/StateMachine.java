@@ -1,0 +1,141 @@
+package io.stoker.control.decide;
+
+import io.stoker.control.state.ClusterState;
+import io.stoker.control.state.Evolver;
+import io.stoker.control.state.Invariant;
+import io.stoker.control.state.Limits;
+import io.stoker.model.Command;
+import io.stoker.model.Event;
+import io.stoker.model.GangPlacement;
+import io.stoker.model.Rejection;
+import io.stoker.model.Resize;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.TreeMap;
+
+/// Turns the journal into cluster state, one command at a time. The same commands in the same order
+/// give equal states on every replica and in the simulator.
+public final class StateMachine {
+
+    private final ClusterState state;
+
+    /// @param state what to start from; this machine is its only writer from now on
+    public StateMachine(ClusterState state) {
+        this.state = state;
+    }
+
+    /// {@return the state after the last applied command}
+    public ClusterState state() {
+        return state;
+    }
+
+    /// Applies the next entry of the journal.
+    ///
+    /// @param index place in the journal: exactly one past the last applied
+    /// @param command the entry
+    /// @return what was decided; its events are part of the state
+    /// @throws Invariant.Violation when `index` skips or repeats, or an event breaks an invariant
+    public Decision apply(long index, Command command) {
+        Invariant.require(
+                index == state.appliedIndex() + 1,
+                "I7: entry %d, expected %d",
+                index,
+                state.appliedIndex() + 1);
+        // Leaders' clocks may differ; time in the state never runs backwards.
+        long at = Math.max(command.at(), state.lastAt());
+        Evolver.begin(state, at);
+        Decision decision =
+                command instanceof Command.CommitPlan plan ? place(at, plan) : decide(at, command);
+        Evolver.applied(state, index);
+        return decision;
+    }
+
+    private Decision decide(long at, Command command) {
+        Decision decision = Decider.decide(state, command);
+        evolve(at, decision.events());
+        boolean surplus = state.finishedCount() > Limits.FINISHED_JOBS_KEPT;
+        boolean follows = othersMayFollow();
+        if (!surplus && !follows) {
+            return decision;
+        }
+        var all = new ArrayList<Event>(decision.events().size() + 2);
+        all.addAll(decision.events());
+        if (follows) {
+            add(at, ArrayDecisions.follow(state, all), all);
+            add(at, DependencyDecisions.follow(state, at, all), all);
+            add(at, ArrayDecisions.free(state, at, all), all);
+            add(at, ClaimDecisions.follow(state, all), all);
+        }
+        add(at, JobEnds.surplus(state), all);
+        if (all.size() == decision.events().size()) {
+            return decision;
+        }
+        return new Decision(all, decision.rejection(), decision.subject(), decision.replayed());
+    }
+
+    private void evolve(long at, List<Event> events) {
+        for (int i = 0; i < events.size(); i++) {
+            Evolver.evolve(state, at, events.get(i));
+        }
+    }
+
+    /// {@return whether what a command does to one job may have consequences for others}
+    private boolean othersMayFollow() {
+        return !state.arrays().isEmpty()
+                || !state.waits().isEmpty()
+                || !state.scheduling().claims().isEmpty();
+    }
+
+    private void add(long at, List<Event> more, List<Event> all) {
+        for (Event event : more) {
+            Evolver.evolve(state, at, event);
+            all.add(event);
+        }
+    }
+
+    /// The same for the most frequent plan, which starts one gang.
+    private Decision placeOne(long at, GangPlacement gang) {
+        Decision decision = AttemptDecisions.place(state, at, gang);
+        evolve(at, decision.events());
+        return decision.rejection().isEmpty()
+                ? decision
+                : new Decision(
+                        decision.events(),
+                        decision.rejection(),
+                        0,
+                        false,
+                        new TreeMap<>(
+                                Collections.singletonMap(
+                                        gang.jobId(), decision.rejection().get())));
+    }
+
+    // Gangs are admitted one by one against the state the earlier ones leave behind; a gang that no
+    // longer holds costs itself, not its neighbours.
+    private Decision place(long at, Command.CommitPlan plan) {
+        if (plan.plan().onlyStarts() && plan.plan().placements().size() == 1) {
+            return placeOne(at, plan.plan().placements().getFirst());
+        }
+        var events = new ArrayList<Event>(plan.plan().placements().size());
+        var refused = new LinkedHashMap<Long, Rejection>();
+        for (GangPlacement gang : plan.plan().placements()) {
+            Decision decision = AttemptDecisions.place(state, at, gang);
+            add(at, decision.events(), events);
+            decision.rejection().ifPresent(why -> refused.put(gang.jobId(), why));
+        }
+        // Places may be kept where workers stand that have been told to leave.
+        for (Resize resize : ResizeDecisions.shrinksFirst(plan.plan())) {
+            Decision decision = ResizeDecisions.decide(state, at, resize);
+            add(at, decision.events(), events);
+            decision.rejection().ifPresent(why -> refused.put(resize.jobId(), why));
+        }
+        for (ClaimDecisions.Group group : ClaimDecisions.groups(plan.plan())) {
+            Decision decision = ClaimDecisions.admit(state, group);
+            add(at, decision.events(), events);
+            decision.rejection()
+                    .ifPresent(why -> group.jobs().forEach(job -> refused.put(job, why)));
+        }
+        return new Decision(events, refused.values().stream().findFirst(), 0, false, refused);
+    }
+}

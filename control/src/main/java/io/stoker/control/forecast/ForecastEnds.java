@@ -1,0 +1,86 @@
+package io.stoker.control.forecast;
+
+import io.stoker.control.state.Attempt;
+import io.stoker.control.state.Job;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.PriorityQueue;
+
+/// When the gangs of a forecast end.
+final class ForecastEnds {
+
+    private final RunTimeDraws runTimes;
+    private final PriorityQueue<End> ends = new PriorityQueue<>();
+    private final Map<Long, End> endOf = new LinkedHashMap<>();
+
+    /// The end of one gang.
+    ///
+    /// @param epoch of its attempt
+    record End(long at, long epoch, long jobId) implements Comparable<End> {
+        @Override
+        public int compareTo(End other) {
+            int byTime = Long.compare(at, other.at);
+            return byTime != 0 ? byTime : Long.compare(epoch, other.epoch);
+        }
+    }
+
+    ForecastEnds(RunTimeDraws runTimes) {
+        this.runTimes = runTimes;
+    }
+
+    /// {@return when the next gang ends, the highest number for never}
+    long nextAt() {
+        End next = ends.peek();
+        return next == null ? Long.MAX_VALUE : next.at();
+    }
+
+    /// {@return the next gang that has ended by now, if there is one}
+    Optional<End> due(long now) {
+        while (nextAt() <= now) {
+            End next = ends.remove();
+            // Another end was set for a gang that was resized since.
+            if (endOf.remove(next.epoch(), next)) {
+                return Optional.of(next);
+            }
+        }
+        return Optional.empty();
+    }
+
+    /// A gang runs.
+    void runs(long now, Job job, Attempt attempt) {
+        long ran =
+                job.spec().elastic().active()
+                        ? attempt.image().workerMillis(now) / job.spec().workers()
+                        : Math.max(0, now - attempt.startedAt());
+        long worked = RunTimeHistory.workedMillis(job.spec(), job.keptMillis(), ran);
+        long runMillis = runTimes.runMillis(job.id(), job.spec(), worked);
+        if (runMillis != RunTimeHistory.FOREVER) {
+            long restart = job.spec().checkpoint().startMillis(job.keptMillis());
+            long restartsUntil = Math.max(now, attempt.startedAt() + restart);
+            ends(job, attempt, restartsUntil, runMillis - worked, job.spec().workers());
+        }
+    }
+
+    /// An elastic gang has another size now.
+    ///
+    /// @param joined how many more workers; fewer when negative
+    void resized(long now, Job job, Attempt live, int joined) {
+        End old = endOf.get(live.epoch());
+        if (old != null) {
+            ends(job, live, now, Math.max(0, old.at() - now), live.size() - joined);
+        }
+    }
+
+    /// A gang of `size` workers would need `millis` from a time on; it takes the longer, the
+    /// smaller it is.
+    private void ends(Job job, Attempt attempt, long from, long millis, int size) {
+        long left =
+                job.spec().elastic().active()
+                        ? (long) Math.ceil((double) millis * size / Math.max(1, attempt.size()))
+                        : millis;
+        End end = new End(from + left, attempt.epoch(), job.id());
+        endOf.put(attempt.epoch(), end);
+        ends.add(end);
+    }
+}

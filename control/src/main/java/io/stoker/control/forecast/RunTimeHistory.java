@@ -1,0 +1,217 @@
+package io.stoker.control.forecast;
+
+import io.stoker.model.AttemptImage;
+import io.stoker.model.Draws;
+import io.stoker.model.JobImage;
+import io.stoker.model.JobSpec;
+import io.stoker.model.JobState;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/// How long jobs really ran, as far as the journalled state still knows ([Limits] bounds it), and
+/// what that says about the run time of another job.
+///
+/// Jobs that declare a time are compared with it: what is learned is the *ratio* of the real to the
+/// declared time, since users are wrong in habits of their own. A job draws from ended jobs of its
+/// user, queue and name when there are [#LEAST_OF_NAME], else of its user and queue when there are
+/// [#LEAST_OF_USER], else from what it declares: an expected time within a factor of 1.25 either
+/// way (assumed), or a time limit of which any part is used alike. A job that declares nothing
+/// draws the *run times* of the same groups, and at last of all ended jobs.
+///
+/// A running job draws among the times it has not passed yet. One past all that its declared time
+/// lets expect runs another tenth of what it ran so far at most (assumed). Where nothing is
+/// declared, a run that is longer than all known ones is as likely as each of those; half of such
+/// runs last twice as long as the longest known, a quarter four times. Limits cut every run.
+///
+/// Worked example: ana's last three jobs `train` declared 100 s and ran 50, 60 and 70 s. Her next
+/// one declares 200 s: it draws 100, 120 or 140 s. Once it has run for 110 s, 120 or 140 s.
+///
+/// Source for the flat use of limits: A. Mu'alem and D. Feitelson, "Utilization, Predictability,
+/// Workloads, and User Runtime Estimates in Scheduling the IBM SP2 with Backfilling", IEEE TPDS
+/// 2001, figure 4. For runs longer than known ones: M. Harchol-Balter and A. Downey, "Exploiting
+/// Process Lifetime Distributions for Dynamic Load Balancing", ACM TOCS 1997: a job of age `a`
+/// lives beyond `t` with probability `a / t`.
+public final class RunTimeHistory {
+
+    /// Never ends.
+    static final long FOREVER = Long.MAX_VALUE;
+
+    static final int LEAST_OF_NAME = 3;
+    static final int LEAST_OF_USER = 5;
+    private static final int LEAST_OF_ALL = 10;
+    private static final double SPREAD = 1.25;
+
+    /// No run is taken to be a thousand times as long as one that is known.
+    private static final double LEAST_CHANCE = 0.001;
+
+    private record Group(String user, String queue, String name) {}
+
+    private static final Group ALL = new Group("", "", "");
+
+    /// Sorted ratios and run times of one group.
+    private static final class Known {
+        private final List<Double> ratios = new ArrayList<>();
+        private final List<Double> millis = new ArrayList<>();
+
+        void sort() {
+            Collections.sort(ratios);
+            Collections.sort(millis);
+        }
+    }
+
+    private final Map<Group, Known> groups = new LinkedHashMap<>();
+
+    /// Learns from the jobs that ended by themselves or at their limit.
+    public static RunTimeHistory of(Collection<JobImage> jobs) {
+        RunTimeHistory history = new RunTimeHistory();
+        for (JobImage job : jobs) {
+            boolean ran = job.state() == JobState.COMPLETED || job.state() == JobState.TIMED_OUT;
+            if (ran) {
+                history.add(job.spec(), ranMillis(job));
+            }
+        }
+        history.groups.values().forEach(Known::sort);
+        return history;
+    }
+
+    /// {@return how long an ended job ran in all, ms; 0 when it never did}
+    ///
+    /// What earlier attempts left to the last one counts, what it spent on its restart does not.
+    public static long ranMillis(JobImage job) {
+        if (job.attempts().isEmpty() || job.attempts().getLast().startedAt() == 0) {
+            return 0;
+        }
+        AttemptImage last = job.attempts().getLast();
+        long before = Math.max(0, job.keptMillis() - last.savedMillis());
+        long ran =
+                job.spec().elastic().active()
+                        ? last.workerMillis(last.endedAt()) / job.spec().workers()
+                        : last.endedAt() - last.startedAt();
+        return Math.max(1, workedMillis(job.spec(), before, ran));
+    }
+
+    /// {@return how much of a job's run time is behind it, ms}
+    ///
+    /// @param keptMillis what earlier attempts left
+    /// @param ranMillis how long this one runs; of an elastic gang, how long it would have taken
+    ///   with the workers that its job names
+    static long workedMillis(JobSpec spec, long keptMillis, long ranMillis) {
+        return keptMillis + Math.max(0, ranMillis - spec.checkpoint().startMillis(keptMillis));
+    }
+
+    private void add(JobSpec spec, long ranMillis) {
+        if (ranMillis == 0) {
+            return;
+        }
+        long declared = spec.time().estimateMillis();
+        for (Group group : List.of(ofName(spec), ofUser(spec), ALL)) {
+            Known known = groups.computeIfAbsent(group, _ -> new Known());
+            known.millis.add((double) ranMillis);
+            if (declared > 0) {
+                known.ratios.add(ranMillis / (double) declared);
+            }
+        }
+    }
+
+    private static Group ofName(JobSpec spec) {
+        return new Group(spec.user(), spec.queue(), spec.name());
+    }
+
+    private static Group ofUser(JobSpec spec) {
+        return new Group(spec.user(), spec.queue(), "");
+    }
+
+    /// One drawn run time.
+    ///
+    /// @param millis how long the run takes from its start, [#FOREVER] when nothing is known
+    record Drawn(long millis, RunTimeBasis basis) {}
+
+    /// Draws how long a run takes.
+    ///
+    /// @param elapsedMillis how long it has run already: the result is longer
+    Drawn draw(JobSpec spec, long elapsedMillis, Draws draws) {
+        long declared = spec.time().estimateMillis();
+        List<Double> own = values(ofName(spec), declared > 0);
+        if (own.size() >= LEAST_OF_NAME) {
+            return among(own, declared, elapsedMillis, RunTimeBasis.NAME_HISTORY, draws);
+        }
+        List<Double> users = values(ofUser(spec), declared > 0);
+        if (users.size() >= LEAST_OF_USER) {
+            return among(users, declared, elapsedMillis, RunTimeBasis.USER_HISTORY, draws);
+        }
+        if (spec.time().expectedMillis() > 0) {
+            double least = declared / SPREAD;
+            double most = declared * SPREAD;
+            return flat(least, most, elapsedMillis, RunTimeBasis.EXPECTED, draws);
+        }
+        if (declared > 0) {
+            return flat(0, declared, elapsedMillis, RunTimeBasis.LIMIT, draws);
+        }
+        List<Double> all = values(ALL, false);
+        return all.size() >= LEAST_OF_ALL
+                ? pickUndeclared(all, elapsedMillis, RunTimeBasis.CLUSTER_HISTORY, draws)
+                : new Drawn(FOREVER, RunTimeBasis.UNKNOWN);
+    }
+
+    private static Drawn among(
+            List<Double> known, long declared, long elapsed, RunTimeBasis basis, Draws draws) {
+        return declared > 0
+                ? pick(known, declared, elapsed, basis, draws)
+                : pickUndeclared(known, elapsed, basis, draws);
+    }
+
+    private List<Double> values(Group group, boolean ratios) {
+        Known known = groups.get(group);
+        return known == null ? List.of() : ratios ? known.ratios : known.millis;
+    }
+
+    /// Ended jobs alone would say too little: the longest runs are those that have not ended yet.
+    /// So one of the draws is a run longer than all known ones.
+    private static Drawn pickUndeclared(
+            List<Double> sorted, long elapsed, RunTimeBasis basis, Draws draws) {
+        int first = firstAbove(sorted, elapsed);
+        int drawn = first + draws.below(sorted.size() - first + 1);
+        if (drawn < sorted.size()) {
+            return new Drawn(Math.max(elapsed + 1, Math.round(sorted.get(drawn))), basis);
+        }
+        double age = Math.max(elapsed, sorted.getLast());
+        double longer = age / Math.max(LEAST_CHANCE, draws.unit());
+        return new Drawn(Math.max(elapsed + 1, Math.round(longer)), basis);
+    }
+
+    private static int firstAbove(List<Double> sorted, double value) {
+        int first = 0;
+        while (first < sorted.size() && sorted.get(first) <= value) {
+            first++;
+        }
+        return first;
+    }
+
+    private static Drawn pick(
+            List<Double> sorted, double unit, long elapsed, RunTimeBasis basis, Draws draws) {
+        int first = firstAbove(sorted, elapsed / unit);
+        if (first == sorted.size()) {
+            return overdue(elapsed, basis, draws);
+        }
+        double drawn = sorted.get(first + draws.below(sorted.size() - first)) * unit;
+        return new Drawn(Math.max(elapsed + 1, Math.round(drawn)), basis);
+    }
+
+    private static Drawn flat(
+            double least, double most, long elapsed, RunTimeBasis basis, Draws draws) {
+        if (elapsed >= most) {
+            return overdue(elapsed, basis, draws);
+        }
+        double from = Math.max(least, elapsed);
+        long drawn = Math.round(from + draws.unit() * (most - from));
+        return new Drawn(Math.max(elapsed + 1, drawn), basis);
+    }
+
+    private static Drawn overdue(long elapsed, RunTimeBasis basis, Draws draws) {
+        return new Drawn(elapsed + 1 + Math.round(draws.unit() * elapsed / 10), basis);
+    }
+}

@@ -1,0 +1,322 @@
+package io.stoker.control.loop;
+
+import io.stoker.control.state.Attempt;
+import io.stoker.control.state.ClusterState;
+import io.stoker.control.state.Job;
+import io.stoker.control.state.Node;
+import io.stoker.control.state.Worker;
+import io.stoker.model.Allocation;
+import io.stoker.model.Cause;
+import io.stoker.model.CheckpointReport.Outcome;
+import io.stoker.model.Checkpoints;
+import io.stoker.model.Event;
+import io.stoker.model.Order;
+import io.stoker.model.RunningWorker;
+import io.stoker.model.WorkerState;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+
+/// Turns placements and ends into orders, and repeats those that nobody answered. Agents take an
+/// order twice without harm, because it carries its attempt's epoch.
+public final class DispatchLoop implements Loop {
+
+    /// What the rest of a gang gets once its checkpoint is safe.
+    private static final long AFTER_SAVE_MILLIS = 5_000;
+
+    private final Timings config;
+
+    /// Soft: orders of late, in the order they were sent. Whether one was answered is read off the
+    /// state when its time comes, so that answering costs nothing here.
+    private final ArrayDeque<Sent> sent = new ArrayDeque<>();
+
+    /// Soft: stops from a registration, sent again once the agent's stream is open. Agents before
+    /// feature level 3 register without stopping their [Strays] first.
+    private final TreeMap<Integer, List<Order>> strayStops = new TreeMap<>();
+
+    private record Sent(Worker worker, WorkerState asked, long at) {
+        boolean unanswered() {
+            return worker.holding() && worker.state() == asked;
+        }
+    }
+
+    public DispatchLoop(Timings config) {
+        this.config = config;
+    }
+
+    @Override
+    public void lead(long now, ClusterState state, Actions actions) {
+        sent.clear();
+        strayStops.clear();
+        for (Node node : state.nodes()) {
+            resend(now, node, state, actions);
+        }
+    }
+
+    @Override
+    public void subscribe(Subscriptions on) {
+        on.event(
+                Event.GangPlaced.class,
+                (at, e, state, actions) -> {
+                    Job job = state.jobs().get(e.jobId());
+                    Attempt attempt = job == null ? null : job.attemptOf(e.epoch());
+                    if (attempt != null) {
+                        Muster muster = Muster.of(state, attempt);
+                        for (Worker worker : attempt.workers()) {
+                            start(at, worker, muster, actions);
+                        }
+                    }
+                });
+        on.event(
+                Event.GangGrown.class,
+                (at, e, state, actions) ->
+                        resized(at, e.jobId(), e.epoch(), state, actions, ranksOf(e.joining())));
+        on.event(
+                Event.GangShrunk.class,
+                (at, e, state, actions) ->
+                        resized(at, e.jobId(), e.epoch(), state, actions, e.leaving()));
+        on.event(
+                Event.AttemptEnded.class,
+                (at, e, state, actions) -> {
+                    Job job = state.jobs().get(e.jobId());
+                    Attempt attempt = job == null ? null : job.attemptOf(e.epoch());
+                    if (attempt != null) {
+                        for (Worker worker : attempt.workers()) {
+                            if (worker.state() == WorkerState.STOPPING) {
+                                stop(at, worker, actions);
+                            }
+                        }
+                    }
+                });
+        on.event(
+                Event.CheckpointAsked.class,
+                (at, e, state, actions) -> {
+                    Job job = state.jobs().get(e.jobId());
+                    Attempt attempt = job == null ? null : job.attemptOf(e.asked().epoch());
+                    if (attempt != null) {
+                        for (Worker worker : attempt.workers()) {
+                            askToSave(at, worker, e.asked(), actions);
+                        }
+                    }
+                });
+        on.event(
+                Event.CheckpointReported.class,
+                (at, e, state, actions) -> {
+                    if (e.complete() || e.report().outcome() == Outcome.UNANSWERED) {
+                        answered(at, e, state, actions);
+                    }
+                });
+    }
+
+    private static void askToSave(
+            long now, Worker worker, Checkpoints.Asked asked, Actions actions) {
+        if (worker.state() == WorkerState.RUNNING) {
+            actions.send(
+                    new Order.AskToSave(
+                            worker.allocation().nodeId(),
+                            worker.job().id(),
+                            worker.attempt().epoch(),
+                            worker.rank(),
+                            asked.why(),
+                            asked.untilAt() - now));
+        }
+    }
+
+    /// A gang that was told to stop has saved since, or nobody in it listens: nothing is gained by
+    /// waiting for those of it that do not leave by themselves.
+    private static void answered(
+            long at, Event.CheckpointReported e, ClusterState state, Actions actions) {
+        Job job = state.jobs().get(e.jobId());
+        Attempt attempt = job == null ? null : job.attemptOf(e.epoch());
+        boolean onNotice =
+                attempt != null
+                        && !attempt.live()
+                        && at - e.report().agoMillis() - e.report().tookMillis()
+                                >= attempt.endedAt();
+        if (attempt == null || !onNotice) {
+            return;
+        }
+        for (Worker worker : attempt.workers()) {
+            if (worker.state() == WorkerState.STOPPING) {
+                long graceMillis = worker.job().spec().stop().graceMillis();
+                actions.send(stopOrder(worker, Math.min(graceMillis, AFTER_SAVE_MILLIS)));
+            }
+        }
+    }
+
+    private static List<Integer> ranksOf(List<Allocation> workers) {
+        return workers.stream().map(Allocation::rank).toList();
+    }
+
+    /// Starts the workers that joined, stops those that left, and tells all others of it.
+    private void resized(
+            long at,
+            long jobId,
+            long epoch,
+            ClusterState state,
+            Actions actions,
+            List<Integer> changed) {
+        Job job = state.jobs().get(jobId);
+        Attempt attempt = job == null ? null : job.attemptOf(epoch);
+        if (attempt == null) {
+            return;
+        }
+        Muster muster = Muster.of(state, attempt);
+        for (int rank : changed) {
+            Worker worker = attempt.workers().get(rank);
+            if (worker.left()) {
+                stop(at, worker, actions);
+            } else {
+                start(at, worker, muster, actions);
+            }
+        }
+        Set<Integer> known = new LinkedHashSet<>(changed);
+        for (Worker worker : attempt.workers()) {
+            if (!worker.left() && !known.contains(worker.rank())) {
+                tell(worker, muster.gang(), actions);
+            }
+        }
+    }
+
+    private static void tell(Worker worker, Order.Gang gang, Actions actions) {
+        actions.send(
+                new Order.TellGang(
+                        worker.allocation().nodeId(),
+                        worker.job().id(),
+                        worker.attempt().epoch(),
+                        worker.rank(),
+                        gang));
+    }
+
+    /// A node's agent is there (again): tell it everything that still matters.
+    public void connected(long now, int nodeId, ClusterState state, Actions actions) {
+        Node node = state.node(nodeId);
+        Optional.ofNullable(strayStops.remove(nodeId)).ifPresent(all -> all.forEach(actions::send));
+        if (node != null) {
+            resend(now, node, state, actions);
+        }
+    }
+
+    /// A node registered with workers: those that belong to no attempt any more are stopped.
+    public void registered(
+            int nodeId, List<RunningWorker> running, ClusterState state, Actions actions) {
+        List<Order> stops = new ArrayList<>();
+        for (RunningWorker each : running) {
+            if (!Strays.counted(each, nodeId, state)) {
+                stops.add(
+                        new Order.StopWorker(
+                                nodeId, each.jobId(), each.epoch(), each.rank(), Cause.NODE, 0));
+            }
+        }
+        stops.forEach(actions::send);
+        strayStops.remove(nodeId);
+        if (!stops.isEmpty()) {
+            strayStops.put(nodeId, stops);
+        }
+    }
+
+    /// Makes the muster of an attempt once for workers that follow each other: a gang of n workers
+    /// that is slow to start is told of n times, not n times n.
+    private static final class Musters {
+        private final ClusterState state;
+        private Optional<Attempt> attempt = Optional.empty();
+        private Muster muster = Muster.NONE;
+
+        Musters(ClusterState state) {
+            this.state = state;
+        }
+
+        Muster of(Attempt wanted) {
+            if (attempt.isEmpty() || attempt.get() != wanted) {
+                attempt = Optional.of(wanted);
+                muster = Muster.of(state, wanted);
+            }
+            return muster;
+        }
+    }
+
+    private void resend(long now, Node node, ClusterState state, Actions actions) {
+        Musters musters = new Musters(state);
+        for (Worker worker : node.holders()) {
+            switch (worker.state()) {
+                case ORDERED -> start(now, worker, musters.of(worker.attempt()), actions);
+                case STOPPING -> stop(now, worker, actions);
+                case RUNNING -> {
+                    if (worker.attempt().resizedAt() != 0) {
+                        tell(worker, musters.of(worker.attempt()).gang(), actions);
+                    }
+                    worker.job()
+                            .checkpoints()
+                            .asked()
+                            .filter(asked -> asked.epoch() == worker.attempt().epoch())
+                            .ifPresent(asked -> askToSave(now, worker, asked, actions));
+                }
+                case EXITED, SPARE -> {}
+            }
+        }
+    }
+
+    @Override
+    public void wake(long now, ClusterState state, Actions actions) {
+        long sentBefore = now - config.repeatOrderMillis();
+        Musters musters = new Musters(state);
+        while (!sent.isEmpty()
+                && (sent.getFirst().at() <= sentBefore || !sent.getFirst().unanswered())) {
+            Sent next = sent.removeFirst();
+            Worker worker = next.worker();
+            if (next.unanswered() && worker.state() == WorkerState.ORDERED) {
+                start(now, worker, musters.of(worker.attempt()), actions);
+            } else if (next.unanswered()) {
+                stop(now, worker, actions);
+            }
+        }
+        if (!sent.isEmpty()) {
+            actions.wakeAt(sent.getFirst().at() + config.repeatOrderMillis());
+        }
+    }
+
+    private void start(long now, Worker worker, Muster muster, Actions actions) {
+        Allocation allocation = worker.allocation();
+        remember(now, worker, actions);
+        actions.send(
+                new Order.StartWorker(
+                        allocation.nodeId(),
+                        worker.job().id(),
+                        worker.attempt().number(),
+                        worker.attempt().epoch(),
+                        allocation,
+                        worker.job().spec(),
+                        muster.gang(),
+                        muster.recovery()));
+    }
+
+    private void stop(long now, Worker worker, Actions actions) {
+        remember(now, worker, actions);
+        actions.send(stopOrder(worker, worker.job().spec().stop().graceMillis()));
+    }
+
+    private static Order.StopWorker stopOrder(Worker worker, long graceMillis) {
+        Cause cause =
+                worker.left()
+                        ? Cause.RESIZED
+                        : worker.attempt().cause() == null ? Cause.NODE : worker.attempt().cause();
+        return new Order.StopWorker(
+                worker.allocation().nodeId(),
+                worker.job().id(),
+                worker.attempt().epoch(),
+                worker.rank(),
+                cause,
+                graceMillis);
+    }
+
+    private void remember(long now, Worker worker, Actions actions) {
+        if (sent.isEmpty()) {
+            actions.wakeAt(now + config.repeatOrderMillis());
+        }
+        sent.addLast(new Sent(worker, worker.state(), now));
+    }
+}

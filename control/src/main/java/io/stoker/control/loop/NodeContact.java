@@ -1,0 +1,50 @@
+package io.stoker.control.loop;
+
+import java.util.Arrays;
+
+/// How long this leader has received each node's heartbeats without a gap. Soft state.
+final class NodeContact {
+
+    /// Heartbeats that were buffered during a pause arrive together, and prove nothing about now.
+    private static final long MIN_SPACING_MILLIS = 400;
+
+    private final long maxGapMillis;
+    private long[] lastAt = new long[16];
+    private long[] resumedAt = new long[16];
+
+    NodeContact(long maxGapMillis) {
+        this.maxGapMillis = maxGapMillis;
+    }
+
+    void clear() {
+        Arrays.fill(lastAt, 0);
+    }
+
+    /// A new node has had no gap.
+    void joined(long now, int nodeId) {
+        heartbeat(now, nodeId);
+        resumedAt[nodeId] = 0;
+    }
+
+    void heartbeat(long now, int nodeId) {
+        if (nodeId >= lastAt.length) {
+            lastAt = Arrays.copyOf(lastAt, 2 * nodeId);
+            resumedAt = Arrays.copyOf(resumedAt, 2 * nodeId);
+        }
+        if (now - lastAt[nodeId] > maxGapMillis) {
+            resumedAt[nodeId] = now;
+        }
+        lastAt[nodeId] = now;
+    }
+
+    /// {@return the time since the node's last gap; 0 during a gap}
+    long unbrokenMillis(long now, int nodeId) {
+        boolean inContact = nodeId < lastAt.length && now - lastAt[nodeId] <= maxGapMillis;
+        return inContact ? lastAt[nodeId] - resumedAt[nodeId] : 0;
+    }
+
+    /// {@return whether the node has had the chance to report what happened during its last gap}
+    boolean caughtUp(long now, int nodeId) {
+        return unbrokenMillis(now, nodeId) >= MIN_SPACING_MILLIS;
+    }
+}

@@ -1,0 +1,75 @@
+package io.stoker.control.loop;
+
+import io.stoker.control.state.ClusterState;
+import io.stoker.model.Command;
+import io.stoker.model.Event;
+import io.stoker.scheduler.reservation.PromisedPlaces;
+import java.util.List;
+
+/// Has promises looked at again when capacity came or went, and when a place that was kept was not
+/// taken in time.
+public final class PromiseLoop implements Loop {
+
+    /// Time between two looks for the same lateness.
+    private static final long REPEAT_MILLIS = 10_000;
+
+    private boolean dirty;
+    private long quietUntil;
+
+    @Override
+    public void lead(long now, ClusterState state, Actions actions) {
+        dirty = !state.scheduling().promised().isEmpty();
+        quietUntil = 0;
+        actions.wakeAt(now);
+    }
+
+    @Override
+    public void subscribe(Subscriptions on) {
+        for (var type :
+                List.of(
+                        Event.NodeLost.class,
+                        Event.NodeDrained.class,
+                        Event.NodeRemoved.class,
+                        Event.NodeJoined.class,
+                        Event.NodeReturned.class,
+                        Event.NodeUndrained.class,
+                        Event.FaultOpened.class,
+                        Event.FaultClosed.class,
+                        Event.JobRequeued.class)) {
+            on.event(
+                    type,
+                    (at, _, state, actions) -> {
+                        if (!state.scheduling().promised().isEmpty()) {
+                            dirty = true;
+                            actions.wakeAt(at);
+                        }
+                    });
+        }
+        for (var type : List.of(Event.DeadlinePromised.class, Event.DeadlineAtRisk.class)) {
+            on.event(type, (_, _, state, actions) -> askForNext(state, actions));
+        }
+    }
+
+    @Override
+    public void wake(long now, ClusterState state, Actions actions) {
+        PromisedPlaces slots = state.scheduling().promised();
+        if (slots.isEmpty()) {
+            dirty = false;
+            return;
+        }
+        boolean late = now >= slots.overdueAt() && now >= quietUntil;
+        if (dirty || late) {
+            dirty = false;
+            quietUntil = now + REPEAT_MILLIS;
+            actions.propose(new Command.ReviewPromises(now));
+        }
+        askForNext(state, actions);
+    }
+
+    private void askForNext(ClusterState state, Actions actions) {
+        long overdueAt = state.scheduling().promised().overdueAt();
+        if (overdueAt != PromisedPlaces.NO_TIME) {
+            actions.wakeAt(Math.max(overdueAt, quietUntil));
+        }
+    }
+}

@@ -1,0 +1,295 @@
+package io.stoker.control.loop;
+
+import io.stoker.control.state.ClusterState;
+import io.stoker.control.state.Job;
+import io.stoker.model.Command;
+import io.stoker.model.Event;
+import io.stoker.model.Plan;
+import io.stoker.scheduler.CyclePlan;
+import io.stoker.scheduler.Planner;
+import io.stoker.scheduler.Stillness;
+import io.stoker.scheduler.reservation.PromisedPlaces;
+import java.util.OptionalLong;
+
+/// Plans when something changed that may let a job start. While a plan is on its way through the
+/// journal none other is made: it would be made from the same state.
+///
+/// Beside that there is a slow tick, at even distances from the time it began to lead. It plans
+/// where jobs wait and something else has happened since the last cycle, or time alone may have
+/// changed what can start; as a safety net, if so configured, in any case. A tick that would do
+/// nothing is not asked for, so a simulated cluster where nothing happens costs nothing.
+public final class SchedulingLoop implements Loop {
+
+    /// Pause before a gang that was refused at commit is planned again.
+    private static final long REPLAN_MILLIS = 50;
+
+    private final Timings config;
+    private boolean dirty;
+    private int plansInFlight;
+    private long pausedUntil;
+
+    /// The first tick, the last one that was, and the next one that was asked for.
+    private long firstTickAt;
+
+    private long lastTickAt;
+    private long nextTickAt = Stillness.FOR_EVER;
+
+    /// Whether anything happened since the last cycle, and until when its decision holds if nothing
+    /// does.
+    private boolean stirred;
+
+    private long stillUntil;
+
+    /// Whether jobs still waited when the last cycle had ended: why they do is to be told again
+    /// once they are gone.
+    private boolean leftWaiting;
+
+    private long againAt;
+    private long nextSlotAt = PromisedPlaces.NO_TIME;
+
+    /// When the next elastic gang that pauses may be resized again.
+    private long pauseOverAt = Long.MAX_VALUE;
+
+    public SchedulingLoop(Timings config) {
+        this.config = config;
+    }
+
+    @Override
+    public void lead(long now, ClusterState state, Actions actions) {
+        plansInFlight = 0;
+        markDirty(now, actions);
+        firstTickAt = now + config.planTickMillis();
+        lastTickAt = now;
+        stirred = true;
+        askForTick(now, state, actions);
+    }
+
+    @Override
+    public void subscribe(Subscriptions on) {
+        on.event(Event.class, this::observe);
+    }
+
+    private void observe(long at, Event event, ClusterState state, Actions actions) {
+        if (!dirty
+                && (waits(state) || leftWaiting || mayGrow(state))
+                && (callsForACycle(event) || startsElastic(event, state))) {
+            markDirty(at, actions);
+        }
+        if (!stirred) {
+            stirred = true;
+            askForTick(at, state, actions);
+        }
+    }
+
+    /// {@return whether gangs may grow although nobody waits}
+    private static boolean mayGrow(ClusterState state) {
+        return state.policy().elastic() || state.scheduling().running().elastic().anyAsked();
+    }
+
+    /// {@return whether a job waits for a place, or for those who are on it to go}
+    private static boolean waits(ClusterState state) {
+        return state.pendingCount() > 0 || !state.scheduling().claims().isEmpty();
+    }
+
+    /// {@return the first tick from `at` on that has not been}
+    private long tickFrom(long at) {
+        long late = Math.max(at, lastTickAt + 1) - firstTickAt;
+        return firstTickAt
+                + Math.ceilDiv(Math.max(0, late), config.planTickMillis())
+                        * config.planTickMillis();
+    }
+
+    /// Asks for the next tick that may have something to do. What nodes measure is looked at with
+    /// each of them.
+    private void askForTick(long now, ClusterState state, Actions actions) {
+        if (config.plansUnasked() || state.looksAtConditions() || stirred && waits(state)) {
+            nextTickAt = tickFrom(now);
+        } else {
+            nextTickAt =
+                    waits(state) && stillUntil != Stillness.FOR_EVER
+                            ? tickFrom(Math.max(now, stillUntil))
+                            : Stillness.FOR_EVER;
+        }
+        if (nextTickAt != Stillness.FOR_EVER) {
+            actions.wakeAt(nextTickAt);
+        }
+    }
+
+    /// An elastic gang that runs whole may grow at once, and give to others.
+    private static boolean startsElastic(Event event, ClusterState state) {
+        if (!(event instanceof Event.JobStarted started) || !mayGrow(state)) {
+            return false;
+        }
+        Job job = state.jobs().get(started.jobId());
+        return job != null && job.spec().elastic().active();
+    }
+
+    /// Plans at the next chance, whether or not something changed.
+    public void markDirty(long now, Actions actions) {
+        if (!dirty) {
+            dirty = true;
+            actions.wakeAt(now);
+        }
+    }
+
+    /// A plan came back from the journal.
+    ///
+    /// @param refusedInPart whether the world had moved on for one of its gangs
+    public void planCommitted(long now, boolean refusedInPart, Actions actions) {
+        plansInFlight = Math.max(0, plansInFlight - 1);
+        if (refusedInPart) {
+            dirty = true;
+            actions.wakeAt(now + REPLAN_MILLIS);
+        } else if (dirty) {
+            actions.wakeAt(now);
+        }
+    }
+
+    /// A job that starts on the place that was kept for it can be stopped from then on, for one
+    /// that came later and goes before it: that one found nobody to stop while the place was kept.
+    private static boolean takesKeptPlace(ClusterState state, Plan plan) {
+        return !state.policy().preemption().equals("off")
+                && plan.placements().stream()
+                        .anyMatch(gang -> state.scheduling().claims().of(gang.jobId()).isPresent());
+    }
+
+    @Override
+    public void wake(long now, ClusterState state, Actions actions) {
+        dirty |= now >= nextSlotAt;
+        nextSlotAt = state.scheduling().promised().nextStartAfter(now);
+        if (nextSlotAt != PromisedPlaces.NO_TIME) {
+            actions.wakeAt(nextSlotAt);
+        }
+        if (now >= nextTickAt || now == tickFrom(now)) {
+            dirty |= waits(state) && (config.plansUnasked() || stirred || now >= stillUntil);
+            lastTickAt = now;
+        }
+        OptionalLong due = state.pending().nextAlarm();
+        dirty |= due.isPresent() && due.getAsLong() <= now;
+        if (againAt != 0 && now >= againAt) {
+            dirty = true;
+            againAt = 0;
+        }
+        if (now >= pauseOverAt) {
+            dirty |= state.policy().elastic();
+            pauseOverAt = Long.MAX_VALUE;
+        }
+        if (now < pausedUntil) {
+            actions.wakeAt(pausedUntil);
+        } else if (dirty && plansInFlight == 0) {
+            dirty = false;
+            CyclePlan cycle = plan(now, state);
+            Plan plan = PlanSize.cut(cycle.plan(), PlanSize.MOST_PLACES);
+            if (!plan.isEmpty()) {
+                plansInFlight++;
+                dirty =
+                        plan != cycle.plan()
+                                || plan.placements().size() >= config.mostPlacementsPerPlan()
+                                || takesKeptPlace(state, plan);
+                actions.propose(new Command.CommitPlan(now, plan));
+            }
+            againAt = cycle.againAt();
+            stirred = false;
+            leftWaiting = state.pendingCount() > plan.placements().size();
+            stillUntil =
+                    config.plansUnasked() || !leftWaiting
+                            ? now
+                            : Stillness.until(state.scheduling(), state.policy(), now);
+            actions.explain(cycle.report());
+        }
+        OptionalLong next = state.pending().nextAlarm();
+        if (next.isPresent() && next.getAsLong() > now) {
+            actions.wakeAt(next.getAsLong());
+        }
+        if (againAt != 0) {
+            actions.wakeAt(againAt);
+        }
+        if (state.policy().elastic()) {
+            pauseOverAt = state.scheduling().running().elastic().nextPauseOver(now);
+        }
+        actions.wakeAt(pauseOverAt);
+        askForTick(now, state, actions);
+    }
+
+    private CyclePlan plan(long now, ClusterState state) {
+        try {
+            return Planner.plan(
+                    state.scheduling(),
+                    state.policy(),
+                    state::queuePaused,
+                    now,
+                    config.mostPlacementsPerPlan());
+        } catch (RuntimeException bug) {
+            throw new PlanningFailure(bug);
+        }
+    }
+
+    public void pause(long untilAt) {
+        pausedUntil = untilAt;
+    }
+
+    // Nodes that close let nothing start, but they change why jobs wait. No default branch: whoever
+    // adds an event decides here.
+    private static boolean callsForACycle(Event event) {
+        return switch (event) {
+            case Event.JobSubmitted _,
+                    Event.TaskDiverged _,
+                    Event.JobHeld _,
+                    Event.JobReleased _,
+                    Event.JobResumed _,
+                    Event.PriorityChanged _,
+                    Event.JobScaled _,
+                    Event.DependenciesChanged _,
+                    Event.GangShrunk _,
+                    Event.DeadlinePromised _,
+                    Event.DeadlineAtRisk _,
+                    Event.AllocationReleased _,
+                    Event.JobRequeued _,
+                    Event.JobFinished _,
+                    Event.NodeJoined _,
+                    Event.NodeReturned _,
+                    Event.NodeCleared _,
+                    Event.NodeUndrained _,
+                    Event.NodeSuspected _,
+                    Event.NodeLost _,
+                    Event.NodeDrained _,
+                    Event.FaultOpened _,
+                    Event.FaultClosed _,
+                    Event.QueueChanged _,
+                    Event.PowerBudgetChanged _,
+                    Event.PowerBudgetDeleted _,
+                    Event.QueueDeleted _,
+                    Event.ClaimDropped _,
+                    Event.ReservationChanged _,
+                    Event.ReservationEnded _,
+                    Event.PolicyChanged _ ->
+                    true;
+            case Event.KeyUsed _,
+                    Event.KeyForgotten _,
+                    Event.GangClaimed _,
+                    Event.GangPlaced _,
+                    Event.GangGrown _,
+                    Event.WorkerStarted _,
+                    Event.JobStarted _,
+                    Event.WorkerExited _,
+                    Event.CheckpointReported _,
+                    Event.CheckpointAsked _,
+                    Event.CheckpointMissed _,
+                    Event.StragglerFound _,
+                    Event.AttemptEnded _,
+                    Event.JobForgotten _,
+                    Event.NodeRemoved _,
+                    Event.TokenCreated _,
+                    Event.TokenRevoked _,
+                    Event.SigningKeySet _,
+                    Event.NodeLeaseChanged _,
+                    Event.FeatureLevelRaised _,
+                    Event.ScheduleChanged _,
+                    Event.ScheduleDeleted _,
+                    Event.ScheduleRan _,
+                    Event.ScheduleSkipped _,
+                    Event.GeneratorChanged _ ->
+                    false;
+        };
+    }
+}

@@ -1,0 +1,192 @@
+package io.stoker.control.loop;
+
+import io.stoker.control.state.Attempt;
+import io.stoker.control.state.ClusterState;
+import io.stoker.control.state.Job;
+import io.stoker.control.state.Worker;
+import io.stoker.model.Command;
+import io.stoker.model.DependencyRules;
+import io.stoker.model.Event;
+import io.stoker.model.WorkerState;
+import java.util.PriorityQueue;
+
+/// Keeps the times of jobs: ends of pauses (backoff, begin, delay after another start), time limits
+/// and deadlines. A timer is data; one that no longer applies is dropped when it comes due.
+public final class TimerLoop implements Loop {
+
+    private static final long RECHECK_MILLIS = 500;
+
+    private final PriorityQueue<Timer> timers = new PriorityQueue<>();
+    private final NodeContact contact;
+
+    public TimerLoop(NodeContact contact) {
+        this.contact = contact;
+    }
+
+    private record Timer(long at, Kind kind, long jobId, long epoch) implements Comparable<Timer> {
+        enum Kind {
+            PAUSE,
+            LIMIT,
+            DEADLINE
+        }
+
+        @Override
+        public int compareTo(Timer other) {
+            int byTime = Long.compare(at, other.at);
+            if (byTime != 0) {
+                return byTime;
+            }
+            int byJob = Long.compare(jobId, other.jobId);
+            return byJob != 0 ? byJob : kind.compareTo(other.kind);
+        }
+    }
+
+    @Override
+    public void lead(long now, ClusterState state, Actions actions) {
+        timers.clear();
+        state.jobs()
+                .forEach(job -> {
+                    if (!job.state().terminal()) {
+                        takeUp(job);
+                    }
+                });
+        askForNext(actions);
+    }
+
+    private void takeUp(Job job) {
+        if (job.pausedUntil() != 0) {
+            timers.add(new Timer(job.pausedUntil(), Timer.Kind.PAUSE, job.id(), 0));
+        }
+        if (job.spec().time().deadlineAt() != 0) {
+            timers.add(new Timer(job.spec().time().deadlineAt(), Timer.Kind.DEADLINE, job.id(), 0));
+        }
+        addDelays(job.id(), job.spec().dependencies());
+        Attempt live = job.liveAttempt();
+        if (live != null && live.startedAt() != 0) {
+            addLimit(job, live);
+        }
+    }
+
+    private void addDelays(long jobId, DependencyRules dependencies) {
+        for (DependencyRules.Condition condition : dependencies.conditions()) {
+            if (condition.dueAt() != 0) {
+                timers.add(new Timer(condition.dueAt(), Timer.Kind.PAUSE, jobId, 0));
+            }
+        }
+    }
+
+    private void addLimit(Job job, Attempt attempt) {
+        long limit = job.spec().time().limitMillis();
+        if (limit != 0) {
+            timers.add(
+                    new Timer(
+                            attempt.startedAt() + limit,
+                            Timer.Kind.LIMIT,
+                            job.id(),
+                            attempt.epoch()));
+        }
+    }
+
+    @Override
+    public void subscribe(Subscriptions on) {
+        on.event(
+                Event.JobSubmitted.class,
+                rearming((_, e, _, _) -> {
+                    if (e.pausedUntil() != 0) {
+                        timers.add(new Timer(e.pausedUntil(), Timer.Kind.PAUSE, e.jobId(), 0));
+                    }
+                    if (e.spec().time().deadlineAt() != 0) {
+                        timers.add(
+                                new Timer(
+                                        e.spec().time().deadlineAt(),
+                                        Timer.Kind.DEADLINE,
+                                        e.jobId(),
+                                        0));
+                    }
+                }));
+        on.event(
+                Event.TaskDiverged.class,
+                rearming((_, e, state, _) -> {
+                    Job task = state.jobs().get(e.jobId());
+                    if (task != null && task.pausedUntil() != 0) {
+                        timers.add(new Timer(task.pausedUntil(), Timer.Kind.PAUSE, e.jobId(), 0));
+                    }
+                }));
+        on.event(
+                Event.JobRequeued.class,
+                rearming((_, e, _, _) -> {
+                    if (e.pausedUntil() != 0) {
+                        timers.add(new Timer(e.pausedUntil(), Timer.Kind.PAUSE, e.jobId(), 0));
+                    }
+                }));
+        on.event(
+                Event.DependenciesChanged.class,
+                rearming((_, e, _, _) -> addDelays(e.jobId(), e.dependencies())));
+        on.event(
+                Event.JobStarted.class,
+                rearming((_, e, state, _) -> {
+                    Job job = state.jobs().get(e.jobId());
+                    Attempt live = job == null ? null : job.liveAttempt();
+                    if (job != null && live != null) {
+                        addLimit(job, live);
+                    }
+                }));
+    }
+
+    /// Asks for a wake-up when the handler has added a time.
+    private <E extends Event> Subscriptions.Handler<E> rearming(Subscriptions.Handler<E> handler) {
+        return (at, event, state, actions) -> {
+            int before = timers.size();
+            handler.handle(at, event, state, actions);
+            if (timers.size() > before) {
+                askForNext(actions);
+            }
+        };
+    }
+
+    @Override
+    public void wake(long now, ClusterState state, Actions actions) {
+        for (Timer next = timers.peek(); next != null && next.at() <= now; next = timers.peek()) {
+            timers.remove();
+            Job job = state.jobs().get(next.jobId());
+            if (job != null && next.kind() != Timer.Kind.PAUSE && awaitsReports(now, job, state)) {
+                timers.add(new Timer(now + RECHECK_MILLIS, next.kind(), job.id(), next.epoch()));
+            } else if (job != null && !job.state().terminal()) {
+                switch (next.kind()) {
+                    case PAUSE -> actions.propose(new Command.EndPause(now, job.id()));
+                    case LIMIT ->
+                            actions.propose(new Command.ExpireAttempt(now, job.id(), next.epoch()));
+                    case DEADLINE -> actions.propose(new Command.MissDeadline(now, job.id()));
+                }
+            }
+        }
+        askForNext(actions);
+    }
+
+    /// The job may have finished in time during an outage. A node with witnesses enforces limits
+    /// itself, so the leader waits for its reports, unless a worker in contact is still running.
+    private boolean awaitsReports(long now, Job job, ClusterState state) {
+        Attempt live = job.liveAttempt();
+        if (live == null || state.leases().isEmpty()) {
+            return false;
+        }
+        boolean awaits = false;
+        for (Worker worker : live.workers()) {
+            int nodeId = worker.allocation().nodeId();
+            if (worker.state() == WorkerState.RUNNING) {
+                if (!state.leases().containsKey(nodeId) || contact.caughtUp(now, nodeId)) {
+                    return false;
+                }
+                awaits = true;
+            }
+        }
+        return awaits;
+    }
+
+    private void askForNext(Actions actions) {
+        Timer next = timers.peek();
+        if (next != null) {
+            actions.wakeAt(next.at());
+        }
+    }
+}

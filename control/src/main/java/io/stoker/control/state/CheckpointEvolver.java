@@ -1,0 +1,65 @@
+package io.stoker.control.state;
+
+import io.stoker.model.Cause;
+import io.stoker.model.CheckpointReport;
+import io.stoker.model.Checkpoints;
+import io.stoker.model.Event;
+import io.stoker.model.SaveReason;
+import java.util.Optional;
+
+/// Applies events about checkpoints.
+final class CheckpointEvolver {
+
+    private CheckpointEvolver() {}
+
+    static void reported(
+            ClusterState state, Job job, Attempt attempt, long at, Event.CheckpointReported e) {
+        job.checkpoints =
+                job.checkpoints.with(
+                        new Checkpoints.Heard(
+                                e.epoch(), e.rank(), e.number(), at, e.why(), e.report()),
+                        attempt.workers.get(e.rank()).allocation.nodeId());
+        if (e.complete()) {
+            long begunAt = job.checkpoints.newest().orElseThrow().begunAt();
+            SavedWork.reported(job, attempt, begunAt);
+            state.scheduling.running().checkpointed(attempt.epoch, begunAt);
+            if (!attempt.live()) {
+                state.pending.remove(job.id);
+                Evolver.reindex(state, job);
+            }
+        }
+    }
+
+    static void missed(Job job, long at, Event.CheckpointMissed e) {
+        Checkpoints.Asked asked = e.asked();
+        String message =
+                "asked to save %s, no answer within %d s"
+                        .formatted(asked.why().words(), (at - asked.at() + 999) / 1_000);
+        var report = CheckpointReport.without(CheckpointReport.Outcome.UNANSWERED, message);
+        var heard =
+                new Checkpoints.Heard(
+                        asked.epoch(), Checkpoints.GANG, asked.at(), at, asked.why(), report);
+        job.checkpoints = job.checkpoints.with(heard, -1);
+    }
+
+    /// An attempt that is told to stop is asked to save, when it can; one that ended by itself is
+    /// not waited for.
+    static void attemptEnded(Job job, Attempt attempt, long at, Cause cause) {
+        boolean saves =
+                cause.withNotice()
+                        && attempt.startedAt != 0
+                        && attempt.exited == 0
+                        && job.maySave();
+        job.checkpoints =
+                job.checkpoints.withAsked(
+                        saves
+                                ? Optional.of(
+                                        new Checkpoints.Asked(
+                                                attempt.epoch,
+                                                at,
+                                                at + job.spec.stop().graceMillis(),
+                                                SaveReason.STOP,
+                                                ""))
+                                : Optional.empty());
+    }
+}

@@ -1,0 +1,457 @@
+package io.stoker.control.state;
+
+import io.stoker.control.digest.StateDigest;
+import io.stoker.model.AccessImage;
+import io.stoker.model.AccessToken;
+import io.stoker.model.FaultImage;
+import io.stoker.model.FeatureLevel;
+import io.stoker.model.GeneratorSpec;
+import io.stoker.model.GpuTime;
+import io.stoker.model.JobImage;
+import io.stoker.model.NodeImage;
+import io.stoker.model.NodeLease;
+import io.stoker.model.PolicySpec;
+import io.stoker.model.QueueSpec;
+import io.stoker.model.ReservationImage;
+import io.stoker.model.Resource;
+import io.stoker.model.ScheduleImage;
+import io.stoker.model.SigningKey;
+import io.stoker.model.StateImage;
+import io.stoker.model.StateImage.KeyImage;
+import io.stoker.model.Subject;
+import io.stoker.scheduler.capacity.FreeIndex;
+import io.stoker.scheduler.job.Endings;
+import io.stoker.scheduler.placement.EmptyCluster;
+import io.stoker.scheduler.queue.PendingQueue;
+import io.stoker.scheduler.reservation.Claims;
+import io.stoker.scheduler.state.Policies;
+import io.stoker.scheduler.state.SchedulerState;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/// Everything the cluster's replicas agree on, indexed for the scheduler.
+///
+/// Mutable with one writer: only [Evolver] changes it, on the thread that steps the brain.
+/// Everybody else reads images (copies) or views that events feed. The free index and the pending
+/// queue are indexes over the rest: they follow each change and can be rebuilt from it.
+public final class ClusterState {
+
+    /// The first tables have components of their own in [StateImage].
+    private static final int OWN_COMPONENTS = 3;
+
+    long appliedIndex;
+    long lastAt;
+    long nextJobId = 1;
+    long nextEpoch = 1;
+    int nextNodeId = 0;
+    long nextFaultId = 1;
+    final JobTable jobs = new JobTable();
+    final TreeMap<Long, Job> arraysInOrder = new TreeMap<>();
+    final Table<Long, Job> arrays = new Table<>(arraysInOrder);
+    final ArrayList<@Nullable Node> nodeSlots = new ArrayList<>();
+    final Table<String, Node> nodesByName = new Table<>(new TreeMap<>());
+    final Table<String, QueueSpec> queues = new Table<>(new TreeMap<>());
+    final Table<Long, FaultImage> faults = new Table<>(new TreeMap<>());
+
+    /// Those of them that are open. Decisions look at no others, of which there are many.
+    final Table<Long, FaultImage> openFaults = new Table<>(new TreeMap<>());
+
+    final Table<String, KeyImage> keys = new Table<>(new LinkedHashMap<>());
+    final Table<String, Long> externalIds = new Table<>(new LinkedHashMap<>());
+    final ArrayDeque<Job> finished = new ArrayDeque<>();
+
+    private boolean looksAtConditions;
+
+    final Waits waits = new Waits();
+    final SharedParts parts = new SharedParts();
+    PolicySpec policy = PolicySpec.DEFAULT;
+    GeneratorSpec generator = GeneratorSpec.OFF;
+    final ScheduleTable schedules = new ScheduleTable();
+    final PowerBudgetTable powerBudgets = new PowerBudgetTable();
+    final ReservationTable reservations = new ReservationTable();
+    final Table<String, AccessToken> tokens = new Table<>(new TreeMap<>());
+    final LeaseTable leases = new LeaseTable();
+
+    /// The one list of resource kinds. Its order is that of the image, so a new kind goes last.
+    final List<ResourceTable<?, ?>> tables = List.of(powerBudgets, schedules, reservations, leases);
+
+    Optional<SigningKey> signingKey = Optional.empty();
+    int featureLevel = FeatureLevel.FIRST;
+    GpuTime forgotten = GpuTime.ZERO;
+    final NodeTally tally = new NodeTally();
+
+    final SchedulerState scheduling = SchedulerState.empty(orderOf(policy));
+    final FreeIndex free = scheduling.free();
+    final PendingQueue pending = scheduling.pending();
+    private EmptyCluster empty = new EmptyCluster(free.roster());
+
+    /// Starts before the first entry of the journal.
+    public ClusterState() {
+        queues.put("default", new QueueSpec("default", false));
+    }
+
+    /// {@return journal entries applied so far}
+    public long appliedIndex() {
+        return appliedIndex;
+    }
+
+    /// {@return time of the last applied entry, epoch milliseconds}
+    public long lastAt() {
+        return lastAt;
+    }
+
+    /// {@return the scheduler's policies}
+    public PolicySpec policy() {
+        return policy;
+    }
+
+    /// {@return the job generator's settings}
+    public GeneratorSpec generator() {
+        return generator;
+    }
+
+    /// {@return how many jobs wait for a place right now}
+    public int pendingCount() {
+        return pending.size();
+    }
+
+    /// {@return jobs in the state, terminal ones included}
+    public int jobCount() {
+        return jobs.size();
+    }
+
+    /// {@return free capacity; for reading}
+    public FreeIndex free() {
+        return free;
+    }
+
+    /// {@return the scheduler's indexes; for reading}
+    public SchedulerState scheduling() {
+        return scheduling;
+    }
+
+    /// {@return GPU time of all jobs, of those that left the state too; costs a look at each job}
+    public GpuTime gpuTime() {
+        GpuTime[] sum = {forgotten};
+        jobs.forEach(job -> sum[0] = sum[0].plus(job.account));
+        return sum[0];
+    }
+
+    /// {@return waiting jobs in order; for reading}
+    public PendingQueue pending() {
+        return pending;
+    }
+
+    /// {@return a copy of one job}
+    public Optional<JobImage> jobImage(long id) {
+        return Optional.ofNullable(jobs.get(id)).map(this::imageOf);
+    }
+
+    /// {@return a copy of one node}
+    public Optional<NodeImage> nodeImage(int id) {
+        return Optional.ofNullable(node(id)).map(this::imageOf);
+    }
+
+    /// {@return the number of the node with this name}
+    public Optional<Integer> nodeId(String name) {
+        return Optional.ofNullable(nodesByName.get(name)).map(node -> node.id);
+    }
+
+    /// {@return the node of one worker or spare, -1 when it is not known any more}
+    public int nodeOf(long jobId, long epoch, int rank) {
+        Job job = jobs.get(jobId);
+        Attempt attempt = job == null ? null : job.attemptOf(epoch);
+        return attempt == null ? -1 : attempt.at(rank).allocation.nodeId();
+    }
+
+    /// {@return the queue of a job, empty when it is not known any more}
+    public Optional<String> queueOf(long jobId) {
+        return Optional.ofNullable(jobs.get(jobId)).map(job -> job.spec.queue());
+    }
+
+    /// {@return a copy of one fault}
+    public Optional<FaultImage> fault(long id) {
+        return Optional.ofNullable(faults.get(id));
+    }
+
+    /// {@return a copy of one schedule}
+    public Optional<ScheduleImage> schedule(String name) {
+        return Optional.ofNullable(schedules.get(name));
+    }
+
+    /// {@return whether a placement that is in use looks at what nodes measure}
+    public boolean looksAtConditions() {
+        return looksAtConditions;
+    }
+
+    /// The cluster or a queue may have another placement now.
+    void placementsChanged() {
+        looksAtConditions =
+                Policies.looksAtConditions(policy.place())
+                        || queues.values().stream()
+                                .map(QueueSpec::place)
+                                .anyMatch(Policies::looksAtConditions);
+    }
+
+    /// {@return what all controllers understand, see [FeatureLevel]}
+    public int featureLevel() {
+        return featureLevel;
+    }
+
+    /// {@return a node's witnesses and planned stop; empty when it has accepted no witnesses}
+    public Optional<NodeLease> lease(int nodeId) {
+        return Optional.ofNullable(leases.get(nodeId));
+    }
+
+    /// {@return who may use the cluster}
+    public AccessImage access() {
+        return new AccessImage(List.copyOf(tokens.values()), signingKey);
+    }
+
+    /// {@return a copy of one reservation}
+    public Optional<ReservationImage> reservation(String name) {
+        return Optional.ofNullable(reservations.get(name));
+    }
+
+    /// {@return the resource that a subject names; empty when it is gone, or no resource}
+    public Optional<Resource> resource(Subject subject) {
+        return tables.stream().flatMap(table -> table.find(subject).stream()).findFirst();
+    }
+
+    /// {@return terminal jobs, oldest first}
+    public Collection<Job> finished() {
+        return Collections.unmodifiableCollection(finished);
+    }
+
+    /// {@return how many terminal jobs the state keeps}
+    public int finishedCount() {
+        return finished.size();
+    }
+
+    public PowerBudgetTable powerBudgets() {
+        return powerBudgets;
+    }
+
+    /// {@return a copy of everything: what a snapshot holds}
+    public StateImage image() {
+        var jobImages = new ArrayList<JobImage>(jobs.size());
+        jobs.forEach(job -> jobImages.add(imageOf(job)));
+        return new StateImage(
+                appliedIndex,
+                lastAt,
+                nextJobId,
+                nextEpoch,
+                nextNodeId,
+                nextFaultId,
+                jobImages,
+                nodes().stream().map(this::imageOf).toList(),
+                List.copyOf(queues.values()),
+                List.copyOf(faults.values()),
+                List.copyOf(keys.values()),
+                finished.stream().map(job -> job.id).toList(),
+                policy,
+                generator,
+                schedules.image(),
+                scheduling.usage(),
+                powerBudgets.image(),
+                forgotten,
+                reservations.image(),
+                tally.image(),
+                access(),
+                featureLevel,
+                tables.stream()
+                        .skip(OWN_COMPONENTS)
+                        .<Resource>flatMap(table -> table.image().stream())
+                        .toList());
+    }
+
+    /// {@return SHA-256 over [#image], in hexadecimal: equal states have equal digests}
+    public String digest() {
+        return StateDigest.of(image());
+    }
+
+    /// {@return the image of a job that has not changed since it was restored from this one} It is
+    /// the same object unless the state has found parts of it to share.
+    public JobImage restoredImage(JobImage from) {
+        Job job = jobs.get(from.id());
+        return job == null || job.spec == from.spec() ? from : imageOf(job);
+    }
+
+    private JobImage imageOf(Job job) {
+        return job.image(
+                job.claimed
+                        ? scheduling
+                                .claims()
+                                .of(job.id)
+                                .map(Claims.Claim::workers)
+                                .orElse(List.of())
+                        : List.of());
+    }
+
+    NodeImage imageOf(Node node) {
+        var held = new ArrayList<Integer>(node.spec.gpus().size());
+        for (int gpu = 0; gpu < node.spec.gpus().size(); gpu++) {
+            held.add(free.heldMilli(node.id, gpu));
+        }
+        return new NodeImage(
+                node.id,
+                node.spec,
+                node.state,
+                node.stateSince,
+                node.stateReason,
+                node.drained,
+                node.drainReason,
+                node.incarnation,
+                node.faultyGpus,
+                held,
+                free.heldCpuMilli(node.id),
+                free.heldMemoryMib(node.id),
+                free.heldNetworkMbps(node.id),
+                free.heldScratchMib(node.id));
+    }
+
+    /// Notes a fault as it is now.
+    void note(FaultImage fault) {
+        faults.put(fault.id(), fault);
+        if (fault.closedAt() == 0) {
+            openFaults.put(fault.id(), fault);
+        } else {
+            openFaults.remove(fault.id());
+        }
+    }
+
+    /// Puts a job that may start into the queue.
+    void enqueue(Job job) {
+        if (job.tasks == null) {
+            pending.add(job.pending());
+            return;
+        }
+        Job first = ArrayEvolver.waitingTask(this, job.tasks.first(0));
+        if (first != null) {
+            pending.addArray(job.id, first.pending(), job.tasks);
+        }
+    }
+
+    /// {@return the cluster as if nobody held anything; made when first asked for after nodes
+    /// changed}
+    public EmptyCluster empty() {
+        if (!empty.holdsFor(free.roster())) {
+            empty = new EmptyCluster(free.roster());
+            nodes().forEach(node -> empty.add(node.id, node.spec));
+        }
+        return empty;
+    }
+
+    public boolean queuePaused(String queue) {
+        QueueSpec spec = queues.get(queue);
+        return spec != null && spec.paused();
+    }
+
+    public @Nullable Node node(int id) {
+        return id < 0 || id >= nodeSlots.size() ? null : nodeSlots.get(id);
+    }
+
+    public List<Node> nodes() {
+        var present = new ArrayList<Node>(nodeSlots.size());
+        for (Node node : nodeSlots) {
+            if (node != null) {
+                present.add(node);
+            }
+        }
+        return present;
+    }
+
+    private static io.stoker.scheduler.order.Order orderOf(PolicySpec policy) {
+        return Policies.order(policy)
+                .orElseThrow(
+                        () -> new IllegalStateException("no order is named " + policy.order()));
+    }
+
+    /// Reads what the end of these workers will, see [Endings].
+    public void prefetch(Endings soon) {
+        Prefetch.of(this, soon);
+    }
+
+    public Table<String, AccessToken> tokens() {
+        return tokens;
+    }
+
+    public Optional<SigningKey> signingKey() {
+        return signingKey;
+    }
+
+    public long nextJobId() {
+        return nextJobId;
+    }
+
+    public JobTable jobs() {
+        return jobs;
+    }
+
+    public Table<Long, Job> arrays() {
+        return arrays;
+    }
+
+    public Waits waits() {
+        return waits;
+    }
+
+    public long nextEpoch() {
+        return nextEpoch;
+    }
+
+    public ReservationTable reservations() {
+        return reservations;
+    }
+
+    public Table<String, Long> externalIds() {
+        return externalIds;
+    }
+
+    public Table<Long, FaultImage> faults() {
+        return faults;
+    }
+
+    public int nextNodeId() {
+        return nextNodeId;
+    }
+
+    public Table<String, QueueSpec> queues() {
+        return queues;
+    }
+
+    public Table<String, KeyImage> keys() {
+        return keys;
+    }
+
+    public LeaseTable leases() {
+        return leases;
+    }
+
+    public NodeTally tally() {
+        return tally;
+    }
+
+    public Table<String, Node> nodesByName() {
+        return nodesByName;
+    }
+
+    public Table<Long, FaultImage> openFaults() {
+        return openFaults;
+    }
+
+    public long nextFaultId() {
+        return nextFaultId;
+    }
+
+    public ScheduleTable schedules() {
+        return schedules;
+    }
+}

@@ -1,0 +1,88 @@
+package io.stoker.control.state;
+
+import io.stoker.model.NodeSpec;
+import io.stoker.model.NodeState;
+import java.util.Arrays;
+import java.util.List;
+
+/// One node of the state. Changed by [Evolver] alone.
+public final class Node {
+
+    final int id;
+    NodeSpec spec;
+    NodeState state = NodeState.UP;
+    long stateSince;
+    String stateReason = "";
+    boolean drained;
+    String drainReason = "";
+    String incarnation;
+    long faultyGpus;
+
+    /// Workers that hold something here, in no order that matters. An array: a list's casts would
+    /// look at each of them, and their memory is far away.
+    private Worker[] holders = new Worker[8];
+
+    private int holderCount;
+
+    Node(int id, NodeSpec spec, String incarnation, long at) {
+        this.id = id;
+        this.spec = spec;
+        this.incarnation = incarnation;
+        this.stateSince = at;
+    }
+
+    boolean open() {
+        return state == NodeState.UP && !drained;
+    }
+
+    /// {@return a copy of the workers that hold something here}
+    public List<Worker> holders() {
+        return Arrays.asList(Arrays.copyOf(holders, holderCount));
+    }
+
+    /// {@return how many workers fit before the array grows; asking fetches it from memory}
+    int holderRoom() {
+        return holders.length;
+    }
+
+    void addHolder(Worker worker) {
+        if (holderCount == holders.length) {
+            holders = Arrays.copyOf(holders, 2 * holderCount);
+        }
+        holders[holderCount++] = worker;
+    }
+
+    @SuppressWarnings("NullAway") // Nobody reads beyond the count.
+    void removeHolder(Worker worker) {
+        int place = --holderCount;
+        while (holders[place] != worker) {
+            place--;
+        }
+        holders[place] = holders[holderCount];
+        holders[holderCount] = null;
+    }
+
+    public NodeSpec spec() {
+        return spec;
+    }
+
+    public NodeState state() {
+        return state;
+    }
+
+    public boolean drained() {
+        return drained;
+    }
+
+    public long faultyGpus() {
+        return faultyGpus;
+    }
+
+    public int id() {
+        return id;
+    }
+
+    public String incarnation() {
+        return incarnation;
+    }
+}

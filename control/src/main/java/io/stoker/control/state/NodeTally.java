@@ -1,0 +1,76 @@
+package io.stoker.control.state;
+
+import io.stoker.model.FaultKind;
+import io.stoker.model.FaultReport;
+import io.stoker.model.NodeSpec;
+import io.stoker.model.NodeState;
+import io.stoker.model.Realm;
+import io.stoker.model.Reliability;
+
+/// Counts how long real nodes were up and how often they failed: what a job's best time between
+/// checkpoints follows from. Changed by [Evolver] alone.
+public final class NodeTally {
+
+    private int up;
+    private long nodeMillis;
+    private long failures;
+    private long at;
+
+    /// A node came, or came back.
+    void came(long now, NodeSpec node) {
+        count(now, node, 1);
+    }
+
+    /// A node was lost or removed.
+    void went(long now, NodeSpec node) {
+        count(now, node, -1);
+    }
+
+    /// A node's state changes.
+    void moves(long now, NodeSpec node, NodeState from, NodeState to) {
+        boolean was = from != NodeState.LOST;
+        boolean is = to != NodeState.LOST;
+        if (was != is) {
+            count(now, node, is ? 1 : -1);
+        }
+    }
+
+    private void count(long now, NodeSpec node, int change) {
+        if (node.realm() == Realm.REAL) {
+            nodeMillis += up * Math.max(0, now - at);
+            at = Math.max(at, now);
+            up += change;
+        }
+    }
+
+    /// A fault was reported. A test's faults and slow GPUs stop no job.
+    void failed(NodeSpec node, FaultReport fault) {
+        boolean stops = !fault.injected() && fault.kind() != FaultKind.GPU_SLOW;
+        if (stops && node.realm() == Realm.REAL) {
+            failures++;
+        }
+    }
+
+    /// Takes up what an image says; nodes are added after it.
+    void restore(Reliability was) {
+        nodeMillis = was.nodeMillis();
+        failures = was.failures();
+        at = was.at();
+        up = 0;
+    }
+
+    /// A node of the image stands again.
+    void restore(NodeSpec node, NodeState state) {
+        up += node.realm() == Realm.REAL && state != NodeState.LOST ? 1 : 0;
+    }
+
+    Reliability image() {
+        return new Reliability(nodeMillis, failures, at);
+    }
+
+    /// {@return mean time between failures of a number of nodes together, ms}
+    public long meanMillis(int nodes, long now) {
+        long seen = nodeMillis + up * Math.max(0, now - at);
+        return new Reliability(seen, failures, now).meanMillis() / Math.max(1, nodes);
+    }
+}

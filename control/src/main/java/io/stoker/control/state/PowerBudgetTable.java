@@ -1,0 +1,36 @@
+package io.stoker.control.state;
+
+import io.stoker.model.Event;
+import io.stoker.model.Level;
+import io.stoker.model.PowerBudget;
+import io.stoker.model.Subject;
+
+/// Power budgets by level and domain.
+public final class PowerBudgetTable extends ResourceTable<PowerDomain, PowerBudget> {
+
+    PowerBudgetTable() {
+        super(PowerBudget.class, Subject.POWER_BUDGET);
+    }
+
+    @Override
+    PowerDomain key(String id) {
+        String[] parts = id.split("/", 2);
+        return new PowerDomain(Level.valueOf(parts[0]), parts[1]);
+    }
+
+    @Override
+    void store(ClusterState state, PowerBudget budget) {
+        super.store(state, budget);
+        state.free.budget(budget);
+    }
+
+    void evolve(ClusterState state, Event.PowerEvent event) {
+        switch (event) {
+            case Event.PowerBudgetChanged e -> store(state, e.budget());
+            case Event.PowerBudgetDeleted e -> {
+                remove(new PowerDomain(e.level(), e.domain()));
+                state.free.unbudget(e.level(), e.domain());
+            }
+        }
+    }
+}

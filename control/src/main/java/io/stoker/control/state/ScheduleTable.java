@@ -1,0 +1,62 @@
+package io.stoker.control.state;
+
+import io.stoker.model.Event;
+import io.stoker.model.ScheduleImage;
+import io.stoker.model.Subject;
+import java.util.ArrayList;
+import java.util.List;
+
+/// Schedules by name.
+public final class ScheduleTable extends ResourceTable<String, ScheduleImage> {
+
+    ScheduleTable() {
+        super(ScheduleImage.class, Subject.SCHEDULE);
+    }
+
+    @Override
+    String key(String id) {
+        return id;
+    }
+
+    void evolve(Event.ScheduleEvent event) {
+        switch (event) {
+            case Event.ScheduleChanged e -> changed(e);
+            case Event.ScheduleDeleted e -> remove(e.name());
+            case Event.ScheduleRan e -> ran(e);
+            case Event.ScheduleSkipped e -> skipped(e);
+        }
+    }
+
+    private void changed(Event.ScheduleChanged e) {
+        ScheduleImage old = get(e.schedule().name());
+        long waiting = old == null || e.schedule().paused() ? 0 : old.waitingDueAt();
+        List<ScheduleImage.Run> runs = old == null ? List.of() : old.runs();
+        put(e.schedule().name(), new ScheduleImage(e.schedule(), e.nextAt(), waiting, runs));
+    }
+
+    private void ran(Event.ScheduleRan e) {
+        ScheduleImage old = schedule(e.name());
+        var runs = new ArrayList<>(old.runs());
+        if (runs.size() >= ScheduleImage.RUNS_KEPT) {
+            runs.removeFirst();
+        }
+        runs.add(new ScheduleImage.Run(e.dueAt(), e.jobId()));
+        // A run that is due now also stands for the one that waited.
+        put(e.name(), new ScheduleImage(old.spec(), e.nextAt(), 0, runs));
+    }
+
+    private void skipped(Event.ScheduleSkipped e) {
+        ScheduleImage old = schedule(e.name());
+        long waiting = old.waitingDueAt();
+        if (e.waits() && waiting == 0) {
+            waiting = e.dueAt();
+        } else if (!e.waits()) {
+            waiting = 0;
+        }
+        put(e.name(), new ScheduleImage(old.spec(), e.nextAt(), waiting, old.runs()));
+    }
+
+    private ScheduleImage schedule(String name) {
+        return Invariant.present(get(name), "a schedule that ran is not in the state", 0, 0);
+    }
+}

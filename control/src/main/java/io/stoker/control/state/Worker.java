@@ -1,0 +1,87 @@
+package io.stoker.control.state;
+
+import io.stoker.model.Allocation;
+import io.stoker.model.WorkerExit;
+import io.stoker.model.WorkerImage;
+import io.stoker.model.WorkerState;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/// One worker of an attempt. Changed by [Evolver] alone.
+public final class Worker {
+
+    final Job job;
+    final Attempt attempt;
+    final Allocation allocation;
+    WorkerState state = WorkerState.ORDERED;
+    boolean holding = true;
+    long startedAt;
+    long exitedAt;
+    @Nullable WorkerExit exit;
+
+    /// When it joined its running gang, 0 for a worker of the gang's start.
+    long joinedAt;
+
+    /// When it left its gang, which shrank; 0 for a member.
+    long leftAt;
+
+    Worker(Job job, Attempt attempt, Allocation allocation) {
+        this.job = job;
+        this.attempt = attempt;
+        this.allocation = allocation;
+    }
+
+    public int rank() {
+        return allocation.rank();
+    }
+
+    /// {@return whether it is no worker, only room that is kept for one}
+    public boolean spare() {
+        return state == WorkerState.SPARE;
+    }
+
+    public boolean exited() {
+        return state == WorkerState.EXITED;
+    }
+
+    /// {@return whether its gang shrank and it has to go: how it ends says nothing about the job}
+    public boolean left() {
+        return leftAt != 0;
+    }
+
+    WorkerImage image() {
+        return new WorkerImage(
+                allocation,
+                state,
+                holding,
+                startedAt,
+                exitedAt,
+                Optional.ofNullable(exit),
+                joinedAt,
+                leftAt);
+    }
+
+    public WorkerState state() {
+        return state;
+    }
+
+    public Job job() {
+        return job;
+    }
+
+    public Attempt attempt() {
+        return attempt;
+    }
+
+    public @Nullable WorkerExit exit() {
+        return exit;
+    }
+
+    public boolean holding() {
+        return holding;
+    }
+
+    public Allocation allocation() {
+        return allocation;
+    }
+}
