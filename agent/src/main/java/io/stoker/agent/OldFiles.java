@@ -1,8 +1,8 @@
 package io.stoker.agent;
 
 import io.stoker.agent.core.WorkerKey;
-import io.stoker.agent.process.EndedFolders;
-import io.stoker.agent.process.Retention;
+import io.stoker.agent.workdir.EndedFolders;
+import io.stoker.agent.workdir.Retention;
 import io.stoker.protocol.proto.EndedJob;
 import io.stoker.protocol.proto.EndedJobs;
 import io.stoker.protocol.proto.FromAgent;

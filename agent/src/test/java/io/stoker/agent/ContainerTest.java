@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.grpc.ManagedChannel;
 import io.stoker.agent.container.Engine;
-import io.stoker.agent.process.Confinement;
+import io.stoker.agent.sandbox.Confinement;
 import io.stoker.model.Cause;
 import io.stoker.model.GpuRequest;
 import io.stoker.model.JobSpec;

@@ -1,5 +1,31 @@
 package io.stoker.bench;
 
+import io.stoker.bench.harness.Benchmark;
+import io.stoker.bench.recovery.ChaosBenchmark;
+import io.stoker.bench.recovery.FailoverBenchmark;
+import io.stoker.bench.recovery.RecoverBenchmark;
+import io.stoker.bench.recovery.RestartBenchmark;
+import io.stoker.bench.scheduling.DefragmentBenchmark;
+import io.stoker.bench.scheduling.FairBenchmark;
+import io.stoker.bench.scheduling.FgdBenchmark;
+import io.stoker.bench.scheduling.GangBenchmark;
+import io.stoker.bench.scheduling.PlacementBenchmark;
+import io.stoker.bench.scheduling.PreemptBenchmark;
+import io.stoker.bench.scheduling.QueueBenchmark;
+import io.stoker.bench.scheduling.ReplaceBenchmark;
+import io.stoker.bench.simulation.DeathsBenchmark;
+import io.stoker.bench.simulation.EstimateBenchmark;
+import io.stoker.bench.simulation.FidelityBenchmark;
+import io.stoker.bench.simulation.SimulateBenchmark;
+import io.stoker.bench.simulation.WhatIfBenchmark;
+import io.stoker.bench.throughput.ArrayBenchmark;
+import io.stoker.bench.throughput.CheckpointBenchmark;
+import io.stoker.bench.throughput.DurableBenchmark;
+import io.stoker.bench.throughput.FleetBenchmark;
+import io.stoker.bench.throughput.JournalBenchmark;
+import io.stoker.bench.throughput.LatencyBenchmark;
+import io.stoker.bench.throughput.LaunchBenchmark;
+import io.stoker.bench.throughput.SubmitBenchmark;
 import java.util.List;
 import java.util.Optional;
 

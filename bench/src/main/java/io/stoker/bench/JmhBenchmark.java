@@ -1,7 +1,11 @@
 package io.stoker.bench;
 
+import io.stoker.bench.harness.BenchResult;
+import io.stoker.bench.harness.Benchmark;
+import io.stoker.bench.harness.Parameters;
 import io.stoker.bench.jmh.CodecJmh;
 import io.stoker.bench.jmh.PlannerJmh;
+import io.stoker.bench.rig.LiveCluster;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;

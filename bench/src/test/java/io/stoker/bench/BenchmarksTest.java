@@ -3,6 +3,10 @@ package io.stoker.bench;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.stoker.bench.harness.BenchResult;
+import io.stoker.bench.harness.Benchmark;
+import io.stoker.bench.harness.Parameters;
+import io.stoker.bench.harness.Sizes;
 import io.stoker.cli.Session;
 import io.stoker.cli.Terminal;
 import java.io.ByteArrayOutputStream;

@@ -1,5 +1,8 @@
 package io.stoker.bench;
 
+import io.stoker.bench.rig.MemoryCluster;
+import io.stoker.bench.scheduling.FairBenchmark;
+import io.stoker.bench.scheduling.PreemptBenchmark;
 import io.stoker.model.ArrayRules;
 import io.stoker.model.JobSpec;
 import io.stoker.model.Level;

@@ -2,6 +2,8 @@ package io.stoker.bench;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.stoker.bench.harness.Benchmark;
+import io.stoker.bench.harness.Parameters;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;

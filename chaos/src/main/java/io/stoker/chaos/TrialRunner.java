@@ -1,7 +1,5 @@
 package io.stoker.chaos;
 
-import io.stoker.chaos.edge.SeedRunner;
-
 /// Runs trials with the code that it was loaded with.
 public final class TrialRunner implements SeedRunner {
 

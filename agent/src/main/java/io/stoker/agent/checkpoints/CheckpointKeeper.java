@@ -2,7 +2,6 @@ package io.stoker.agent.checkpoints;
 
 import com.google.protobuf.ByteString;
 import io.stoker.agent.core.WorkerKey;
-import io.stoker.agent.process.Directories;
 import io.stoker.agent.process.Restored;
 import io.stoker.agent.store.CheckpointStore;
 import io.stoker.agent.store.ContentId;
@@ -13,6 +12,7 @@ import io.stoker.agent.store.Retention;
 import io.stoker.agent.store.StoreSettings;
 import io.stoker.agent.store.Taken;
 import io.stoker.agent.trust.PeerSecret;
+import io.stoker.agent.workdir.Directories;
 import io.stoker.model.CheckpointReport;
 import io.stoker.protocol.proto.CheckpointPlaces;
 import io.stoker.protocol.proto.CheckpointsKept;

@@ -3,6 +3,8 @@ package io.stoker.agent.process;
 import io.stoker.agent.cgroup.Cell;
 import io.stoker.agent.cgroup.Cgroups;
 import io.stoker.agent.core.WorkerKey;
+import io.stoker.agent.os.ProcessStat;
+import io.stoker.agent.workdir.WorkerDirectory;
 import io.stoker.model.Cause;
 import io.stoker.model.WorkerExit;
 import java.io.IOException;

@@ -2,6 +2,9 @@ package io.stoker.agent.process;
 
 import io.stoker.agent.core.AgentAction.Stage;
 import io.stoker.agent.core.WorkerKey;
+import io.stoker.agent.os.Trees;
+import io.stoker.agent.workdir.DiskNote;
+import io.stoker.agent.workdir.WorkerDirectory;
 import io.stoker.model.Cause;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

@@ -1,6 +1,10 @@
 package io.stoker.agent.process;
 
 import io.stoker.agent.cgroup.Cell;
+import io.stoker.agent.os.Signals;
+import io.stoker.agent.workdir.DiskNote;
+import io.stoker.agent.workdir.OutputPromise;
+import io.stoker.agent.workdir.WorkerDirectory;
 import io.stoker.model.Cause;
 import io.stoker.model.WorkerExit;
 import java.nio.file.Files;

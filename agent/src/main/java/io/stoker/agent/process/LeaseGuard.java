@@ -2,6 +2,7 @@ package io.stoker.agent.process;
 
 import io.stoker.agent.core.WorkerKey;
 import io.stoker.agent.core.WorkerLimits;
+import io.stoker.agent.os.ProcessStat;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.RandomAccessFile;

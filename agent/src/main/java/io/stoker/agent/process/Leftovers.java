@@ -2,6 +2,9 @@ package io.stoker.agent.process;
 
 import io.stoker.agent.cgroup.Cell;
 import io.stoker.agent.container.Engine;
+import io.stoker.agent.os.ProcessStat;
+import io.stoker.agent.os.Signals;
+import io.stoker.agent.sandbox.ContainerLaunch;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.Collection;

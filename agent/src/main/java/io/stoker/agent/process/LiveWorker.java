@@ -1,6 +1,9 @@
 package io.stoker.agent.process;
 
 import io.stoker.agent.cgroup.Cell;
+import io.stoker.agent.os.ProcessStat;
+import io.stoker.agent.os.Spawn;
+import io.stoker.agent.workdir.WorkerDirectory;
 import java.util.List;
 import java.util.Optional;
 

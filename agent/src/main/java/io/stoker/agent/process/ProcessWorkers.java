@@ -7,6 +7,18 @@ import io.stoker.agent.core.Predecessor;
 import io.stoker.agent.core.WorkerKey;
 import io.stoker.agent.core.WorkerListener;
 import io.stoker.agent.launch.MasterPort;
+import io.stoker.agent.os.ProcessStat;
+import io.stoker.agent.os.Signals;
+import io.stoker.agent.os.Spawn;
+import io.stoker.agent.sandbox.Confinement;
+import io.stoker.agent.sandbox.ContainerLaunch;
+import io.stoker.agent.sandbox.Enclosure;
+import io.stoker.agent.sandbox.Program;
+import io.stoker.agent.sandbox.WorkerEnvironment;
+import io.stoker.agent.workdir.Directories;
+import io.stoker.agent.workdir.GangFile;
+import io.stoker.agent.workdir.NoticeFile;
+import io.stoker.agent.workdir.WorkerDirectory;
 import io.stoker.model.Cause;
 import io.stoker.model.Order;
 import io.stoker.model.SaveReason;
@@ -168,7 +180,7 @@ public final class ProcessWorkers implements AutoCloseable {
                 LiveWorker started = launch.start(key, order, restored);
                 watch(key, started);
             } catch (Program.NotRunnable notRunnable) {
-                refuse(key, notRunnable.code, Cause.USER_ERROR, notRunnable.message);
+                refuse(key, notRunnable.code(), Cause.USER_ERROR, notRunnable.message());
             } catch (MasterPort.Taken taken) {
                 refuse(key, 126, Cause.NETWORK, String.valueOf(taken.getMessage()));
             } catch (IllegalArgumentException impossible) {

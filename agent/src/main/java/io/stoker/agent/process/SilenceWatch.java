@@ -1,6 +1,7 @@
 package io.stoker.agent.process;
 
 import io.stoker.agent.core.WorkerKey;
+import io.stoker.agent.workdir.WorkerDirectory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,5 +1,8 @@
 package io.stoker.agent.process;
 
+import io.stoker.agent.os.ProcessStat;
+import io.stoker.agent.os.Signals;
+import io.stoker.agent.workdir.WorkerDirectory;
 import java.util.List;
 
 /// Asks a worker that hangs where it stands, before it is stopped. What it answers, and what the

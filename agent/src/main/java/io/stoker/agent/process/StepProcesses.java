@@ -2,6 +2,11 @@ package io.stoker.agent.process;
 
 import io.stoker.agent.core.WorkerKey;
 import io.stoker.agent.launch.RankStarter;
+import io.stoker.agent.os.ProcessStat;
+import io.stoker.agent.os.Signals;
+import io.stoker.agent.sandbox.Enclosure;
+import io.stoker.agent.sandbox.Program;
+import io.stoker.agent.workdir.WorkerDirectory;
 import io.stoker.model.Cause;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -139,7 +144,7 @@ public final class StepProcesses {
                             part.directory(),
                             part.environment().getOrDefault("PATH", "")));
         } catch (Program.NotRunnable notRunnable) {
-            throw new NotStarted(notRunnable.code, notRunnable.message);
+            throw new NotStarted(notRunnable.code(), notRunnable.message());
         }
         Files.createDirectories(directory.path());
         Files.write(directory.path().resolve(DEVICES), part.devices());

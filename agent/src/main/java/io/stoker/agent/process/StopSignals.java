@@ -1,7 +1,11 @@
 package io.stoker.agent.process;
 
 import io.stoker.agent.core.AgentAction.Stage;
-import io.stoker.agent.process.WorkerDirectory.StopStage;
+import io.stoker.agent.os.ProcessStat;
+import io.stoker.agent.os.Signals;
+import io.stoker.agent.workdir.NoticeFile;
+import io.stoker.agent.workdir.WorkerDirectory;
+import io.stoker.agent.workdir.WorkerDirectory.StopStage;
 import io.stoker.model.Cause;
 import io.stoker.model.SaveReason;
 import java.io.IOException;

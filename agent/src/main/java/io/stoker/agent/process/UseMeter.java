@@ -1,6 +1,8 @@
 package io.stoker.agent.process;
 
 import io.stoker.agent.core.WorkerKey;
+import io.stoker.agent.os.ProcessStat;
+import io.stoker.agent.workdir.WorkerDirectory;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

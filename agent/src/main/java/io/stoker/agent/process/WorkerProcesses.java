@@ -1,5 +1,7 @@
 package io.stoker.agent.process;
 
+import io.stoker.agent.os.ProcessStat;
+import io.stoker.agent.os.Signals;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;

@@ -1,6 +1,6 @@
 package io.stoker.agent.store;
 
-import io.stoker.agent.process.Trees;
+import io.stoker.agent.os.Trees;
 import io.stoker.protocol.proto.CheckpointEntry;
 import io.stoker.protocol.proto.CheckpointFile;
 import io.stoker.protocol.proto.CheckpointPiece;

@@ -3,6 +3,9 @@ package io.stoker.agent.process;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.stoker.agent.core.WorkerKey;
+import io.stoker.agent.workdir.GangFile;
+import io.stoker.agent.workdir.Notifier;
+import io.stoker.agent.workdir.WorkerDirectory;
 import io.stoker.model.Order;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

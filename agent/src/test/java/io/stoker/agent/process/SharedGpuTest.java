@@ -2,6 +2,7 @@ package io.stoker.agent.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.stoker.agent.sandbox.WorkerEnvironment;
 import io.stoker.model.Allocation;
 import io.stoker.model.GpuSpec;
 import io.stoker.model.Isolation;

@@ -4,6 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.stoker.agent.cgroup.Cell;
 import io.stoker.agent.core.WorkerKey;
+import io.stoker.agent.os.ProcessStat;
+import io.stoker.agent.os.Spawn;
+import io.stoker.agent.workdir.WorkerDirectory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

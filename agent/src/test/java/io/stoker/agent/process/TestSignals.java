@@ -1,5 +1,7 @@
 package io.stoker.agent.process;
 
+import io.stoker.agent.os.Signals;
+
 /// Lets tests outside this package kill a group that a test has started.
 public final class TestSignals {
     private final Signals signals = new Signals();

@@ -3,6 +3,11 @@ package io.stoker.agent.process;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.stoker.agent.os.ProcessStat;
+import io.stoker.agent.os.Signals;
+import io.stoker.agent.sandbox.Program;
+import io.stoker.agent.sandbox.Shim;
+import io.stoker.agent.workdir.WorkerDirectory;
 import io.stoker.model.Cause;
 import java.nio.file.Files;
 import java.nio.file.Path;

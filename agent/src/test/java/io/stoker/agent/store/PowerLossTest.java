@@ -2,7 +2,7 @@ package io.stoker.agent.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.stoker.agent.process.Trees;
+import io.stoker.agent.os.Trees;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

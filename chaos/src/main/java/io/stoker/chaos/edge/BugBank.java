@@ -1,5 +1,6 @@
 package io.stoker.chaos.edge;
 
+import io.stoker.chaos.SeedRunner;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.ServiceLoader;

@@ -1,8 +1,8 @@
 package io.stoker.cli.config;
 
 import io.stoker.agent.logs.LogSpace;
-import io.stoker.agent.process.Confinement;
-import io.stoker.agent.process.OutputSpace;
+import io.stoker.agent.sandbox.Confinement;
+import io.stoker.agent.workdir.OutputSpace;
 import io.stoker.cli.CliFailure;
 import io.stoker.cli.output.Spans;
 import io.stoker.model.Isolation;

@@ -1,0 +1,134 @@
+package io.stoker.agent.os;
+
+import java.io.IOException;
+import java.nio.file.DirectoryIteratorException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.FileVisitResult;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.nio.file.SecureDirectoryStream;
+import java.nio.file.SimpleFileVisitor;
+import java.nio.file.attribute.BasicFileAttributeView;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Deletes directories with everything in them; links are removed, not followed.
+public final class Trees {
+    private static final Logger LOG = LoggerFactory.getLogger(Trees.class);
+
+    /// Each folder inside another one costs open files and stack while it is deleted; a program may
+    /// have made them without end.
+    private static final int DEEPEST = 1_000;
+
+    private Trees() {}
+
+    /// Deletes what has this name in a folder that is open, wherever that lies by now.
+    ///
+    /// @param deepest how many folders inside each other it may be
+    private static void delete(SecureDirectoryStream<Path> folder, Path name, int deepest)
+            throws IOException {
+        BasicFileAttributes attributes =
+                folder.getFileAttributeView(
+                                name, BasicFileAttributeView.class, LinkOption.NOFOLLOW_LINKS)
+                        .readAttributes();
+        if (!attributes.isDirectory()) {
+            folder.deleteFile(name);
+            return;
+        }
+        if (deepest == 0) {
+            throw new IOException(
+                    "there are more than %d folders inside each other".formatted(DEEPEST));
+        }
+        try (SecureDirectoryStream<Path> inside =
+                folder.newDirectoryStream(name, LinkOption.NOFOLLOW_LINKS)) {
+            for (Path each : inside) {
+                delete(inside, each.getFileName(), deepest - 1);
+            }
+        } catch (DirectoryIteratorException unreadable) {
+            throw new IOException(unreadable);
+        }
+        folder.deleteDirectory(name);
+    }
+
+    /// Deletes a directory, or says in the agent's log why it stays.
+    ///
+    /// @return whether it is gone
+    public static boolean deleteIfPossible(Path root) {
+        try {
+            delete(root);
+            return true;
+        } catch (IOException stays) {
+            LOG.warn("{} could not be deleted: {}", root, stays.toString());
+            return false;
+        }
+    }
+
+    /// {@return the sizes of all files below a directory; those that cannot be read count nothing}
+    public static long bytes(Path root) throws IOException {
+        long[] bytes = {0};
+        Files.walkFileTree(
+                root,
+                new SimpleFileVisitor<>() {
+                    @Override
+                    public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) {
+                        bytes[0] += attributes.size();
+                        return FileVisitResult.CONTINUE;
+                    }
+
+                    @Override
+                    public FileVisitResult visitFileFailed(Path file, IOException unreadable) {
+                        return FileVisitResult.CONTINUE;
+                    }
+                });
+        return bytes[0];
+    }
+
+    /// Deletes a directory, or a file. Folders that a program made read-only go too.
+    public static void delete(Path root) throws IOException {
+        if ((int) Files.getAttribute(Path.of("/proc/self"), "unix:uid") == 0) {
+            // Jobs may run as another user, who could put a link to anything into the way.
+            try (DirectoryStream<Path> parent = Files.newDirectoryStream(root.resolveSibling(""))) {
+                if (parent instanceof SecureDirectoryStream<Path> folder) {
+                    delete(folder, root.getFileName(), DEEPEST);
+                    return;
+                }
+            }
+        }
+        Files.walkFileTree(
+                root,
+                new SimpleFileVisitor<>() {
+                    @Override
+                    public FileVisitResult preVisitDirectory(Path folder, BasicFileAttributes now)
+                            throws IOException {
+                        if (!Files.isWritable(folder)) {
+                            Files.setPosixFilePermissions(
+                                    folder, PosixFilePermissions.fromString("rwx------"));
+                        }
+                        return FileVisitResult.CONTINUE;
+                    }
+
+                    @Override
+                    public FileVisitResult visitFile(Path file, BasicFileAttributes attributes)
+                            throws IOException {
+                        Files.delete(file);
+                        return FileVisitResult.CONTINUE;
+                    }
+
+                    @Override
+                    public FileVisitResult postVisitDirectory(
+                            Path directory, @org.jspecify.annotations.Nullable IOException failed)
+                            throws IOException {
+                        Optional<IOException> failure = Optional.ofNullable(failed);
+                        if (failure.isPresent()) {
+                            throw failure.get();
+                        }
+                        Files.delete(directory);
+                        return FileVisitResult.CONTINUE;
+                    }
+                });
+    }
+}

@@ -1,0 +1,107 @@
+package io.stoker.agent.sandbox;
+
+import io.stoker.agent.container.Container.Mount;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+
+/// Folders of the node that a job names, where jobs run as another user: a name must give no right
+/// that this user does not have.
+public record ChosenFolders(JobUser user, Enclosure enclosure) {
+    private static final long PATIENCE_SECONDS = 30;
+    private static final int FORMAT_BITS = 0170000;
+    private static final int LINK = 0120000;
+    private static final int STICKY = 01000;
+    private static final int OTHERS_OR_GROUP_WRITE = 0022;
+
+    /// {@return a job's own place for checkpoints, made by its user}
+    public Path make(Path checkpoints) throws IOException, Program.NotRunnable {
+        if (!succeeds("mkdir -p -- \"$1\" && test -w \"$1\"", checkpoints)) {
+            throw refused("checkpoint.path", "make and write to", checkpoints);
+        }
+        return checkpoints;
+    }
+
+    /// For clear words only: what holds is that the worker enters it by itself, see [Handover].
+    public void requireOpen(Path work) throws IOException, Program.NotRunnable {
+        if (!succeeds("cd -P -- \"$1\"", work)) {
+            throw refused("workingDirectory", "enter", work);
+        }
+    }
+
+    /// {@return what to mount so that a container finds this path}
+    ///
+    /// Root mounts it a moment later, when another job may have put a link into the way. So it is
+    /// the longest beginning of the path that no job can replace; the worker goes the rest itself.
+    ///
+    /// @param real a path without links
+    Mount mount(Path real, boolean writable) throws IOException, Program.NotRunnable {
+        Path firm = Path.of("/");
+        for (Path name : real) {
+            if (!stays(Entry.at(firm.resolve(name)), Entry.at(firm))) {
+                break;
+            }
+            firm = firm.resolve(name);
+        }
+        if (firm.getNameCount() == 0
+                || firm.startsWith("/proc")
+                || !succeeds("test -e \"$1\"", firm)) {
+            throw refused("image", "take into a container", real);
+        }
+        return new Mount(firm, firm, writable);
+    }
+
+    private record Entry(int uid, int mode) {
+        static Entry at(Path path) throws IOException {
+            Map<String, Object> both =
+                    Files.readAttributes(path, "unix:uid,mode", LinkOption.NOFOLLOW_LINKS);
+            return new Entry(
+                    (int) Objects.requireNonNull(both.get("uid")),
+                    (int) Objects.requireNonNull(both.get("mode")));
+        }
+    }
+
+    private boolean stays(Entry entry, Entry folder) {
+        boolean guarded =
+                (folder.mode() & OTHERS_OR_GROUP_WRITE) == 0
+                        || ((folder.mode() & STICKY) != 0 && entry.uid() != user.uid());
+        return guarded && folder.uid() != user.uid() && (entry.mode() & FORMAT_BITS) != LINK;
+    }
+
+    private Program.NotRunnable refused(String field, String deed, Path path) {
+        return new Program.NotRunnable(
+                126,
+                "%s: expected a folder that user '%s' may %s, found '%s'; allow it on this node, or name another"
+                        .formatted(field, user.name(), deed, path));
+    }
+
+    private boolean succeeds(String text, Path path) throws IOException {
+        List<String> command = new ArrayList<>(user.become());
+        command.addAll(List.of("/bin/sh", "-c", text, "stoker-folder", path.toString()));
+        // Jobs can look into it: it has neither the agent's variables, folder nor terminal.
+        command.addFirst("setsid");
+        ProcessBuilder builder =
+                new ProcessBuilder(command)
+                        .directory(Path.of("/").toFile())
+                        .redirectInput(Path.of("/dev/null").toFile())
+                        .redirectOutput(ProcessBuilder.Redirect.DISCARD)
+                        .redirectErrorStream(true);
+        builder.environment().clear();
+        builder.environment().put("PATH", WorkerEnvironment.DEFAULT_PATH);
+        Process shell = enclosure.start(builder);
+        try {
+            return shell.waitFor(PATIENCE_SECONDS, TimeUnit.SECONDS) && shell.exitValue() == 0;
+        } catch (InterruptedException closing) {
+            Thread.currentThread().interrupt();
+            throw new IOException("the agent is being stopped", closing);
+        } finally {
+            shell.destroyForcibly();
+        }
+    }
+}

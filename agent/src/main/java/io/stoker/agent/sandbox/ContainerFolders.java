@@ -1,0 +1,93 @@
+package io.stoker.agent.sandbox;
+
+import io.stoker.agent.container.Container.Mount;
+import io.stoker.agent.container.Image;
+import io.stoker.agent.workdir.Directories;
+import io.stoker.agent.workdir.WorkerDirectory;
+import io.stoker.model.Order;
+import java.io.IOException;
+import java.nio.file.FileSystemException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+
+/// The folders of its job that one container finds on the node. For one thread.
+public final class ContainerFolders {
+    private final Optional<ChosenFolders> chosen;
+    private final List<Mount> first = new ArrayList<>();
+    private final List<Mount> last = new ArrayList<>();
+
+    /// @param chosen present where jobs run as another user
+    public ContainerFolders(Optional<ChosenFolders> chosen) {
+        this.chosen = chosen;
+    }
+
+    /// Adds those of a worker.
+    ///
+    /// @param variables the worker's; they get the names that folders have inside
+    /// @return the name of `work` inside
+    public Path add(
+            Order.StartWorker order,
+            Directories directories,
+            WorkerDirectory directory,
+            Image image,
+            Path work,
+            Path checkpoints,
+            SortedMap<String, String> variables)
+            throws IOException, Program.NotRunnable {
+        boolean there = image.hasFolder(work) || work.startsWith(directory.path());
+        Path start = there ? work : addChosen(work, true);
+        Path saves = checkpoints;
+        if (order.spec().checkpoint().path().isEmpty()) {
+            last.add(Mount.shared(checkpoints));
+        } else {
+            saves = addChosen(checkpoints, true);
+            variables.put("STOKER_CHECKPOINT_DIR", saves.toString());
+        }
+        last.add(Mount.shared(directories.outputs(order.jobId(), order.spec())));
+        last.add(Mount.shown(directories.tools()));
+        order.spec().inputs().stream()
+                .map(directories::outputs)
+                .filter(Files::exists)
+                .map(Mount::shown)
+                .forEach(last::add);
+        Path from = Path.of(variables.getOrDefault("STOKER_RESUME_FROM", ""));
+        if (from.isAbsolute() && !from.startsWith(saves) && Files.exists(from)) {
+            variables.put("STOKER_RESUME_FROM", addChosen(from, false).toString());
+        }
+        return start;
+    }
+
+    private Path addChosen(Path path, boolean writable) throws IOException, Program.NotRunnable {
+        if (chosen.isEmpty()) {
+            last.add(new Mount(path, path, writable));
+            return path;
+        }
+        try {
+            Path real = path.toRealPath();
+            // In front, so that what may only be read does not cover what may be written.
+            first.addFirst(chosen.get().mount(real, writable));
+            return real;
+        } catch (FileSystemException moved) {
+            // A job can bring this about, and must not make its node look broken.
+            throw new Program.NotRunnable(
+                    126,
+                    "image: expected '%s' to stay in reach while its container starts; name another folder"
+                            .formatted(path));
+        }
+    }
+
+    /// {@return these and the worker's own, in the order in which they are mounted}
+    ///
+    /// What another user chose comes first: root must not make its places in folders that are open
+    /// to that user.
+    List<Mount> around(List<Mount> own) {
+        List<Mount> all = new ArrayList<>(first);
+        all.addAll(own);
+        all.addAll(last);
+        return all;
+    }
+}

@@ -1,0 +1,162 @@
+package io.stoker.agent.sandbox;
+
+import io.stoker.agent.cgroup.Cell;
+import io.stoker.agent.container.Container;
+import io.stoker.agent.container.Container.Mount;
+import io.stoker.agent.container.Engine;
+import io.stoker.agent.container.Image;
+import io.stoker.agent.gpu.DriverFiles;
+import io.stoker.agent.workdir.WorkerDirectory;
+import io.stoker.model.Order;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+/// Puts a worker's program into a container. It finds there what it finds outside, under the same
+/// names: its own folder, its checkpoints, outputs and GPUs, the programs that speak to the agent,
+/// and the node's network.
+///
+/// @param engine what makes containers here
+/// @param images root file systems by name
+/// @param searchPath the agent's own `PATH`
+public record ContainerLaunch(Engine engine, Path images, String searchPath) {
+
+    /// Variables that name places of the node, which the image does not have.
+    private static final List<String> OF_THE_NODE =
+            List.of("LD_LIBRARY_PATH", "SHELL", "SSL_CERT_DIR", "SSL_CERT_FILE", "CUDA_HOME");
+
+    private static final List<Path> NAMES_OF_HOSTS =
+            List.of(Path.of("/etc/hosts"), Path.of("/etc/resolv.conf"), Path.of("/etc/hostname"));
+
+    /// A container ends with its first process. During a stop this one waits for the others: in the
+    /// container's process namespace, `kill -0 -1` succeeds while any of them exists.
+    private static final String INIT =
+            """
+            stopped=$1 timed_out=$2; shift 2
+            trap : TERM
+            (exec "$@"); code=$?
+            if [ -e "$stopped" ] || [ -e "$timed_out" ]; then
+              while kill -0 -1; do sleep 0.05 || sleep 1; done 2>/dev/null
+            fi
+            exit "$code"
+            """;
+
+    /// {@return the image that a job asks for}
+    public Image image(Order.StartWorker order, boolean asAnotherUser)
+            throws IOException, Program.NotRunnable {
+        if (!engine.works()) {
+            throw new Program.NotRunnable(126, "image: " + engine.missing());
+        }
+        try {
+            return Image.find(order.spec().launch().image(), images, searchPath, asAnotherUser);
+        } catch (Image.Missing missing) {
+            throw new Program.NotRunnable(126, String.valueOf(missing.getMessage()));
+        }
+    }
+
+    /// {@return the container of a worker, whether there is one or not}
+    public static Container of(WorkerDirectory directory) {
+        String path = directory.path().toString();
+        return new Container(
+                directory.container(),
+                "stoker-%08x-%s".formatted(path.hashCode(), directory.path().getFileName()));
+    }
+
+    /// {@return the command that runs `argv` in a container}
+    ///
+    /// @param variables the worker's; those that name places of the node are replaced
+    /// @param work where it starts
+    /// @param folders what it finds beside its own
+    public List<String> command(
+            Order.StartWorker order,
+            WorkerDirectory directory,
+            Image image,
+            List<String> argv,
+            SortedMap<String, String> variables,
+            Path work,
+            ContainerFolders folders,
+            Cell cell,
+            List<Path> devices,
+            Optional<JobUser> user)
+            throws IOException {
+        List<Mount> own = new ArrayList<>();
+        own.add(new Mount(Path.of("/dev/shm"), Path.of("/dev/shm"), true));
+        own.add(new Mount(directory.temporary(), Path.of("/tmp"), true));
+        NAMES_OF_HOSTS.stream().filter(Files::exists).map(Mount::shown).forEach(own::add);
+        own.add(Mount.shown(directory.path()));
+        directory.openToWorker().stream().map(Mount::shared).forEach(own::add);
+        List<Mount> mounts = folders.around(own);
+        List<Path> usable = new ArrayList<>(devices);
+        if (!devices.isEmpty()) {
+            DriverFiles driver = DriverFiles.find();
+            usable.addAll(driver.devices());
+            driver.libraries()
+                    .forEach((target, source) -> mounts.add(new Mount(source, target, false)));
+        }
+        adapt(order, image, variables, directory, devices.size());
+        // The engine would make and enter it as root.
+        boolean entersItself = user.isPresent() && !work.equals(directory.work());
+        List<String> command = new ArrayList<>();
+        if (Files.exists(image.root().resolve("bin/sh"), LinkOption.NOFOLLOW_LINKS)) {
+            String stopFile = directory.stopFile().toString();
+            String timedOutFile = directory.timedOutFile().toString();
+            command.addAll(List.of("/bin/sh", "-c", INIT, "stoker-init", stopFile, timedOutFile));
+        }
+        command.addAll(entersItself ? Handover.command(work, argv) : argv);
+        return of(directory)
+                .prepare(
+                        engine,
+                        image,
+                        new Container.Inside(
+                                command,
+                                variables,
+                                entersItself ? directory.work() : work,
+                                mounts,
+                                usable,
+                                cell.containerGroup(),
+                                user.map(JobUser::uid).orElse(0),
+                                user.map(JobUser::gid).orElse(0)));
+    }
+
+    private void adapt(
+            Order.StartWorker order,
+            Image image,
+            SortedMap<String, String> variables,
+            WorkerDirectory directory,
+            int gpus) {
+        Map<String, String> asked = order.spec().environment();
+        OF_THE_NODE.stream().filter(name -> !asked.containsKey(name)).forEach(variables::remove);
+        image.environment().forEach(variables::putIfAbsent);
+        String path =
+                Optional.ofNullable(asked.get("PATH"))
+                        .or(() -> Optional.ofNullable(image.environment().get("PATH")))
+                        .orElse(WorkerEnvironment.DEFAULT_PATH);
+        String tools = variables.getOrDefault("PATH", "").split(":", 2)[0];
+        variables.put("PATH", tools + ":" + path);
+        if (!asked.containsKey("HOME")) {
+            Path home = Path.of(variables.getOrDefault("HOME", "/root"));
+            if (!image.hasFolder(home)) {
+                variables.put("HOME", directory.work().toString());
+            }
+        }
+        if (gpus > 0 && !asked.containsKey("CUDA_VISIBLE_DEVICES")) {
+            variables.put(
+                    "CUDA_VISIBLE_DEVICES",
+                    IntStream.range(0, gpus)
+                            .mapToObj(Integer::toString)
+                            .collect(Collectors.joining(",")));
+            variables.merge(
+                    "LD_LIBRARY_PATH",
+                    DriverFiles.INSIDE.toString(),
+                    (before, driver) -> before + ":" + driver);
+        }
+    }
+}

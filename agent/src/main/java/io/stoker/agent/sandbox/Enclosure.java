@@ -1,0 +1,198 @@
+package io.stoker.agent.sandbox;
+
+import io.stoker.agent.cgroup.DiskRate;
+import io.stoker.agent.cgroup.Isolation;
+import io.stoker.agent.cgroup.Limits;
+import io.stoker.agent.container.Engine;
+import io.stoker.agent.gpu.DeviceNodes;
+import io.stoker.agent.os.Privileges;
+import io.stoker.agent.os.Spawn;
+import io.stoker.agent.workdir.WorkerDirectory;
+import io.stoker.model.Allocation;
+import io.stoker.model.GpuSpec;
+import io.stoker.model.Order;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+/// Starts the programs of this node's workers so that a bad one harms neither the node nor others.
+/// Safe to call from any thread.
+public final class Enclosure {
+    private static final int LEAST_PROCESSES = 4_096;
+    private static final int PROCESSES_A_CORE = 1_024;
+    private static final String OWN_TMP =
+            "mount --bind \"$1\" /tmp || exit 126; shift; exec \"$@\"";
+
+    private final Confinement confinement;
+    private final DeviceNodes devices;
+    private final boolean hidesDevices;
+    private final int processes;
+    private final int processesOfUser;
+    private final Optional<JobUser> user;
+    private final boolean root;
+    private final Privileges privileges = new Privileges();
+    private final Optional<Spawn> spawn = Spawn.find();
+
+    /// @param isolation the limits that control groups hold here
+    public Enclosure(Confinement confinement, Isolation isolation, List<GpuSpec> gpus) {
+        this.confinement = confinement;
+        this.devices = DeviceNodes.of(Path.of("/proc/driver/nvidia/gpus"), gpus);
+        this.hidesDevices = isolation.held().contains(Isolation.Held.DEVICES);
+        this.processes =
+                confinement.processes() > 0
+                        ? confinement.processes()
+                        : Math.max(
+                                LEAST_PROCESSES,
+                                PROCESSES_A_CORE * Runtime.getRuntime().availableProcessors());
+        this.root = Engine.root();
+        this.processesOfUser = isolation.processes() ? 0 : shareOfUser(root);
+        this.user =
+                confinement.user().isEmpty() ? Optional.empty() : JobUser.find(confinement.user());
+    }
+
+    /// {@return the user that workers run as, where it is not the agent's own}
+    ///
+    /// @throws IOException that says what to do, when this node cannot confine workers as its owner
+    ///   wants it
+    public Optional<JobUser> user() throws IOException {
+        if (!root && (confinement.privateTmp() || !confinement.user().isEmpty())) {
+            throw new IOException(
+                    "%s: expected an agent that runs as root; start it so, or leave the setting out"
+                            .formatted(confinement.privateTmp() ? "privateTmp" : "jobUser"));
+        }
+        if (!confinement.user().isEmpty() && user.isEmpty()) {
+            throw new IOException(
+                    "jobUser: this node has no user '%s'; create it, or name another"
+                            .formatted(confinement.user()));
+        }
+        return user;
+    }
+
+    /// {@return who sees to folders that jobs name, where they run as another user}
+    public Optional<ChosenFolders> chosenFolders() throws IOException {
+        return user().map(one -> new ChosenFolders(one, this));
+    }
+
+    /// {@return the command that runs `argv` as the user that workers run as, with a `/tmp` of its
+    /// own where they have one}
+    public List<String> confine(WorkerDirectory directory, List<String> argv) throws IOException {
+        List<String> command = new ArrayList<>();
+        if (confinement.privateTmp()) {
+            command.addAll(
+                    List.of(
+                            "/usr/bin/unshare",
+                            "--mount",
+                            "/bin/sh",
+                            "-c",
+                            OWN_TMP,
+                            "stoker-tmp",
+                            directory.temporary().toString()));
+        }
+        user().map(JobUser::become).ifPresent(command::addAll);
+        command.addAll(argv);
+        return command;
+    }
+
+    /// Without control groups, a limit of the user's is what there is. It counts the agent too,
+    /// which keeps a quarter. Root has no such limit.
+    private static int shareOfUser(boolean root) {
+        if (root) {
+            return 0;
+        }
+        try {
+            return Files.readAllLines(Path.of("/proc/self/limits")).stream()
+                    .filter(line -> line.startsWith("Max processes"))
+                    .map(line -> line.split("\\s+")[2])
+                    .filter(most -> !most.equals("unlimited"))
+                    .mapToInt(
+                            most -> (int) Math.min(Integer.MAX_VALUE, Long.parseLong(most) / 4 * 3))
+                    .findFirst()
+                    .orElse(0);
+        } catch (IOException | UnsupportedOperationException notLinux) {
+            return 0;
+        }
+    }
+
+    /// {@return what a worker may use that holds this}
+    public Limits limits(Allocation holds) throws IOException {
+        return new Limits(
+                holds.cpuMilli(),
+                holds.memoryMib(),
+                processes,
+                hidden(holds),
+                DiskRate.of(Path.of("/sys/block"), confinement.diskMibPerSecond()));
+    }
+
+    private List<String> hidden(Allocation holds) {
+        return hidesDevices ? devices.without(holds.gpuMask()) : List.of();
+    }
+
+    /// {@return files of the real GPUs that a worker holds}
+    public List<Path> devices(Allocation holds) {
+        return devices.within(holds.gpuMask());
+    }
+
+    /// Who cannot open other GPUs counts its own from 0.
+    public void renumber(Order.StartWorker order, SortedMap<String, String> variables) {
+        Allocation holds = order.allocation();
+        if (holds.migSlices() == 0
+                && !hidden(holds).isEmpty()
+                && !order.spec().environment().containsKey("CUDA_VISIBLE_DEVICES")) {
+            variables.put(
+                    "CUDA_VISIBLE_DEVICES",
+                    IntStream.range(0, holds.gpuCount())
+                            .mapToObj(Integer::toString)
+                            .collect(Collectors.joining(",")));
+        }
+    }
+
+    /// {@return the command that runs `argv` under the shim}
+    ///
+    /// @param directory the worker's directory
+    /// @param joins `cgroup.procs` files to join, in order
+    /// @param argv the program, as an absolute path, and its arguments
+    public List<String> command(Path directory, List<Path> joins, List<String> argv) {
+        return Shim.command(directory, processesOfUser, joins, argv);
+    }
+
+    /// Starts a program.
+    public Process start(ProcessBuilder builder) throws IOException {
+        if (!confinement.newPrivileges()) {
+            privileges.giveUp();
+        }
+        return builder.start();
+    }
+
+    /// Starts a worker's shim, which reads nothing and prints into the log.
+    ///
+    /// @param command one of [#command]
+    public Spawn.Child start(
+            List<String> command, Map<String, String> environment, Path work, Path log)
+            throws IOException {
+        if (!confinement.newPrivileges()) {
+            privileges.giveUp();
+        }
+        Optional<Spawn.Child> child =
+                spawn.flatMap(one -> one.start(Shim.inItsSession(command), environment, work, log));
+        if (child.isPresent()) {
+            return child.get();
+        }
+        ProcessBuilder builder =
+                new ProcessBuilder(command)
+                        .directory(work.toFile())
+                        .redirectInput(Path.of("/dev/null").toFile())
+                        .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()))
+                        .redirectErrorStream(true);
+        builder.environment().clear();
+        builder.environment().putAll(environment);
+        Process process = builder.start();
+        return new Spawn.Child(process.pid(), process.onExit().thenApply(Process::exitValue));
+    }
+}

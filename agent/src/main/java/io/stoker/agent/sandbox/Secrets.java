@@ -1,0 +1,51 @@
+package io.stoker.agent.sandbox;
+
+import io.stoker.model.JobSpec;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.regex.Pattern;
+
+/// What jobs may know and nobody else: one file for each secret, `USER/NAME`, which an
+/// administrator puts on the node. A job names it; its value never leaves the node.
+///
+/// @param folder where the files lie
+public record Secrets(Path folder) {
+
+    private static final Pattern NAME = Pattern.compile("[A-Za-z0-9_@-][A-Za-z0-9._@-]*");
+
+    /// Gives the variables that name a secret its value.
+    ///
+    /// @param user whose job it is: he has no secrets but his own
+    /// @throws Program.NotRunnable when there is no such secret
+    public void settle(SortedMap<String, String> variables, String user)
+            throws IOException, Program.NotRunnable {
+        List<String> named =
+                variables.keySet().stream().filter(key -> key.startsWith(JobSpec.SECRET)).toList();
+        if (!named.isEmpty() && user.contains(":")) {
+            // His host can make a token in his name at any time.
+            throw new Program.NotRunnable(
+                    126,
+                    "secrets: %s is a guest, and guests have none; ask an administrator of the cluster for a token in a name of your own"
+                            .formatted(user));
+        }
+        for (String key : named) {
+            String name = variables.remove(key);
+            Path file = folder.resolve(user).resolve(name);
+            boolean there =
+                    NAME.matcher(user).matches()
+                            && NAME.matcher(name).matches()
+                            && Files.isRegularFile(file);
+            if (!there) {
+                throw new Program.NotRunnable(
+                        126,
+                        "secrets: user %s has no secret %s on this node; an administrator puts it into %s"
+                                .formatted(user, name, file));
+            }
+            variables.put(
+                    key.substring(JobSpec.SECRET.length()), Files.readString(file).stripTrailing());
+        }
+    }
+}

@@ -1,0 +1,70 @@
+package io.stoker.agent.sandbox;
+
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+
+/// The tiny shell program that stands between the agent and each worker, so that a worker's end is
+/// written down even when no agent lives to see it.
+///
+/// It leads a session and a process group of its own. It claims the worker by making the file
+/// `pid`, which only one can make: an agent that finds no such file makes it itself, and then this
+/// worker can no longer start. It joins the worker's control groups, runs the program, writes what
+/// it used into `cpu` and the code into `exit`, and ends whatever the program left behind in the
+/// group, itself included. Signals to the group reach the program; the shim only survives them. The
+/// program's words arrive as arguments: nothing is ever pasted into shell text.
+///
+/// During a stop, other processes may still be saving when the program ends. The shim then writes
+/// `code` instead of `exit` and pauses until [StopSignals] kills it. While it exists, the group id
+/// cannot be reused, and the lease guard and a new agent treat the worker as running.
+public final class Shim {
+    private static final String TEXT =
+            """
+            dir=$1; most=$2; joins=$3; shift 3
+            set -C
+            read -r stat < /proc/self/stat
+            { printf '%s\\n' "$stat" > "$dir/pid"; } 2>/dev/null || exit 125
+            set +C
+            while [ "$joins" -gt 0 ]; do
+              echo $$ > "$1" || echo "stoker: could not join the control group $1" >&2
+              shift; joins=$((joins - 1))
+            done
+            [ "$most" = 0 ] || ulimit -u "$most" 2>/dev/null || ulimit -p "$most" 2>/dev/null
+            stop=
+            trap : HUP INT QUIT USR1 USR2 ALRM
+            trap stop=1 TERM
+            if [ -z "$stop" ]; then "$@"; code=$?; else code=143; fi
+            times > "$dir/cpu"
+            if [ -n "$stop" ] || [ -e "$dir/stopped" ]; then
+              printf '%s\\n' "$code" > "$dir/code" && while :; do kill -STOP $$; done
+            fi
+            printf '%s\\n' "$code" > "$dir/exit"
+            kill -KILL 0
+            """;
+
+    private Shim() {}
+
+    /// {@return the command that runs `argv` under the shim}
+    ///
+    /// @param directory the worker's directory
+    /// @param processesOfUser processes and threads that its user may have in all, 0 for no such
+    ///   limit
+    /// @param joins `cgroup.procs` files to join, in order
+    /// @param argv the program, as an absolute path, and its arguments
+    public static List<String> command(
+            Path directory, int processesOfUser, List<Path> joins, List<String> argv) {
+        List<String> command = new ArrayList<>();
+        command.addAll(List.of("setsid", "/bin/sh", "-c", TEXT, "stoker-worker"));
+        command.add(directory.toString());
+        command.add(Integer.toString(processesOfUser));
+        command.add(Integer.toString(joins.size()));
+        joins.forEach(join -> command.add(join.toString()));
+        command.addAll(argv);
+        return command;
+    }
+
+    /// {@return such a command for who makes the session himself}
+    static List<String> inItsSession(List<String> command) {
+        return command.subList(1, command.size());
+    }
+}

@@ -1,0 +1,130 @@
+package io.stoker.agent.workdir;
+
+import io.stoker.agent.core.WorkerKey;
+import io.stoker.agent.notify.Places;
+import io.stoker.model.JobSpec;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.util.Optional;
+
+/// Where the files of a node's workers are.
+///
+/// @param workers one directory for each worker
+/// @param checkpoints one directory for each job
+/// @param outputs one directory for each job, which jobs after it find
+/// @param tools programs that workers may call
+public record Directories(Path workers, Path checkpoints, Path outputs, Path tools) {
+
+    /// {@return the directories of an agent, made where they are missing}
+    ///
+    /// @param outputs where jobs leave their outputs, empty for the agent's own directory
+    public static Directories below(Path dataDirectory, String outputs) throws IOException {
+        Directories all =
+                new Directories(
+                        dataDirectory.resolve("workers"),
+                        dataDirectory.resolve("checkpoints"),
+                        outputs.isEmpty()
+                                ? dataDirectory.resolve("outputs")
+                                : Path.of(outputs).toAbsolutePath(),
+                        dataDirectory.resolve("bin"));
+        Files.createDirectories(all.workers());
+        Files.createDirectories(all.checkpoints());
+        Files.createDirectories(all.outputs());
+        Files.createDirectories(all.tools());
+        Notifier.install(all.tools());
+        return all;
+    }
+
+    /// {@return where a job leaves its outputs} A task of an array has a place of its own in that
+    /// of the array.
+    public Path outputs(long jobId, JobSpec spec) {
+        return spec.task()
+                .map(task -> outputs(task.arrayId()).resolve(Integer.toString(task.index())))
+                .orElseGet(() -> outputs(jobId));
+    }
+
+    /// {@return where a job left its outputs}
+    public Path outputs(long jobId) {
+        return outputs.resolve(Long.toString(jobId));
+    }
+
+    /// {@return where a worker speaks and may save, alive or not; empty for one that never had a
+    /// directory here}
+    public Optional<Places> places(WorkerKey key) {
+        WorkerDirectory directory = WorkerDirectory.of(workers, key);
+        return directory.spec().map(spec -> places(key, directory, spec));
+    }
+
+    private Places places(WorkerKey key, WorkerDirectory directory, WorkerDirectory.Spec spec) {
+        Path start = directory.work().resolve(spec.workingDirectory());
+        Path saves = checkpoints(key.jobId(), spec.checkpoints());
+        return new Places(
+                directory.notifications(),
+                directory.progress(),
+                start,
+                saves,
+                real ->
+                        holds(saves, real)
+                                || holds(directory.path(), real)
+                                || mayWrite(directory, start, real),
+                directory.startedAt(),
+                directory::explain,
+                directory.log(),
+                spec.progressPattern());
+    }
+
+    private static boolean holds(Path folder, Path real) {
+        try {
+            return real.startsWith(folder.toRealPath());
+        } catch (IOException notThere) {
+            return false;
+        }
+    }
+
+    /// A job names any folder to start in. One that runs as another user than this agent may write
+    /// to that user's alone. Links are followed once: the job may turn them between two looks.
+    private static boolean mayWrite(WorkerDirectory directory, Path start, Path real) {
+        try {
+            Path folder = start.toRealPath();
+            Object user = Files.getAttribute(directory.work(), "unix:uid");
+            return real.startsWith(folder)
+                    && (user.equals(Files.getAttribute(directory.path(), "unix:uid"))
+                            || user.equals(
+                                    Files.getAttribute(
+                                            folder, "unix:uid", LinkOption.NOFOLLOW_LINKS)));
+        } catch (IOException gone) {
+            return false;
+        }
+    }
+
+    /// {@return whether a worker may have saved here}
+    ///
+    /// @param real a path without links
+    public boolean mayHaveSaved(WorkerKey key, Path real) {
+        return places(key)
+                .map(places -> places.hold(real))
+                .orElseGet(() -> real.startsWith(checkpoints(key.jobId(), "")));
+    }
+
+    /// {@return where a job saves}
+    ///
+    /// @param shared its directory on a file system that others share, empty for this node's disk
+    public Path checkpoints(long jobId, String shared) {
+        return shared.isEmpty() ? checkpoints.resolve(Long.toString(jobId)) : Path.of(shared);
+    }
+
+    /// {@return whether this node keeps what a worker saves; otherwise a shared file system does}
+    public boolean keeps(WorkerKey key) {
+        return WorkerDirectory.of(workers, key)
+                .spec()
+                .map(spec -> spec.checkpoints().isEmpty())
+                .orElse(true);
+    }
+
+    /// {@return where an administrator puts what jobs may know and nobody else: see [Secrets]}
+    public Path secrets() {
+        return workers.resolveSibling("secrets");
+    }
+}

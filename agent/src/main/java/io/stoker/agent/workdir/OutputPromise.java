@@ -1,0 +1,142 @@
+package io.stoker.agent.workdir;
+
+import com.google.re2j.Pattern;
+import io.stoker.model.Cause;
+import io.stoker.model.ResultRules;
+import io.stoker.model.WorkerExit;
+import java.io.IOException;
+import java.nio.file.FileVisitResult;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.SimpleFileVisitor;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.util.ArrayList;
+import java.util.List;
+
+/// What must lie in a job's output directory when a worker of it has succeeded. Written down at the
+/// start, so that an agent after this one knows it too.
+///
+/// Names that hold [ResultRules#RANK] are looked for where each worker ran, the others where the
+/// first did.
+///
+/// @param folder the job's output directory, as this node sees it
+/// @param paths below it, as [ResultRules] says; ranks are filled in
+public record OutputPromise(Path folder, List<String> paths) {
+
+    /// `EX_CANTCREAT` of `sysexits.h`: an output file could not be made.
+    static final int EXIT_CODE = 73;
+
+    private static final String FILE = "promised";
+
+    /// {@return what one worker has to see to}
+    ///
+    /// @param rank its place in its gang
+    public static OutputPromise of(ResultRules rules, Path folder, int rank) {
+        List<String> paths = new ArrayList<>();
+        for (String path : rules.promised()) {
+            if (rank == 0 || path.contains(ResultRules.RANK)) {
+                paths.add(path.replace(ResultRules.RANK, Integer.toString(rank)));
+            }
+        }
+        return new OutputPromise(folder, paths);
+    }
+
+    /// {@return what was written down for a worker; nothing to see to when nothing was}
+    public static OutputPromise of(WorkerDirectory directory) {
+        try {
+            List<String> lines = Files.readAllLines(directory.path().resolve(FILE));
+            // After a loss of power the file may be empty.
+            if (!lines.isEmpty()) {
+                return new OutputPromise(Path.of(lines.getFirst()), lines.subList(1, lines.size()));
+            }
+        } catch (IOException none) {
+            // Then nothing was promised.
+        }
+        return new OutputPromise(directory.path(), List.of());
+    }
+
+    public void write(WorkerDirectory directory) throws IOException {
+        if (!paths.isEmpty()) {
+            List<String> lines = new ArrayList<>(List.of(folder.toString()));
+            lines.addAll(paths);
+            Files.write(directory.path().resolve(FILE), lines);
+        }
+    }
+
+    /// {@return how a worker ended that says that it succeeded: a failure when something is
+    /// missing}
+    public WorkerExit check() {
+        return paths.stream()
+                .filter(path -> !isThere(path))
+                .findFirst()
+                .map(missing ->
+                        new WorkerExit(
+                                EXIT_CODE,
+                                Cause.MISSING_OUTPUT,
+                                "it ended with exit code 0, but without its output '%s': there is none in %s (STOKER_OUTPUT_DIR)"
+                                        .formatted(missing, folder)))
+                .orElse(WorkerExit.SUCCESS);
+    }
+
+    private boolean isThere(String path) {
+        if (path.indexOf('*') < 0 && path.indexOf('?') < 0) {
+            return Files.exists(folder.resolve(path));
+        }
+        // Not the JDK's patterns: with many stars they try for years.
+        Pattern pattern = Pattern.compile(expression(path));
+        boolean[] found = {false};
+        try {
+            Files.walkFileTree(
+                    folder,
+                    new SimpleFileVisitor<>() {
+                        @Override
+                        public FileVisitResult preVisitDirectory(Path at, BasicFileAttributes now) {
+                            return look(at);
+                        }
+
+                        @Override
+                        public FileVisitResult visitFile(Path at, BasicFileAttributes now) {
+                            return look(at);
+                        }
+
+                        @Override
+                        public FileVisitResult visitFileFailed(Path at, IOException unreadable) {
+                            return FileVisitResult.CONTINUE;
+                        }
+
+                        private FileVisitResult look(Path at) {
+                            found[0] |= pattern.matcher(folder.relativize(at).toString()).matches();
+                            return found[0] ? FileVisitResult.TERMINATE : FileVisitResult.CONTINUE;
+                        }
+                    });
+        } catch (IOException unreadable) {
+            return found[0];
+        }
+        return found[0];
+    }
+
+    /// {@return the path as a regular expression}
+    static String expression(String path) {
+        StringBuilder text = new StringBuilder();
+        int at = 0;
+        String rest = path.endsWith("/") ? path.substring(0, path.length() - 1) : path;
+        while (at < rest.length()) {
+            if (rest.startsWith("**/", at)) {
+                text.append("(.*/)?");
+                at += 3;
+            } else if (rest.startsWith("**", at)) {
+                text.append(".*");
+                at += 2;
+            } else {
+                char c = rest.charAt(at++);
+                text.append(
+                        switch (c) {
+                            case '*' -> "[^/]*";
+                            case '?' -> "[^/]";
+                            default -> Pattern.quote(Character.toString(c));
+                        });
+            }
+        }
+        return text.toString();
+    }
+}

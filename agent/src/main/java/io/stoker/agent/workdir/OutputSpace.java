@@ -1,0 +1,31 @@
+package io.stoker.agent.workdir;
+
+/// What a node keeps of what jobs leave in their folders for outputs and checkpoints.
+///
+/// @param folder where jobs leave outputs, empty for the agent's own directory. A folder that is
+///   named belongs to who named it: nothing is deleted there
+/// @param keepMillis how long the folders of a job are kept after its end, unless it says otherwise
+/// @param mostBytes what the folders of all jobs that ended may take together, 0 for a fifth of the
+///   disk
+public record OutputSpace(String folder, long keepMillis, long mostBytes) {
+
+    /// In the agent's directory, for 30 days, a fifth of the disk.
+    public static final OutputSpace DEFAULT = new OutputSpace("", 30L * 24 * 3_600_000, 0);
+
+    private static final int PART_OF_DISK = 5;
+
+    public OutputSpace {
+        if (keepMillis < 0 || mostBytes < 0) {
+            throw new IllegalArgumentException(
+                    "nodeOutputKeep, nodeOutputLimit: expected 0 or more, found %d ms and %d bytes"
+                            .formatted(keepMillis, mostBytes));
+        }
+    }
+
+    /// {@return what the folders of all jobs that ended may take together}
+    ///
+    /// @param diskBytes size of the disk
+    long mostBytes(long diskBytes) {
+        return mostBytes > 0 ? mostBytes : diskBytes / PART_OF_DISK;
+    }
+}

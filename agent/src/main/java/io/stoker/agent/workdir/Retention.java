@@ -1,0 +1,92 @@
+package io.stoker.agent.workdir;
+
+import io.stoker.agent.logs.LogFile;
+import io.stoker.agent.logs.LogSpace;
+import io.stoker.agent.os.Trees;
+import java.io.IOException;
+import java.nio.file.FileVisitResult;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.SimpleFileVisitor;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.function.Predicate;
+
+/// Deletes the files of workers that ended: of each after the time that its job asks for, or its
+/// node's; and the oldest earlier, when all of them take more of the disk than they may.
+///
+/// @param workers where the workers' directories are
+/// @param space how much may be kept, and for how long
+public record Retention(Path workers, LogSpace space) {
+
+    private record Ended(Path directory, long endedAt, long bytes) {}
+
+    /// Deletes what is not kept any longer.
+    ///
+    /// @param now epoch milliseconds
+    /// @param inUse names of directories to leave alone
+    /// @return how many workers' files were deleted
+    public int prune(long now, Predicate<String> inUse) throws IOException {
+        return prune(now, inUse, Files.getFileStore(workers).getTotalSpace());
+    }
+
+    int prune(long now, Predicate<String> inUse, long diskBytes) throws IOException {
+        List<Ended> kept = new ArrayList<>();
+        int deleted = 0;
+        try (var entries = Files.newDirectoryStream(workers)) {
+            for (Path entry : entries) {
+                if (inUse.test(entry.getFileName().toString())) {
+                    continue;
+                }
+                long endedAt = Files.getLastModifiedTime(entry).toMillis();
+                if (now - endedAt > keepMillis(entry)) {
+                    deleted += Trees.deleteIfPossible(entry) ? 1 : 0;
+                } else {
+                    kept.add(new Ended(entry, endedAt, bytes(entry)));
+                }
+            }
+        }
+        long bytes = kept.stream().mapToLong(Ended::bytes).sum();
+        kept.sort(Comparator.comparingLong(Ended::endedAt));
+        for (Ended oldest : kept) {
+            if (bytes <= space.allBytes(diskBytes)) {
+                break;
+            }
+            if (Trees.deleteIfPossible(oldest.directory())) {
+                bytes -= oldest.bytes();
+                deleted++;
+            }
+        }
+        return deleted;
+    }
+
+    private long keepMillis(Path directory) {
+        return new WorkerDirectory(directory)
+                .spec()
+                .map(WorkerDirectory.Spec::keepMillis)
+                .filter(millis -> millis > 0)
+                .orElse(space.keepMillis());
+    }
+
+    private static long bytes(Path directory) throws IOException {
+        LogFile log = new LogFile(directory);
+        long[] bytes = {log.bytes()};
+        Files.walkFileTree(
+                directory,
+                new SimpleFileVisitor<>() {
+                    @Override
+                    public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) {
+                        bytes[0] += file.equals(log.text()) ? 0 : attributes.size();
+                        return FileVisitResult.CONTINUE;
+                    }
+
+                    @Override
+                    public FileVisitResult visitFileFailed(Path file, IOException unreadable) {
+                        return FileVisitResult.CONTINUE;
+                    }
+                });
+        return bytes[0];
+    }
+}

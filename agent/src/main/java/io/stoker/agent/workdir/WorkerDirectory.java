@@ -1,0 +1,319 @@
+package io.stoker.agent.workdir;
+
+import io.stoker.agent.core.AgentAction.Stage;
+import io.stoker.agent.core.WorkerKey;
+import io.stoker.agent.os.ProcessStat;
+import io.stoker.agent.os.ShellTimes;
+import io.stoker.model.Cause;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.FileTime;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+
+/// One worker's directory: what the agent must find again after its own death.
+///
+/// | file | who writes it | what it holds |
+/// | --- | --- | --- |
+/// | `spec` | agent, before the start | boot id, memory limit, signal to save, where it starts |
+/// | `pid` | shim | the shim's line of `/proc/self/stat` |
+/// | `stdout.log` | worker | stdout and stderr |
+/// | `stdout.times`, `stdout.gap` | agent | when it grew, what was dropped: see `agent.logs` |
+/// | `exit` | shim | the exit code and a line end |
+/// | `code` | shim | the exit code during a stop, while other processes may still run |
+/// | `stage` | agent | the last stage of the stop that was signalled, and its deadline |
+/// | `cpu` | shim | processor time it used, as `times` prints it |
+/// | `disk` | agent | how much disk it may fill, or that it filled more, as [DiskNote] says |
+/// | `promised` | agent | what it must leave in its job's output directory: see [OutputPromise] |
+/// | `stopped` | agent, before it signals | the cause of the stop |
+/// | `notice` | agent | what is asked of it: a checkpoint, or its end |
+/// | `notify`, `progress` | worker | what it says about itself |
+/// | `gang` | agent | its place in its gang, as [GangFile] says |
+/// | `gang.known` | agent, worker | the gang it was told of last by `stoker-notify` |
+/// | `asks/` | a batch job's commands, agent | what they ask, and the answers |
+/// | `steps/N/` | agent, shim | a step that runs beside the worker's own program, kept likewise |
+/// | `container/` | agent, engine | a container's description and what it wrote over its image |
+/// | `work/`, `tmp/` | worker | its own files |
+///
+/// @param path where it is
+public record WorkerDirectory(Path path) {
+
+    private static final int MOST_FILE_BYTES = 1 << 20;
+
+    /// What the agent wrote down before the start.
+    ///
+    /// @param bootId the machine's boot in which the worker was started
+    /// @param memoryMib its memory limit, 0 for none
+    /// @param checkpointSignal signal that asks it to save, empty for none
+    /// @param workingDirectory where it starts; empty for its own folder
+    /// @param failureMillis mean time between failures of its gang, 0 when it is not known
+    /// @param hangMillis how long it may show no sign of life, 0 for ever
+    /// @param checkpoints where it saves on a file system that others share; empty when this node
+    ///   keeps what it saves
+    /// @param keepMillis how long its files are kept, 0 for as long as the node keeps them
+    /// @param progressPattern how it prints its progress, empty for the usual ways
+    public record Spec(
+            String bootId,
+            long memoryMib,
+            String checkpointSignal,
+            String workingDirectory,
+            long failureMillis,
+            long hangMillis,
+            String checkpoints,
+            long keepMillis,
+            String progressPattern) {}
+
+    /// {@return the directory of a worker below `workers`}
+    public static WorkerDirectory of(Path workers, WorkerKey key) {
+        return new WorkerDirectory(workers.resolve(key.directoryName()));
+    }
+
+    public Path log() {
+        return path.resolve("stdout.log");
+    }
+
+    public Path work() {
+        return path.resolve("work");
+    }
+
+    public Path temporary() {
+        return path.resolve("tmp");
+    }
+
+    /// {@return where the container of a worker is described, if it has one}
+    public Path container() {
+        return path.resolve("container");
+    }
+
+    /// Makes the files that a worker speaks through, for one that cannot make them itself.
+    ///
+    /// @return all that such a worker may write to here: the agent trusts the rest
+    public List<Path> openToWorker() throws IOException {
+        if (!Files.exists(notifications())) {
+            Files.createFile(notifications());
+            Files.writeString(progress(), "{}\n");
+        }
+        return List.of(work(), temporary(), notifications(), progress(), knownGang());
+    }
+
+    public Path notice() {
+        return path.resolve("notice");
+    }
+
+    public Path notifications() {
+        return path.resolve("notify");
+    }
+
+    public Path gang() {
+        return path.resolve("gang");
+    }
+
+    Path knownGang() {
+        return path.resolve("gang.known");
+    }
+
+    /// {@return where commands of a batch job write down what they ask}
+    public Path asks() {
+        return path.resolve("asks");
+    }
+
+    /// {@return the directory of a step that runs beside the worker's own program}
+    public WorkerDirectory step(int number) {
+        return new WorkerDirectory(path.resolve("steps").resolve(Integer.toString(number)));
+    }
+
+    /// {@return the directories of all steps so far}
+    public List<WorkerDirectory> steps() {
+        try (var entries = Files.list(path.resolve("steps"))) {
+            return entries.map(WorkerDirectory::new).toList();
+        } catch (IOException none) {
+            return List.of();
+        }
+    }
+
+    public Path progress() {
+        return path.resolve("progress");
+    }
+
+    public void create(Spec spec) throws IOException {
+        Files.createDirectories(
+                path,
+                PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+        Files.createDirectories(work());
+        Files.createDirectories(temporary());
+        Files.writeString(
+                path.resolve("spec"),
+                "boot "
+                        + spec.bootId()
+                        + "\nmemory "
+                        + spec.memoryMib()
+                        + "\ncheckpoint "
+                        + spec.checkpointSignal()
+                        + "\nstarts "
+                        + spec.workingDirectory().replace('\n', ' ')
+                        + "\nfails "
+                        + spec.failureMillis()
+                        + "\nhangs "
+                        + spec.hangMillis()
+                        + "\nsaves "
+                        + spec.checkpoints().replace('\n', ' ')
+                        + "\nkeeps "
+                        + spec.keepMillis()
+                        + "\nprints "
+                        + spec.progressPattern()
+                        + "\n");
+    }
+
+    public Optional<Spec> spec() {
+        // Only a line feed ends a line here: a path may hold any other character.
+        return read("spec", text -> spec(List.of(text.split("\n"))));
+    }
+
+    private static Spec spec(List<String> lines) {
+        return new Spec(
+                lines.get(0).substring("boot ".length()),
+                Long.parseLong(lines.get(1).substring("memory ".length())),
+                lines.get(2).substring("checkpoint ".length()),
+                // Earlier versions wrote less.
+                lines.size() < 4 ? "" : lines.get(3).substring(7),
+                lines.size() < 5 ? 0 : Long.parseLong(lines.get(4).substring(6)),
+                lines.size() < 6 ? 0 : Long.parseLong(lines.get(5).substring(6)),
+                lines.size() < 7 ? "" : lines.get(6).substring(6),
+                lines.size() < 8 ? 0 : Long.parseLong(lines.get(7).substring(6)),
+                lines.size() < 9 ? "" : lines.get(8).substring(7));
+    }
+
+    /// {@return when the agent made the directory}
+    FileTime startedAt() {
+        try {
+            return Files.getLastModifiedTime(path.resolve("spec"));
+        } catch (IOException absent) {
+            return FileTime.fromMillis(0);
+        }
+    }
+
+    /// {@return the shim, as it described itself}
+    public Optional<ProcessStat> shim() {
+        return read("pid").flatMap(ProcessStat::parse);
+    }
+
+    /// {@return the exit code, once the shim has written all of it}
+    public Optional<Integer> exitCode() {
+        return code("exit");
+    }
+
+    /// {@return the program's exit code, also while the shim waits for other processes}
+    public Optional<Integer> programCode() {
+        return exitCode().or(() -> code("code"));
+    }
+
+    /// {@return whether the program has ended and the shim waits for other processes}
+    public boolean shimPaused() {
+        return code("code").isPresent();
+    }
+
+    private Optional<Integer> code(String file) {
+        return read(file)
+                .filter(text -> text.matches("\\d{1,3}\n"))
+                .map(text -> Integer.parseInt(text.strip()));
+    }
+
+    /// {@return processor time that it used until its end, when its shim saw that}
+    public Optional<Long> cpuMillis() {
+        return read("cpu").flatMap(ShellTimes::millis);
+    }
+
+    /// Takes the worker away from a shim that has not come to life yet.
+    ///
+    /// @return whether it was free; if not, a shim has it
+    public boolean claim() throws IOException {
+        try {
+            Files.writeString(path.resolve("pid"), "abandoned\n", StandardOpenOption.CREATE_NEW);
+            return true;
+        } catch (FileAlreadyExistsException shimWasFaster) {
+            return false;
+        }
+    }
+
+    /// {@return the file that is there once the worker was told to stop}
+    public Path stopFile() {
+        return path.resolve("stopped");
+    }
+
+    public void stopped(Cause cause) throws IOException {
+        write(stopFile(), cause.name());
+    }
+
+    /// {@return the file that exists once the lease guard has sent TERM at the time limit}
+    public Path timedOutFile() {
+        return path.resolve("timed-out");
+    }
+
+    public boolean timedOut() {
+        return Files.exists(timedOutFile());
+    }
+
+    /// How far a stop has come.
+    ///
+    /// @param killAt end of the grace period on the machine's monotonic clock, milliseconds
+    public record StopStage(Stage stage, long killAt) {}
+
+    public void stopStage(StopStage reached) throws IOException {
+        write(path.resolve("stage"), reached.stage() + " " + reached.killAt() + "\n");
+    }
+
+    public Optional<StopStage> stopStage() {
+        return read(
+                "stage",
+                text -> {
+                    String[] words = text.substring(0, text.indexOf('\n')).split(" ");
+                    return new StopStage(Stage.valueOf(words[0]), Long.parseLong(words[1]));
+                });
+    }
+
+    private static void write(Path file, String text) throws IOException {
+        if (!Files.isRegularFile(file)) {
+            Files.deleteIfExists(file); // Writing to a named pipe would wait for ever.
+        }
+        Files.writeString(file, text);
+    }
+
+    public Optional<Cause> stopped() {
+        return read("stopped", Cause::valueOf);
+    }
+
+    /// Adds a line of the agent's own to the log, for whoever wonders why there is nothing else.
+    public void explain(String line) {
+        try {
+            Files.write(
+                    log(),
+                    ("stoker: " + line + "\n").getBytes(StandardCharsets.UTF_8),
+                    StandardOpenOption.CREATE,
+                    StandardOpenOption.APPEND);
+        } catch (IOException noLog) {
+            // The same words are in the worker's exit message.
+        }
+    }
+
+    private Optional<String> read(String name) {
+        return read(name, text -> text);
+    }
+
+    /// {@return what a file means; nothing when a loss of power, or the worker, has spoilt it}
+    private <T> Optional<T> read(String name, Function<String, T> meaning) {
+        Path file = path.resolve(name);
+        try {
+            return Files.isRegularFile(file) && Files.size(file) <= MOST_FILE_BYTES
+                    ? Optional.of(meaning.apply(Files.readString(file)))
+                    : Optional.empty();
+        } catch (IOException | IllegalArgumentException | IndexOutOfBoundsException spoilt) {
+            return Optional.empty();
+        }
+    }
+}

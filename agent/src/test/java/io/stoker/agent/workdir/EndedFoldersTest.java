@@ -1,0 +1,107 @@
+package io.stoker.agent.workdir;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.stoker.protocol.proto.EndedJob;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Which jobs' outputs and checkpoints are still there.
+class EndedFoldersTest {
+    private static final long DAY = 24 * 3_600_000L;
+    private static final long NOW = 100 * DAY;
+
+    @TempDir Path directory;
+    private Directories directories;
+
+    @BeforeEach
+    void makeFolders() throws IOException {
+        directories = Directories.below(directory, "");
+    }
+
+    private EndedJob ended(long job, long daysAgo, long keepMillis) throws IOException {
+        for (Path parent : List.of(directories.outputs(), directories.checkpoints())) {
+            Path folder = Files.createDirectories(parent.resolve(Long.toString(job)));
+            Files.write(folder.resolve("file"), new byte[500_000]);
+            // Written long before the end.
+            Files.setLastModifiedTime(folder, FileTime.fromMillis(NOW - 60 * DAY));
+        }
+        return EndedJob.newBuilder()
+                .setJobId(job)
+                .setEndedAtMillis(daysAgo == 0 ? 0 : NOW - daysAgo * DAY)
+                .setKeepMillis(keepMillis)
+                .build();
+    }
+
+    @Test
+    void keepsFoldersAsLongAsTheirJobOrTheNodeSaysAfterItsEnd() throws IOException {
+        List<EndedJob> ended =
+                List.of(
+                        ended(1, 29, 0),
+                        ended(2, 31, 0),
+                        ended(3, 31, 90 * DAY),
+                        ended(4, 2, DAY),
+                        ended(5, 0, 0));
+        ended(6, 99, 0);
+
+        EndedFolders folders = new EndedFolders(directories, OutputSpace.DEFAULT);
+        int deleted = folders.prune(ended, NOW, 1L << 40);
+
+        assertThat(deleted).isEqualTo(3);
+        assertThat(folders.jobs()).as("6 was not named").containsExactly(1L, 3L, 6L);
+        assertThat(directories.checkpoints().resolve("2")).doesNotExist();
+    }
+
+    @Test
+    void makesRoomOfTheOldestThatNobodyAskedToKeep() throws IOException {
+        List<EndedJob> ended = List.of(ended(1, 9, 30 * DAY), ended(2, 8, 0), ended(3, 7, 0));
+        OutputSpace space = new OutputSpace("", 30 * DAY, 2_500_000);
+
+        EndedFolders folders = new EndedFolders(directories, space);
+        folders.prune(ended, NOW, 1L << 40);
+
+        assertThat(folders.jobs()).containsExactly(1L, 3L);
+    }
+
+    @Test
+    void remembersWhatAJobAskedForWhenTheControllerHasForgottenIt() throws IOException {
+        EndedFolders.keep(directories, 1, 90 * DAY);
+        EndedFolders folders = new EndedFolders(directories, OutputSpace.DEFAULT);
+
+        folders.prune(List.of(ended(1, 0, 0)), NOW, 1L << 40);
+        assertThat(folders.jobs()).containsExactly(1L);
+
+        folders.prune(List.of(ended(1, 0, 0)), NOW + 31 * DAY, 1L << 40);
+        assertThat(folders.jobs()).isEmpty();
+        assertThat(directories.checkpoints()).isEmptyDirectory();
+    }
+
+    @Test
+    void forgetsWhatAJobAskedForWhenNothingOfItIsLeft() throws IOException {
+        EndedFolders.keep(directories, 1, DAY);
+        EndedFolders folders = new EndedFolders(directories, OutputSpace.DEFAULT);
+        assertThat(folders.jobs()).containsExactly(1L);
+
+        EndedJob job = EndedJob.newBuilder().setJobId(1).setEndedAtMillis(NOW - 2 * DAY).build();
+        assertThat(folders.prune(List.of(job), NOW, 1L << 40)).isZero();
+        assertThat(folders.jobs()).isEmpty();
+    }
+
+    @Test
+    void leavesASharedFolderOfOutputsToWhoNamedIt() throws IOException {
+        Directories shared = Directories.below(directory, directory.resolve("outputs").toString());
+        EndedJob old = ended(1, 99, 0);
+        OutputSpace space = new OutputSpace(shared.outputs().toString(), DAY, 0);
+
+        new EndedFolders(shared, space).prune(List.of(old), NOW, 1L << 40);
+
+        assertThat(shared.outputs().resolve("1/file")).exists();
+        assertThat(shared.checkpoints().resolve("1")).doesNotExist();
+    }
+}

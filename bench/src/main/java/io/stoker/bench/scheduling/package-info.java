@@ -1,0 +1,5 @@
+/// Benchmarks of the scheduler alone.
+@NullMarked
+package io.stoker.bench.scheduling;
+
+import org.jspecify.annotations.NullMarked;

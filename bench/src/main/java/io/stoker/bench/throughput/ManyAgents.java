@@ -1,0 +1,213 @@
+package io.stoker.bench.throughput;
+
+import io.grpc.ManagedChannel;
+import io.grpc.netty.NettyChannelBuilder;
+import io.grpc.stub.StreamObserver;
+import io.stoker.model.NodeSpec;
+import io.stoker.protocol.WordsCodec;
+import io.stoker.protocol.proto.AgentsGrpc;
+import io.stoker.protocol.proto.Bundle;
+import io.stoker.protocol.proto.FromAgent;
+import io.stoker.protocol.proto.GpuTelemetry;
+import io.stoker.protocol.proto.Heartbeat;
+import io.stoker.protocol.proto.HeartbeatSeen;
+import io.stoker.protocol.proto.Register;
+import io.stoker.protocol.proto.Sealed;
+import io.stoker.protocol.proto.ToAgent;
+import io.stoker.protocol.trust.Seal;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
+
+/// The streams of many agents, as their controller sees them: real messages over real connections,
+/// which several streams share. No node stands behind them. Where they use aggregators, the
+/// controller gets the bundles that those would send; the way to them is left out.
+final class ManyAgents implements AutoCloseable {
+
+    // As a real agent has them.
+    private static final int DIRECT_EVERY = 10;
+    private static final int BUNDLES_A_PERIOD = 5;
+
+    /// An aggregator's port is its place in the list.
+    private static final String HOST = "127.0.0.1";
+
+    private final List<ManagedChannel> connections = new ArrayList<>();
+    private final List<StreamObserver<FromAgent>> streams = new ArrayList<>();
+    private final AtomicLong answers = new AtomicLong();
+    private final List<Long> lastSentAt = new ArrayList<>();
+    private final List<Answers> told = new ArrayList<>();
+    private final Map<Integer, Bundle.Builder> bundles = new LinkedHashMap<>();
+    private final boolean aggregators;
+    private final int gpus;
+    private long sequence;
+
+    /// Registers nodes and waits until the controller knows them.
+    ///
+    /// @param leaseMillis silence after which each is lost
+    ManyAgents(
+            String agents,
+            int nodes,
+            int gpus,
+            int perConnection,
+            long leaseMillis,
+            boolean aggregators)
+            throws InterruptedException {
+        this.gpus = gpus;
+        this.aggregators = aggregators;
+        CountDownLatch registered = new CountDownLatch(nodes);
+        for (int i = 0; i < nodes; i++) {
+            if (i % perConnection == 0) {
+                connections.add(NettyChannelBuilder.forTarget(agents).usePlaintext().build());
+            }
+            told.add(new Answers(registered));
+            streams.add(AgentsGrpc.newStub(connections.getLast()).connect(told.getLast()));
+            lastSentAt.add(System.currentTimeMillis());
+            NodeSpec node =
+                    NodeSpec.simulated("fleet-%05d".formatted(i), gpus, "H100").toBuilder()
+                            .realm(io.stoker.model.Realm.REAL)
+                            .leaseMillis(leaseMillis)
+                            .address(HOST)
+                            .block("b" + i % Math.ceilDiv(nodes, 128))
+                            .build();
+            streams.getLast()
+                    .onNext(
+                            FromAgent.newBuilder()
+                                    .setRegister(
+                                            Register.newBuilder()
+                                                    .setNode(WordsCodec.encode(node))
+                                                    .setIncarnation("bench-" + i))
+                                    .build());
+        }
+        if (!registered.await(120, TimeUnit.SECONDS)) {
+            throw new IllegalStateException(
+                    "%d of %d nodes did not register".formatted(registered.getCount(), nodes));
+        }
+    }
+
+    /// {@return how many heartbeats the controller answered}
+    long answers() {
+        return answers.get();
+    }
+
+    /// {@return when a node was last heard of, in epoch milliseconds}
+    long lastSentAt(int node) {
+        return lastSentAt.get(node);
+    }
+
+    /// Has all nodes but the first `silent` ones speak once, spread over a period.
+    ///
+    /// @param telemetry whether they say how their GPUs do
+    void speak(int silent, long periodMillis, boolean telemetry) {
+        long start = System.nanoTime();
+        sequence++;
+        for (int i = silent; i < streams.size(); i++) {
+            long due = start + periodMillis * 1_000_000 * i / streams.size();
+            if (due - System.nanoTime() > 1_000_000) {
+                LockSupport.parkNanos(due - System.nanoTime());
+            }
+            send(i, silent, heartbeat(telemetry));
+            if ((streams.size() - 1 - i) % Math.ceilDiv(streams.size(), BUNDLES_A_PERIOD) == 0) {
+                bundles.forEach((node, bundle) ->
+                        streams.get(node)
+                                .onNext(FromAgent.newBuilder().setHeartbeats(bundle).build()));
+                bundles.clear();
+            }
+            lastSentAt.set(i, System.currentTimeMillis());
+        }
+        long left = start + periodMillis * 1_000_000 - System.nanoTime();
+        if (left > 0) {
+            LockSupport.parkNanos(left);
+        }
+    }
+
+    private void send(int node, int silent, Heartbeat.Builder heartbeat) {
+        HeartbeatSeen duty = told.get(node).duty;
+        if (aggregators) {
+            heartbeat.setAggregatesAt(duty.getAggregate() ? HOST + ":" + node : "");
+        }
+        int through =
+                duty.getAggregator().isEmpty()
+                        ? -1
+                        : Integer.parseInt(duty.getAggregator().substring(HOST.length() + 1));
+        if (through < silent || (sequence + node) % DIRECT_EVERY == 0) {
+            streams.get(node).onNext(FromAgent.newBuilder().setHeartbeat(heartbeat).build());
+        } else {
+            bundles.computeIfAbsent(through, _ -> Bundle.newBuilder())
+                    .addItems(
+                            told.get(node)
+                                    .seal
+                                    .orElseThrow()
+                                    .close(Seal.From.NODE, heartbeat.build()));
+        }
+    }
+
+    private Heartbeat.Builder heartbeat(boolean telemetry) {
+        Heartbeat.Builder out =
+                Heartbeat.newBuilder()
+                        .setSequence(sequence)
+                        .setCpuUtilizationRatio(0.4)
+                        .setMemoryUsedBytes(200L << 30);
+        for (int gpu = 0; telemetry && gpu < gpus; gpu++) {
+            out.addGpus(
+                    GpuTelemetry.newBuilder()
+                            .setIndex(gpu)
+                            .setAvailable(true)
+                            .setUtilizationRatio(0.9 + gpu / 100.0)
+                            .setMemoryUsedBytes((60L << 30) + sequence)
+                            .setTemperatureCelsius(60 + sequence % 9)
+                            .setPowerWatts(640 + sequence % 50)
+                            .setEnergyMillijoules(sequence * 640_000));
+        }
+        return out;
+    }
+
+    private final class Answers implements StreamObserver<ToAgent> {
+        private final CountDownLatch registered;
+        private volatile Optional<Seal> seal = Optional.empty();
+        private volatile HeartbeatSeen duty = HeartbeatSeen.getDefaultInstance();
+
+        Answers(CountDownLatch registered) {
+            this.registered = registered;
+        }
+
+        @Override
+        public void onNext(ToAgent message) {
+            if (message.hasHeartbeatSeen()) {
+                answers.incrementAndGet();
+                duty = message.getHeartbeatSeen();
+            }
+            for (Sealed one : message.getHeartbeatsSeen().getItemsList()) {
+                answers.addAndGet(one.getWords().isEmpty() ? 0 : 1);
+            }
+            if (message.hasRegistered()) {
+                seal =
+                        Optional.of(
+                                new Seal(
+                                        message.getRegistered().getNodeId(),
+                                        message.getRegistered().getSealKey()));
+                registered.countDown();
+            }
+        }
+
+        @Override
+        public void onError(Throwable failure) {
+            // What is missing is counted.
+        }
+
+        @Override
+        public void onCompleted() {
+            // What is missing is counted.
+        }
+    }
+
+    @Override
+    public void close() {
+        connections.forEach(ManagedChannel::shutdownNow);
+    }
+}
