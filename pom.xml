@@ -17,6 +17,7 @@
   <modules>
     <module>model</module>
     <module>api</module>
+    <module>spec</module>
     <module>scheduler</module>
     <module>protocol</module>
     <module>control</module>
@@ -73,6 +74,7 @@
     <dependencies>
       <dependency><groupId>io.stoker</groupId><artifactId>stoker-model</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.stoker</groupId><artifactId>stoker-api</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.stoker</groupId><artifactId>stoker-spec</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.stoker</groupId><artifactId>stoker-scheduler</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.stoker</groupId><artifactId>stoker-protocol</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.stoker</groupId><artifactId>stoker-control</artifactId><version>${project.version}</version></dependency>

@@ -7,8 +7,8 @@
     <test.jit.level>4</test.jit.level>
   </properties>
   <dependencies>
+    <dependency><groupId>io.stoker</groupId><artifactId>stoker-spec</artifactId></dependency>
     <dependency><groupId>io.stoker</groupId><artifactId>stoker-control</artifactId></dependency>
-    <dependency><groupId>org.snakeyaml</groupId><artifactId>snakeyaml-engine</artifactId></dependency>
     <dependency><groupId>de.siegmar</groupId><artifactId>fastcsv</artifactId></dependency>
     <dependency><groupId>com.github.luben</groupId><artifactId>zstd-jni</artifactId></dependency>
     <dependency><groupId>com.esotericsoftware</groupId><artifactId>kryo</artifactId></dependency>

@@ -1,7 +1,7 @@
 package io.stoker.cli;
 
 import io.stoker.cli.output.OutputFormat;
-import io.stoker.cli.output.Suggestion;
+import io.stoker.spec.document.Suggestions;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -115,7 +115,7 @@ public final class CommandTree {
             String before = path.isEmpty() ? "stoker" : "stoker " + String.join(" ", path);
             throw CliFailure.usage(
                     "%s has no verb %s%s%n  `%s --help` lists them."
-                            .formatted(before, word, Suggestion.hint(word, names), before));
+                            .formatted(before, word, Suggestions.hint(word, names), before));
         }
         path.add(word);
         Verb verb = found.get();
@@ -140,7 +140,7 @@ public final class CommandTree {
             List<String> known = new ArrayList<>(line.getCommandSpec().optionsMap().keySet());
             message =
                     word.startsWith("-")
-                            ? "unknown option " + word + Suggestion.hint(word, known)
+                            ? "unknown option " + word + Suggestions.hint(word, known)
                             : "unexpected argument " + word;
         }
         session.say(session.errInk().red("error: ") + message);

@@ -3,9 +3,9 @@ package io.stoker.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.stoker.cli.wire.Json;
-import io.stoker.cli.wire.JsonReader;
 import io.stoker.protocol.net.FreePorts;
+import io.stoker.spec.json.Json;
+import io.stoker.spec.json.JsonReader;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

@@ -3,9 +3,9 @@ package io.stoker.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.stoker.chaos.history.Watched;
-import io.stoker.cli.wire.Json;
-import io.stoker.cli.wire.JsonReader;
 import io.stoker.cli.wire.ServerClient;
+import io.stoker.spec.json.Json;
+import io.stoker.spec.json.JsonReader;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;

@@ -2,8 +2,8 @@ package io.stoker.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.stoker.cli.wire.Json;
-import io.stoker.cli.wire.JsonReader;
+import io.stoker.spec.json.Json;
+import io.stoker.spec.json.JsonReader;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -19,13 +19,14 @@ final class Floors {
         Map<String, List<String>> table = new LinkedHashMap<>();
         table.put("model", List.of());
         table.put("api", List.of());
+        table.put("spec", List.of("model"));
         table.put("scheduler", List.of("model"));
         table.put("protocol", List.of("model"));
         table.put("control", List.of("scheduler"));
         table.put("raft", List.of("control", "protocol"));
-        table.put("agent", List.of("protocol"));
-        table.put("simulator", List.of("control"));
-        table.put("server", List.of("api", "control", "protocol", "raft"));
+        table.put("agent", List.of("protocol", "spec"));
+        table.put("simulator", List.of("control", "spec"));
+        table.put("server", List.of("api", "control", "protocol", "raft", "spec"));
         table.put("chaos", List.of("control", "agent"));
         table.put("cli", List.of("server", "agent", "simulator", "chaos"));
         table.put("bench", List.of("cli"));

@@ -2,9 +2,9 @@ package io.stoker.agent.logs;
 
 import com.google.protobuf.ByteString;
 import io.stoker.agent.core.WorkerKey;
-import io.stoker.protocol.BoundedPattern;
 import io.stoker.protocol.proto.LogLines;
 import io.stoker.protocol.proto.ReadLines;
+import io.stoker.spec.document.BoundedPattern;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;

@@ -1,6 +1,6 @@
 package io.stoker.agent.notify;
 
-import io.stoker.protocol.BoundedPattern;
+import io.stoker.spec.document.BoundedPattern;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;

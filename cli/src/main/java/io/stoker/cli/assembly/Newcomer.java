@@ -2,7 +2,6 @@ package io.stoker.cli.assembly;
 
 import io.stoker.cli.CliFailure;
 import io.stoker.cli.ExitCode;
-import io.stoker.cli.wire.Json;
 import io.stoker.cli.wire.ServerClient;
 import io.stoker.raft.Admission;
 import io.stoker.raft.JournalConfig;
@@ -11,6 +10,7 @@ import io.stoker.raft.JournalMember;
 import io.stoker.raft.JournalStatus;
 import io.stoker.raft.Membership;
 import io.stoker.server.shell.JournalLink;
+import io.stoker.spec.json.Json;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;

@@ -2,8 +2,11 @@ package io.stoker.cli.config;
 
 import io.stoker.cli.CliFailure;
 import io.stoker.cli.ExitCode;
-import io.stoker.cli.output.Suggestion;
-import io.stoker.server.jobfile.YamlNodes;
+import io.stoker.spec.document.MalformedException;
+import io.stoker.spec.document.Mark;
+import io.stoker.spec.document.Suggestions;
+import io.stoker.spec.document.Tree;
+import io.stoker.spec.document.Trees;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -12,41 +15,26 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import org.snakeyaml.engine.v2.api.LoadSettings;
-import org.snakeyaml.engine.v2.exceptions.Mark;
-import org.snakeyaml.engine.v2.exceptions.MarkedYamlEngineException;
-import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
-import org.snakeyaml.engine.v2.nodes.MappingNode;
-import org.snakeyaml.engine.v2.nodes.Node;
-import org.snakeyaml.engine.v2.nodes.NodeTuple;
-import org.snakeyaml.engine.v2.nodes.ScalarNode;
 
 /// Reads settings from a YAML file. `log: {level: debug}` and `log.level: debug` mean the same.
 final class ConfigFile {
     private static final long MAX_BYTES = 1 << 20;
-    private final Path path;
+
     private final Map<Setting, Settings.Value> values = new EnumMap<>(Setting.class);
 
-    private ConfigFile(Path path) {
-        this.path = path;
-    }
+    private ConfigFile() {}
 
     /// {@return the settings in the file, each with its place as origin}
     static Map<Setting, Settings.Value> read(Path path) {
-        ConfigFile file = new ConfigFile(path);
-        LoadSettings settings =
-                LoadSettings.builder().setLabel(path.toString()).setUseMarks(true).build();
+        ConfigFile file = new ConfigFile();
         try {
             if (Files.size(path) > MAX_BYTES) {
                 throw CliFailure.usage(path + ": a settings file has at most 1 MiB");
             }
-            Optional<Node> root = YamlNodes.compose(Files.readString(path), settings);
-            root.ifPresent(node -> file.walk("", node));
-        } catch (MarkedYamlEngineException malformed) {
-            Optional<Mark> mark = malformed.getProblemMark();
-            throw CliFailure.usage(file.place(mark) + ": " + malformed.getProblem());
-        } catch (YamlEngineException malformed) {
-            throw CliFailure.usage(path + ": not YAML: " + malformed.getMessage());
+            Trees.yaml(path.toString(), Files.readString(path))
+                    .ifPresent(root -> file.walk("", root));
+        } catch (MalformedException malformed) {
+            throw CliFailure.usage(malformed.problem().located());
         } catch (java.nio.charset.CharacterCodingException binary) {
             throw CliFailure.usage(path + ": expected UTF-8 text");
         } catch (IOException unreadable) {
@@ -55,53 +43,44 @@ final class ConfigFile {
         return file.values;
     }
 
-    private void walk(String prefix, Node node) {
-        if (!(node instanceof MappingNode mapping)) {
+    private void walk(String prefix, Tree tree) {
+        if (!(tree instanceof Tree.Entries map)) {
             String what = prefix.isEmpty() ? "settings" : prefix;
             throw CliFailure.usage(
-                    "%s: %s: expected `key: value`".formatted(place(node.getStartMark()), what));
+                    "%s: %s: expected `key: value`".formatted(tree.mark().place(), what));
         }
-        for (NodeTuple tuple : mapping.getValue()) {
-            Node keyNode = tuple.getKeyNode();
-            if (!(keyNode instanceof ScalarNode scalar)) {
-                throw CliFailure.usage(place(keyNode.getStartMark()) + ": expected a key");
-            }
+        for (Tree.Entry entry : map.values()) {
             entry(
-                    prefix.isEmpty() ? scalar.getValue() : prefix + "." + scalar.getValue(),
-                    keyNode,
-                    tuple.getValueNode());
+                    prefix.isEmpty() ? entry.key() : prefix + "." + entry.key(),
+                    entry.keyMark(),
+                    entry.value());
         }
     }
 
-    private void entry(String key, Node keyNode, Node valueNode) {
+    private void entry(String key, Mark keyMark, Tree value) {
         Optional<Setting> setting = Setting.named(key);
         boolean section = Setting.keys().stream().anyMatch(known -> known.startsWith(key + "."));
         if (setting.isEmpty() && section) {
-            walk(key, valueNode);
+            walk(key, value);
             return;
         }
         if (setting.isEmpty()) {
             throw CliFailure.usage(
                     "%s: unknown setting %s%s%n  `stoker config view` lists all of them."
-                            .formatted(
-                                    place(keyNode.getStartMark()),
-                                    key,
-                                    Suggestion.hint(key, known())));
+                            .formatted(keyMark.place(), key, Suggestions.hint(key, known())));
         }
-        if (!(valueNode instanceof ScalarNode scalar)) {
-            throw CliFailure.usage(
-                    place(valueNode.getStartMark()) + ": " + key + ": expected one value");
+        if (!(value instanceof Tree.Scalar scalar)) {
+            throw CliFailure.usage(value.mark().place() + ": " + key + ": expected one value");
         }
         try {
-            SettingCheck.check(setting.get(), scalar.getValue());
+            SettingCheck.check(setting.get(), scalar.text());
         } catch (IllegalArgumentException wrong) {
             throw CliFailure.usage(
-                    "%s: %s: %s"
-                            .formatted(place(valueNode.getStartMark()), key, wrong.getMessage()));
+                    "%s: %s: %s".formatted(value.mark().place(), key, wrong.getMessage()));
         }
-        String origin = place(valueNode.getStartMark());
-        if (values.put(setting.get(), new Settings.Value(scalar.getValue(), origin)) != null) {
-            throw CliFailure.usage(place(keyNode.getStartMark()) + ": " + key + " is set twice");
+        String origin = value.mark().place();
+        if (values.put(setting.get(), new Settings.Value(scalar.text(), origin)) != null) {
+            throw CliFailure.usage(keyMark.place() + ": " + key + " is set twice");
         }
     }
 
@@ -111,10 +90,5 @@ final class ConfigFile {
         known.add("policy");
         known.add("oidc");
         return known;
-    }
-
-    private String place(Optional<Mark> mark) {
-        return mark.map(at -> "%s:%d:%d".formatted(path, at.getLine() + 1, at.getColumn() + 1))
-                .orElse(path.toString());
     }
 }

@@ -1,9 +1,9 @@
 package io.stoker.cli.config;
 
 import io.stoker.cli.output.Spans;
-import io.stoker.cli.output.Suggestion;
 import io.stoker.scheduler.state.Policies;
-import io.stoker.server.jobfile.Quantities;
+import io.stoker.spec.document.Quantities;
+import io.stoker.spec.document.Suggestions;
 import java.net.Inet6Address;
 import java.net.URI;
 import java.net.URISyntaxException;
@@ -109,7 +109,7 @@ final class SettingCheck {
                             .formatted(
                                     String.join("|", choices),
                                     value,
-                                    Suggestion.hint(value, choices)));
+                                    Suggestions.hint(value, choices)));
         }
     }
 

@@ -7,7 +7,7 @@ import io.stoker.cli.CliFailure;
 import io.stoker.cli.output.Spans;
 import io.stoker.model.Isolation;
 import io.stoker.server.access.IssuerConfig;
-import io.stoker.server.jobfile.Quantities;
+import io.stoker.spec.document.Quantities;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.EnumMap;

@@ -3,7 +3,7 @@ package io.stoker.cli.logging;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.classic.spi.ThrowableProxyUtil;
 import ch.qos.logback.core.LayoutBase;
-import io.stoker.cli.wire.JsonWriter;
+import io.stoker.spec.json.JsonWriter;
 
 /// One JSON object a line: `time`, `level`, `logger`, `thread`, `message`, and `error` where there
 /// is one.

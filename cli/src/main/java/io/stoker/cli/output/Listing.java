@@ -2,8 +2,9 @@ package io.stoker.cli.output;
 
 import io.stoker.cli.Arguments;
 import io.stoker.cli.Session;
-import io.stoker.cli.wire.Json;
-import io.stoker.cli.wire.JsonWriter;
+import io.stoker.spec.json.Json;
+import io.stoker.spec.json.JsonWriter;
+import io.stoker.spec.json.YamlWriter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;

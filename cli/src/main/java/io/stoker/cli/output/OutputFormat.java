@@ -1,6 +1,7 @@
 package io.stoker.cli.output;
 
 import io.stoker.cli.CliFailure;
+import io.stoker.spec.document.Suggestions;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
@@ -28,7 +29,7 @@ public enum OutputFormat {
         throw CliFailure.usage(
                 "-o: expected %s, found %s%s"
                         .formatted(
-                                String.join("|", names()), text, Suggestion.hint(text, names())));
+                                String.join("|", names()), text, Suggestions.hint(text, names())));
     }
 
     /// {@return all names, as they are typed}

@@ -5,8 +5,8 @@ import io.stoker.chaos.edge.PlantedBug;
 import io.stoker.chaos.edge.Tally;
 import io.stoker.cli.Session;
 import io.stoker.cli.output.OutputFormat;
-import io.stoker.cli.wire.JsonReader;
-import io.stoker.cli.wire.JsonWriter;
+import io.stoker.spec.json.JsonReader;
+import io.stoker.spec.json.JsonWriter;
 import java.util.List;
 import java.util.Locale;
 

@@ -1,6 +1,6 @@
 package io.stoker.cli.verb;
 
-import io.stoker.cli.wire.Json;
+import io.stoker.spec.json.Json;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;

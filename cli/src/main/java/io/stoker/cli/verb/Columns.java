@@ -7,7 +7,7 @@ import io.stoker.cli.Session;
 import io.stoker.cli.output.Ink;
 import io.stoker.cli.output.Listing;
 import io.stoker.cli.output.Spans;
-import io.stoker.cli.wire.Json;
+import io.stoker.spec.json.Json;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.time.format.DateTimeParseException;

@@ -7,12 +7,12 @@ import io.stoker.cli.Options;
 import io.stoker.cli.Session;
 import io.stoker.cli.Verb;
 import io.stoker.cli.output.Listing;
-import io.stoker.cli.output.Suggestion;
-import io.stoker.cli.wire.Json;
 import io.stoker.simulator.edge.experiment.Comparison;
 import io.stoker.simulator.edge.experiment.ExperimentException;
 import io.stoker.simulator.edge.experiment.Experiments;
 import io.stoker.simulator.edge.trace.TraceException;
+import io.stoker.spec.document.Suggestions;
+import io.stoker.spec.json.Json;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -118,7 +118,7 @@ public final class CompareVerb implements Verb {
                 if (!known.contains(measure)) {
                     session.say(
                             "note: no measure is called %s%s"
-                                    .formatted(measure, Suggestion.hint(measure, known)));
+                                    .formatted(measure, Suggestions.hint(measure, known)));
                 }
             }
             print(rows, vary, named.isEmpty() ? MEASURES : named, arguments, session);

@@ -6,7 +6,7 @@ import io.stoker.cli.ExitCode;
 import io.stoker.cli.Options;
 import io.stoker.cli.Session;
 import io.stoker.cli.Verb;
-import io.stoker.cli.output.Suggestion;
+import io.stoker.spec.document.Suggestions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
@@ -66,7 +66,7 @@ public final class CompletionVerb implements Verb {
                                     throw CliFailure.usage(
                                             "expected bash, zsh or fish, found "
                                                     + shell
-                                                    + Suggestion.hint(shell, SHELLS));
+                                                    + Suggestions.hint(shell, SHELLS));
                         });
         return ExitCode.OK;
     }

@@ -12,7 +12,7 @@ import io.stoker.cli.doctor.HostChecks;
 import io.stoker.cli.output.Ink;
 import io.stoker.cli.output.Listing;
 import io.stoker.cli.output.OutputFormat;
-import io.stoker.cli.wire.Json;
+import io.stoker.spec.json.Json;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;

@@ -7,9 +7,9 @@ import io.stoker.cli.Options;
 import io.stoker.cli.Session;
 import io.stoker.cli.Verb;
 import io.stoker.cli.output.Spans;
-import io.stoker.cli.output.Suggestion;
-import io.stoker.cli.wire.Json;
 import io.stoker.cli.wire.ServerClient;
+import io.stoker.spec.document.Suggestions;
+import io.stoker.spec.json.Json;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -160,7 +160,7 @@ public final class FaultVerb implements Verb {
                                 .formatted(
                                         String.join(", ", KINDS),
                                         text,
-                                        Suggestion.hint(text, KINDS)));
+                                        Suggestions.hint(text, KINDS)));
             }
             return wanted;
         }

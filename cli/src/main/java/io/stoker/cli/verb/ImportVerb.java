@@ -6,21 +6,22 @@ import io.stoker.cli.ExitCode;
 import io.stoker.cli.Options;
 import io.stoker.cli.Session;
 import io.stoker.cli.Verb;
-import io.stoker.cli.foreign.ForeignSystem;
-import io.stoker.cli.foreign.Imported;
-import io.stoker.cli.output.Suggestion;
-import io.stoker.cli.output.YamlWriter;
-import io.stoker.cli.wire.TreeJson;
-import io.stoker.server.jobfile.FileProblem;
-import io.stoker.server.jobfile.Format;
-import io.stoker.server.jobfile.JobFile;
-import io.stoker.server.jobfile.MalformedException;
-import io.stoker.server.jobfile.Tree;
-import io.stoker.server.jobfile.Trees;
-import io.stoker.server.jobfile.WorkflowFile;
-import io.stoker.server.sbatch.Fate;
-import io.stoker.server.sbatch.Note;
-import io.stoker.server.sbatch.SlurmScript;
+import io.stoker.spec.document.FileProblem;
+import io.stoker.spec.document.Format;
+import io.stoker.spec.document.MalformedException;
+import io.stoker.spec.document.Suggestions;
+import io.stoker.spec.document.Tree;
+import io.stoker.spec.document.Trees;
+import io.stoker.spec.foreign.ForeignSystem;
+import io.stoker.spec.foreign.ImportException;
+import io.stoker.spec.foreign.Imported;
+import io.stoker.spec.jobfile.JobFile;
+import io.stoker.spec.jobfile.WorkflowFile;
+import io.stoker.spec.json.TreeJson;
+import io.stoker.spec.json.YamlWriter;
+import io.stoker.spec.sbatch.Fate;
+import io.stoker.spec.sbatch.Note;
+import io.stoker.spec.sbatch.SlurmScript;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -113,14 +114,18 @@ public final class ImportVerb implements Verb {
         }
         for (ForeignSystem known : ForeignSystem.values()) {
             if (known.word().equals(system)) {
-                return known.read(file.text(), file.name());
+                try {
+                    return known.read(file.text(), file.name());
+                } catch (ImportException wrong) {
+                    throw CliFailure.usage(String.valueOf(wrong.getMessage()));
+                }
             }
         }
         List<String> all = new ArrayList<>(List.of(SLURM));
         Arrays.stream(ForeignSystem.values()).map(ForeignSystem::word).forEach(all::add);
         throw CliFailure.usage(
                 "expected one of %s, found %s%s"
-                        .formatted(String.join(", ", all), system, Suggestion.hint(system, all)));
+                        .formatted(String.join(", ", all), system, Suggestions.hint(system, all)));
     }
 
     /// {@return what a person must still write or mend}

@@ -5,13 +5,12 @@ import io.stoker.cli.CliFailure;
 import io.stoker.cli.Options;
 import io.stoker.cli.Session;
 import io.stoker.cli.output.Spans;
-import io.stoker.cli.output.Suggestion;
-import io.stoker.cli.wire.Json;
-import io.stoker.cli.wire.JsonWriter;
-import io.stoker.cli.wire.TreeJson;
-import io.stoker.cli.wire.YamlReader;
-import io.stoker.server.jobfile.BeginTimes;
-import io.stoker.server.sbatch.SlurmScript;
+import io.stoker.spec.document.BeginTimes;
+import io.stoker.spec.document.Suggestions;
+import io.stoker.spec.json.Json;
+import io.stoker.spec.json.JsonWriter;
+import io.stoker.spec.json.TreeJson;
+import io.stoker.spec.sbatch.SlurmScript;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.time.ZoneId;
@@ -96,7 +95,7 @@ record JobRequest(
         if (flags.isEmpty()) {
             return new JobRequest(json ? JSON : "application/yaml", file.text(), file.name());
         }
-        Json content = YamlReader.read(file.text(), file.name());
+        Json content = file.json();
         if (!(content instanceof Json.Obj(var members))) {
             throw CliFailure.usage(
                     file.name() + ":1:1: expected a job file, `key: value` on each line");
@@ -269,7 +268,7 @@ record JobRequest(
             int equals = word.indexOf('=');
             String key = equals < 0 ? word : word.substring(0, equals);
             if (equals < 0 && !inherited.containsKey(word) || key.isEmpty()) {
-                String hint = equals < 0 ? Suggestion.hint(word, inherited.keySet()) : "";
+                String hint = equals < 0 ? Suggestions.hint(word, inherited.keySet()) : "";
                 throw CliFailure.usage(
                         "%s: expected NAME=VALUE, found %s%s".formatted(option, word, hint));
             }

@@ -1,9 +1,9 @@
 package io.stoker.cli.verb;
 
 import io.stoker.cli.Session;
-import io.stoker.cli.wire.Json;
-import io.stoker.cli.wire.JsonWriter;
 import io.stoker.cli.wire.ServerClient;
+import io.stoker.spec.json.Json;
+import io.stoker.spec.json.JsonWriter;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;

@@ -3,8 +3,8 @@ package io.stoker.cli.verb;
 import io.stoker.cli.CliFailure;
 import io.stoker.cli.ExitCode;
 import io.stoker.cli.Session;
-import io.stoker.cli.wire.Json;
 import io.stoker.cli.wire.ServerClient;
+import io.stoker.spec.json.Json;
 import java.io.IOException;
 import java.util.Optional;
 

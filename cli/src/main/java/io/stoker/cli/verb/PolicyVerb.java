@@ -7,9 +7,9 @@ import io.stoker.cli.Options;
 import io.stoker.cli.Session;
 import io.stoker.cli.Verb;
 import io.stoker.cli.output.Listing;
-import io.stoker.cli.output.Suggestion;
-import io.stoker.cli.wire.Json;
-import io.stoker.cli.wire.JsonWriter;
+import io.stoker.spec.document.Suggestions;
+import io.stoker.spec.json.Json;
+import io.stoker.spec.json.JsonWriter;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -77,7 +77,7 @@ public final class PolicyVerb implements Verb {
                 throw CliFailure.usage(
                         "there is no policy \"%s\"%s; known are %s"
                                 .formatted(
-                                        key, Suggestion.hint(key, keys), String.join(", ", keys)));
+                                        key, Suggestions.hint(key, keys), String.join(", ", keys)));
             }
             changes.put(key, value(word.substring(equals + 1), now.at(key)));
         }

@@ -3,7 +3,7 @@ package io.stoker.cli.verb;
 import io.stoker.cli.Arguments;
 import io.stoker.cli.CliFailure;
 import io.stoker.cli.Options;
-import io.stoker.cli.wire.Json;
+import io.stoker.spec.json.Json;
 import java.math.BigDecimal;
 import java.util.LinkedHashMap;
 import java.util.List;

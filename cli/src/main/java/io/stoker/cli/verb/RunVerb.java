@@ -5,8 +5,8 @@ import io.stoker.cli.CliFailure;
 import io.stoker.cli.Options;
 import io.stoker.cli.Session;
 import io.stoker.cli.Verb;
-import io.stoker.cli.wire.Json;
 import io.stoker.cli.wire.ServerClient;
+import io.stoker.spec.json.Json;
 import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -95,11 +95,11 @@ public final class RunVerb implements Verb {
     /// A person watches: a command that fails has failed.
     private static JobRequest withoutRetries(JobRequest request) {
         Map<String, Json> job =
-                new LinkedHashMap<>(io.stoker.cli.wire.JsonReader.read(request.body()).fields());
+                new LinkedHashMap<>(io.stoker.spec.json.JsonReader.read(request.body()).fields());
         job.put("retries", Json.of(0));
         return new JobRequest(
                 request.contentType(),
-                io.stoker.cli.wire.JsonWriter.line(new Json.Obj(job)),
+                io.stoker.spec.json.JsonWriter.line(new Json.Obj(job)),
                 request.origin());
     }
 

@@ -3,11 +3,11 @@ package io.stoker.cli.verb;
 import io.stoker.cli.CliFailure;
 import io.stoker.cli.ExitCode;
 import io.stoker.cli.Session;
-import io.stoker.cli.output.YamlWriter;
-import io.stoker.cli.wire.JsonReader;
-import io.stoker.server.sbatch.Fate;
-import io.stoker.server.sbatch.Note;
-import io.stoker.server.sbatch.SlurmScript;
+import io.stoker.spec.json.JsonReader;
+import io.stoker.spec.json.YamlWriter;
+import io.stoker.spec.sbatch.Fate;
+import io.stoker.spec.sbatch.Note;
+import io.stoker.spec.sbatch.SlurmScript;
 import java.io.PrintStream;
 import java.util.List;
 

@@ -7,11 +7,11 @@ import io.stoker.cli.Options;
 import io.stoker.cli.Session;
 import io.stoker.cli.Verb;
 import io.stoker.cli.output.Listing;
-import io.stoker.cli.output.Suggestion;
-import io.stoker.cli.output.YamlWriter;
-import io.stoker.cli.wire.Json;
-import io.stoker.cli.wire.JsonWriter;
 import io.stoker.cli.wire.ServerClient;
+import io.stoker.spec.document.Suggestions;
+import io.stoker.spec.json.Json;
+import io.stoker.spec.json.JsonWriter;
+import io.stoker.spec.json.YamlWriter;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -168,7 +168,7 @@ public final class SimVerb implements Verb {
                                             .formatted(
                                                     String.join(", ", names),
                                                     wanted.isEmpty() ? "none" : wanted,
-                                                    Suggestion.hint(wanted, names))));
+                                                    Suggestions.hint(wanted, names))));
         }
 
         private static String sentence(Json simulation) {

@@ -9,8 +9,6 @@ import io.stoker.cli.Verb;
 import io.stoker.cli.output.Listing;
 import io.stoker.cli.output.OutputFormat;
 import io.stoker.cli.output.Spans;
-import io.stoker.cli.output.YamlWriter;
-import io.stoker.cli.wire.JsonReader;
 import io.stoker.simulator.edge.experiment.Experiment;
 import io.stoker.simulator.edge.experiment.ExperimentException;
 import io.stoker.simulator.edge.experiment.Experiments;
@@ -22,6 +20,8 @@ import io.stoker.simulator.edge.experiment.ResultFiles;
 import io.stoker.simulator.edge.experiment.Simulation;
 import io.stoker.simulator.edge.trace.TraceException;
 import io.stoker.simulator.edge.trace.TraceFolder;
+import io.stoker.spec.json.JsonReader;
+import io.stoker.spec.json.YamlWriter;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -224,7 +224,7 @@ public final class SimulateVerb implements Verb {
             case JSONL ->
                     session.out()
                             .println(
-                                    io.stoker.cli.wire.JsonWriter.line(
+                                    io.stoker.spec.json.JsonWriter.line(
                                             JsonReader.read(ResultFiles.json(result))));
             case TABLE, WIDE, NAME, CSV -> table(result, format == OutputFormat.WIDE, session);
         }

@@ -8,15 +8,15 @@ import io.stoker.cli.ExitCode;
 import io.stoker.cli.Session;
 import io.stoker.cli.Version;
 import io.stoker.cli.output.OutputFormat;
-import io.stoker.cli.output.ShellText;
-import io.stoker.cli.output.Suggestion;
-import io.stoker.cli.wire.Json;
 import io.stoker.cli.wire.ServerClient;
-import io.stoker.server.sbatch.Manner;
-import io.stoker.server.sbatch.Misuse;
-import io.stoker.server.sbatch.SbatchOption;
-import io.stoker.server.sbatch.SbatchOptions;
-import io.stoker.server.sbatch.SlurmScript;
+import io.stoker.spec.document.Suggestions;
+import io.stoker.spec.foreign.ShellText;
+import io.stoker.spec.json.Json;
+import io.stoker.spec.sbatch.Manner;
+import io.stoker.spec.sbatch.Misuse;
+import io.stoker.spec.sbatch.SbatchOption;
+import io.stoker.spec.sbatch.SbatchOptions;
+import io.stoker.spec.sbatch.SlurmScript;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -52,7 +52,7 @@ final class SlurmProgram {
             throw CliFailure.usage(
                     "expected one of %s, found %s%s"
                             .formatted(
-                                    String.join(", ", NAMES), name, Suggestion.hint(name, NAMES)));
+                                    String.join(", ", NAMES), name, Suggestions.hint(name, NAMES)));
         }
         if (rest.equals(List.of("--version")) || rest.equals(List.of("-V"))) {
             session.out().println(Version.line());

@@ -3,8 +3,12 @@ package io.stoker.cli.verb;
 import io.stoker.cli.CliFailure;
 import io.stoker.cli.ExitCode;
 import io.stoker.cli.Session;
-import io.stoker.cli.output.Suggestion;
-import io.stoker.server.sbatch.SlurmScript;
+import io.stoker.spec.document.MalformedException;
+import io.stoker.spec.document.Suggestions;
+import io.stoker.spec.document.Trees;
+import io.stoker.spec.json.Json;
+import io.stoker.spec.json.TreeJson;
+import io.stoker.spec.sbatch.SlurmScript;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
@@ -26,6 +30,15 @@ record SubmittedFile(String name, String text) {
     static SubmittedFile read(String name, Session session) {
         return new SubmittedFile(
                 name, name.equals("-") ? standardInput(session) : read(session.path(name), name));
+    }
+
+    /// {@return its YAML or JSON document; `null` for an empty file}
+    Json json() {
+        try {
+            return Trees.yaml(name, text).map(TreeJson::of).orElse(Json.NULL);
+        } catch (MalformedException malformed) {
+            throw CliFailure.usage(malformed.problem().located());
+        }
     }
 
     /// {@return whether it is a script, or was meant to be one}
@@ -105,7 +118,7 @@ record SubmittedFile(String name, String text) {
         try (var files = Files.list(folder)) {
             files.forEach(found -> names.add(String.valueOf(found.getFileName())));
         }
-        return Suggestion.hint(file.toString(), names);
+        return Suggestions.hint(file.toString(), names);
     }
 
     private static String decoded(byte[] bytes, String name) {

@@ -5,7 +5,6 @@ import io.stoker.cli.CliFailure;
 import io.stoker.cli.ExitCode;
 import io.stoker.cli.Options;
 import io.stoker.cli.Session;
-import io.stoker.cli.output.Suggestion;
 import io.stoker.model.GpuRequest;
 import io.stoker.raft.JournalException;
 import io.stoker.simulator.edge.trace.GavelTrace;
@@ -14,6 +13,7 @@ import io.stoker.simulator.edge.trace.TraceFormat;
 import io.stoker.simulator.edge.trace.TraceRead;
 import io.stoker.simulator.edge.trace.TraceSource;
 import io.stoker.simulator.workload.PlainRow;
+import io.stoker.spec.document.Suggestions;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -73,7 +73,7 @@ record TraceArgument(String name, TraceSource source, int gpusPerNode, String gp
                                                                                 TraceFormat
                                                                                         .words()),
                                                                         word,
-                                                                        Suggestion.hint(
+                                                                        Suggestions.hint(
                                                                                 word,
                                                                                 TraceFormat
                                                                                         .words())))));

@@ -1,10 +1,10 @@
 package io.stoker.cli.verb;
 
-import io.stoker.cli.wire.Json;
 import io.stoker.simulator.edge.trace.BrokenRow;
 import io.stoker.simulator.edge.trace.RequestTrace;
 import io.stoker.simulator.profile.TraceProfile;
 import io.stoker.simulator.report.Distribution;
+import io.stoker.spec.json.Json;
 import java.math.BigDecimal;
 import java.math.MathContext;
 import java.time.Instant;

@@ -7,8 +7,8 @@ import io.stoker.cli.Options;
 import io.stoker.cli.Session;
 import io.stoker.cli.Verb;
 import io.stoker.cli.Version;
-import io.stoker.cli.wire.Json;
 import io.stoker.cli.wire.ServerClient;
+import io.stoker.spec.json.Json;
 import java.util.List;
 import picocli.CommandLine.Model.CommandSpec;
 

@@ -2,6 +2,8 @@ package io.stoker.cli.wire;
 
 import io.stoker.cli.CliFailure;
 import io.stoker.cli.ExitCode;
+import io.stoker.spec.json.Json;
+import io.stoker.spec.json.JsonReader;
 
 /// An error reply (RFC 9457) in the CLI's words.
 record ApiProblem(int status, String text) {

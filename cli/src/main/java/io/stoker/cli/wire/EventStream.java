@@ -1,5 +1,7 @@
 package io.stoker.cli.wire;
 
+import io.stoker.spec.json.Json;
+import io.stoker.spec.json.JsonReader;
 import java.io.EOFException;
 import java.io.IOException;
 import java.util.Optional;

@@ -2,6 +2,9 @@ package io.stoker.cli.wire;
 
 import io.stoker.cli.CliFailure;
 import io.stoker.cli.ExitCode;
+import io.stoker.spec.json.Json;
+import io.stoker.spec.json.JsonReader;
+import io.stoker.spec.json.JsonWriter;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;

@@ -3,7 +3,6 @@ package io.stoker.cli.output;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -43,15 +42,5 @@ class SpansTest {
         assertThat(Spans.age(59)).isEqualTo("59s");
         assertThat(Spans.age(300)).isEqualTo("5m");
         assertThat(Spans.age(90_000)).isEqualTo("1d1h");
-    }
-
-    @Test
-    void suggestsNearWordsAlone() {
-        List<String> words = List.of("jobs", "job", "nodes", "cancel");
-
-        assertThat(Suggestion.nearest("jbos", words)).contains("jobs");
-        assertThat(Suggestion.nearest("cancle", words)).contains("cancel");
-        assertThat(Suggestion.nearest("xyz", words)).isEmpty();
-        assertThat(Suggestion.distance("abcd", "badc")).isEqualTo(2);
     }
 }

@@ -13,10 +13,7 @@ import io.stoker.agent.slurm.SlurmOptions;
 import io.stoker.agent.store.StoreReaders;
 import io.stoker.cli.CliFailure;
 import io.stoker.cli.config.ConfigReaders;
-import io.stoker.cli.foreign.ForeignSystem;
-import io.stoker.cli.wire.JsonReader;
 import io.stoker.cli.wire.WireReaders;
-import io.stoker.cli.wire.YamlReader;
 import io.stoker.control.decide.StateMachine;
 import io.stoker.control.state.ClusterState;
 import io.stoker.model.JobSpec;
@@ -48,15 +45,18 @@ import io.stoker.raft.JournalException;
 import io.stoker.server.access.AuditReaders;
 import io.stoker.server.access.TokenText;
 import io.stoker.server.http.QueryReaders;
-import io.stoker.server.jobfile.Format;
-import io.stoker.server.jobfile.JobFile;
-import io.stoker.server.jobfile.Quantities;
-import io.stoker.server.jobfile.Trees;
-import io.stoker.server.jobfile.WorkflowFile;
-import io.stoker.server.sbatch.SlurmScript;
 import io.stoker.simulator.edge.trace.TraceException;
 import io.stoker.simulator.edge.trace.TraceFormat;
 import io.stoker.simulator.edge.trace.TraceSource;
+import io.stoker.spec.document.Format;
+import io.stoker.spec.document.Quantities;
+import io.stoker.spec.document.Trees;
+import io.stoker.spec.foreign.ForeignSystem;
+import io.stoker.spec.jobfile.JobFile;
+import io.stoker.spec.jobfile.WorkflowFile;
+import io.stoker.spec.json.JsonReader;
+import io.stoker.spec.json.TreeJson;
+import io.stoker.spec.sbatch.SlurmScript;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -246,8 +246,11 @@ class DecodersFuzzTest {
                 Trial.text(
                         "workflow",
                         text -> WorkflowFile.parse(Trees.read(text, Format.YAML), DEFAULTS),
-                        io.stoker.server.jobfile.MalformedException.class),
-                Trial.text("YAML", text -> YamlReader.read(text, "file"), CliFailure.class),
+                        io.stoker.spec.document.MalformedException.class),
+                Trial.text(
+                        "YAML",
+                        text -> Trees.yaml("file", text).map(TreeJson::of),
+                        io.stoker.spec.document.MalformedException.class),
                 Trial.text("JSON", JsonReader::read, JsonReader.JsonException.class));
         holds(
                 List.of(

@@ -1,7 +1,7 @@
 package io.stoker.server.http;
 
 import io.stoker.model.QueueSpec;
-import io.stoker.server.jobfile.Fields;
+import io.stoker.spec.document.Fields;
 
 /// Refuses to lower what a queue is allowed below what it uses, unless the caller says that this is
 /// meant: its jobs might be stopped for others then, and whoever mistyped a number should hear of

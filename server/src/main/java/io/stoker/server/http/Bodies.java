@@ -2,15 +2,15 @@ package io.stoker.server.http;
 
 import io.stoker.model.JobSpec;
 import io.stoker.model.Workflow;
-import io.stoker.server.jobfile.Fields;
-import io.stoker.server.jobfile.FileProblem;
-import io.stoker.server.jobfile.Format;
-import io.stoker.server.jobfile.JobFile;
-import io.stoker.server.jobfile.MalformedException;
-import io.stoker.server.jobfile.Tree;
-import io.stoker.server.jobfile.Trees;
-import io.stoker.server.jobfile.WorkflowFile;
 import io.stoker.server.shell.Views;
+import io.stoker.spec.document.Fields;
+import io.stoker.spec.document.FileProblem;
+import io.stoker.spec.document.Format;
+import io.stoker.spec.document.MalformedException;
+import io.stoker.spec.document.Tree;
+import io.stoker.spec.document.Trees;
+import io.stoker.spec.jobfile.JobFile;
+import io.stoker.spec.jobfile.WorkflowFile;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
@@ -85,7 +85,7 @@ final class Bodies {
         List<FileProblem> problems = new ArrayList<>();
         Tree tree =
                 request.body().length == 0
-                        ? new Tree.Entries(List.of(), new io.stoker.server.jobfile.Mark(1, 1))
+                        ? new Tree.Entries(List.of(), new io.stoker.spec.document.Mark(1, 1))
                         : tree(request, false);
         Fields fields = Fields.ofFile(tree, problems);
         T value = reader.apply(fields);

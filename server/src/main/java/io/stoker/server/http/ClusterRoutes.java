@@ -5,9 +5,9 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.stoker.model.Command;
 import io.stoker.model.PolicySpec;
 import io.stoker.scheduler.state.Policies;
-import io.stoker.server.jobfile.Fields;
 import io.stoker.server.shell.LeaderLookout;
 import io.stoker.server.shell.Views;
+import io.stoker.spec.document.Fields;
 import java.util.List;
 import java.util.Optional;
 

@@ -5,8 +5,8 @@ import io.stoker.raft.Admission;
 import io.stoker.raft.JournalException;
 import io.stoker.raft.JournalMember;
 import io.stoker.raft.JournalStatus;
-import io.stoker.server.jobfile.Fields;
 import io.stoker.server.shell.Controller;
+import io.stoker.spec.document.Fields;
 import java.util.List;
 import java.util.Optional;
 

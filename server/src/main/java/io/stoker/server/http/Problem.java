@@ -3,7 +3,7 @@ package io.stoker.server.http;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.stoker.model.Rejection;
-import io.stoker.server.jobfile.FileProblem;
+import io.stoker.spec.document.FileProblem;
 import java.util.List;
 
 /// An error for the caller, in the words of RFC 9457.

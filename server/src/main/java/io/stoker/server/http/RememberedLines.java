@@ -1,10 +1,10 @@
 package io.stoker.server.http;
 
-import io.stoker.protocol.BoundedPattern;
 import io.stoker.server.shell.WorkerLines;
 import io.stoker.server.shell.WorkerLines.Line;
 import io.stoker.server.shell.WorkerLines.Question;
 import io.stoker.server.shell.WorkerLines.Worker;
+import io.stoker.spec.document.BoundedPattern;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

@@ -4,8 +4,8 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.stoker.model.Command;
 import io.stoker.model.Workflow;
-import io.stoker.server.jobfile.Tree;
 import io.stoker.server.shell.Controller;
+import io.stoker.spec.document.Tree;
 import java.util.List;
 
 /// `/api/v1/workflows`: several jobs in one request, all or none. What is made are jobs with the

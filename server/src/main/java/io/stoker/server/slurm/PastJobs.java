@@ -1,9 +1,9 @@
 package io.stoker.server.slurm;
 
 import io.stoker.model.JobImage;
-import io.stoker.server.jobfile.Suggestions;
-import io.stoker.server.sbatch.SlurmTimes;
 import io.stoker.server.shell.Views;
+import io.stoker.spec.document.Suggestions;
+import io.stoker.spec.sbatch.SlurmTimes;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.util.ArrayList;

@@ -19,6 +19,8 @@ import io.stoker.model.StateImage;
 import io.stoker.model.WorkerExit;
 import io.stoker.protocol.MalformedException;
 import io.stoker.protocol.SnapshotCodec;
+import io.stoker.spec.document.Format;
+import io.stoker.spec.jobfile.JobFile;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;

@@ -6,6 +6,6 @@ public final class ExperimentReaders {
     private ExperimentReaders() {}
 
     public static Object tree(String text) {
-        return Tree.parse("file", text);
+        return Section.parse("file", text);
     }
 }

@@ -17,7 +17,7 @@ final class CarbonReader {
 
     private CarbonReader() {}
 
-    static Optional<CarbonIntensity> read(Fields fields, TraceFolder traces, Path folder) {
+    static Optional<CarbonIntensity> read(Section fields, TraceFolder traces, Path folder) {
         Optional<String> text = fields.text("carbon");
         if (text.isEmpty()) {
             return Optional.empty();

@@ -1,6 +1,7 @@
 package io.stoker.simulator.edge.experiment;
 
 import io.stoker.simulator.workload.ClassArrivals.JobClass;
+import io.stoker.spec.document.Tree;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -15,17 +16,17 @@ final class ClassReader {
 
     static List<JobClass> read(Tree tree) {
         if (!(tree instanceof Tree.Items items) || items.values().isEmpty()) {
-            throw new ExperimentException(tree.place(), EXAMPLE);
+            throw new ExperimentException(tree.mark(), EXAMPLE);
         }
         List<JobClass> classes = new ArrayList<>();
         for (Tree item : items.values()) {
-            if (!(item instanceof Tree.Section section)) {
-                throw new ExperimentException(item.place(), EXAMPLE);
+            if (!(item instanceof Tree.Entries section)) {
+                throw new ExperimentException(item.mark(), EXAMPLE);
             }
-            Fields fields = Fields.of(section, List.of("size", "weight", "durations"));
+            Section fields = Section.of(section, List.of("size", "weight", "durations"));
             List<Tree.Scalar> size = fields.list("size").orElse(List.of());
             if (size.size() != 1) {
-                throw new ExperimentException(section.place(), EXAMPLE);
+                throw new ExperimentException(section.mark(), EXAMPLE);
             }
             classes.add(
                     new JobClass(

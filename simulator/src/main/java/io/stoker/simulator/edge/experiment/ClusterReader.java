@@ -7,6 +7,7 @@ import io.stoker.simulator.edge.trace.OpenbTrace;
 import io.stoker.simulator.edge.trace.TraceException;
 import io.stoker.simulator.edge.trace.TraceFolder;
 import io.stoker.simulator.edge.trace.TraceRead;
+import io.stoker.spec.document.Tree;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -33,15 +34,15 @@ final class ClusterReader {
         List<NodeSpec> nodes =
                 switch (tree) {
                     case Tree.Scalar scalar -> listed(scalar, notices);
-                    case Tree.Section section -> made(Fields.of(section, KEYS));
+                    case Tree.Entries section -> made(Section.of(section, KEYS));
                     case Tree.Items items ->
                             throw new ExperimentException(
-                                    items.place(),
+                                    items.mark(),
                                     "cluster: expected a preset, a file or {nodes, gpus}, found a list");
                 };
         if (nodes.stream().allMatch(node -> node.gpus().isEmpty())) {
             throw new ExperimentException(
-                    tree.place(), "cluster: expected at least one GPU, found none");
+                    tree.mark(), "cluster: expected at least one GPU, found none");
         }
         return nodes;
     }
@@ -55,7 +56,7 @@ final class ClusterReader {
             notices.addAll(read.notices());
             return read.rows();
         } catch (TraceException wrong) {
-            throw new ExperimentException(scalar.place(), "cluster: " + wrong.getMessage());
+            throw new ExperimentException(scalar.mark(), "cluster: " + wrong.getMessage());
         }
     }
 
@@ -66,20 +67,20 @@ final class ClusterReader {
         Path file = folder.resolve(scalar.text());
         if (!Files.isReadable(file)) {
             throw new ExperimentException(
-                    scalar.place(),
+                    scalar.mark(),
                     "cluster: there is no preset and no file \"%s\"; there are the presets openb and lingjun, or {nodes: 8, gpus: 8}"
                             .formatted(scalar.text()));
         }
         return file;
     }
 
-    private static List<NodeSpec> made(Fields fields) {
+    private static List<NodeSpec> made(Section fields) {
         int count =
                 (int)
                         fields.whole("nodes", 1, MOST_NODES)
                                 .orElseThrow(() ->
                                         new ExperimentException(
-                                                fields.place(),
+                                                fields.mark(),
                                                 "cluster: key \"nodes\" is missing"));
         int gpus = (int) fields.whole("gpus", 1, GpuRequest.MAX_PER_NODE).orElse(8);
         String type = fields.text("type").orElse("H100");

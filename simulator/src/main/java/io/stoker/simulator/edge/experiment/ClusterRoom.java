@@ -22,7 +22,7 @@ record ClusterRoom(int gpus, int gpusPerNode) {
     ///
     /// @param milli thousandths of GPUs that a job wants in all
     <T> List<T> fitting(
-            Fields fields, List<T> jobs, ToLongFunction<T> milli, List<String> notices) {
+            Section fields, List<T> jobs, ToLongFunction<T> milli, List<String> notices) {
         long most = jobs.stream().mapToLong(milli).max().orElse(0);
         boolean leavesOut =
                 fields.oneOf("tooLarge", List.of("refuse", "leave-out"))
@@ -37,7 +37,7 @@ record ClusterRoom(int gpus, int gpusPerNode) {
                         .formatted(jobs.size() - fit.size(), jobs.size(), gpus, most / 1_000);
         if (!leavesOut || fit.isEmpty()) {
             throw new ExperimentException(
-                    fields.place(),
+                    fields.mark(),
                     "workload: %s; use a larger cluster, or tooLarge: leave-out".formatted(what));
         }
         notices.add(what + "; they are left out");

@@ -1,5 +1,7 @@
 package io.stoker.simulator.edge.experiment;
 
+import io.stoker.spec.document.Mark;
+
 /// An experiment that cannot be run as it is written. The message names the place, what was found
 /// and what would do.
 public final class ExperimentException extends RuntimeException {
@@ -10,7 +12,7 @@ public final class ExperimentException extends RuntimeException {
         super(message);
     }
 
-    ExperimentException(Tree.Place place, String message) {
-        super(place + ": " + message);
+    ExperimentException(Mark mark, String message) {
+        super(mark.place() + ": " + message);
     }
 }

@@ -11,6 +11,7 @@ import io.stoker.simulator.shell.World;
 import io.stoker.simulator.workload.ArrivalSource;
 import io.stoker.simulator.workload.CheckpointedArrivals;
 import io.stoker.simulator.workload.QueuedArrivals;
+import io.stoker.spec.document.Tree;
 import java.io.IOException;
 import java.nio.charset.MalformedInputException;
 import java.nio.file.Files;
@@ -129,15 +130,15 @@ public final class Experiments {
     /// @param folder what files are relative to
     public Experiment parse(
             String source, String text, String name, Path folder, Map<String, String> overrides) {
-        Tree tree = Tree.parse(source, text);
-        if (!(tree instanceof Tree.Section root)) {
+        Tree tree = Section.parse(source, text);
+        if (!(tree instanceof Tree.Entries root)) {
             throw new ExperimentException(
-                    tree.place(), "expected keys such as cluster: and workload:");
+                    tree.mark(), "expected keys such as cluster: and workload:");
         }
-        return bind(Fields.of(root.with("--set", overrides), KEYS), name, folder);
+        return bind(Section.of(Section.overridden(root, "--set", overrides), KEYS), name, folder);
     }
 
-    private Experiment bind(Fields fields, String name, Path folder) {
+    private Experiment bind(Section fields, String name, Path folder) {
         List<String> notices = new ArrayList<>();
         FailureReader.Found failures = new FailureReader(traces, folder).read(fields, notices);
         List<NodeSpec> nodes =
@@ -190,17 +191,17 @@ public final class Experiments {
                 notices);
     }
 
-    private static Tree required(Fields fields, String key) {
+    private static Tree required(Section fields, String key) {
         return fields.tree(key)
                 .orElseThrow(() ->
                         new ExperimentException(
-                                fields.place(),
+                                fields.mark(),
                                 "key \"%s\" is missing: an experiment needs a cluster and a workload"
                                         .formatted(key)));
     }
 
     /// {@return how all jobs save their work; empty when the workload is to say}
-    static Optional<CheckpointRules> checkpoint(Fields fields) {
+    static Optional<CheckpointRules> checkpoint(Section fields) {
         String how = fields.text("checkpoint").orElse("none");
         long restart = fields.duration("restart").orElse(0);
         if (how.equals("none")) {
@@ -219,7 +220,7 @@ public final class Experiments {
         return Optional.of(new CheckpointRules(true, onNotice, every, restart));
     }
 
-    private static PolicySpec policy(Fields fields) {
+    private static PolicySpec policy(Section fields) {
         PolicySpec normal = PolicySpec.DEFAULT;
         return normal.withOrder(word(fields, "order", Policies.orderNames()).orElse("fifo"))
                 .withPlace(word(fields, "place", Policies.placementNames()).orElse("best-fit"))
@@ -241,7 +242,7 @@ public final class Experiments {
     }
 
     /// {@return the kind of preemption; YAML reads a bare `off` as false}
-    private static String preemption(Fields fields) {
+    private static String preemption(Section fields) {
         if (fields.text("preemption").equals(Optional.of("false"))) {
             return "off";
         }
@@ -257,7 +258,7 @@ public final class Experiments {
     }
 
     /// {@return `off` or `on`; YAML reads both, when bare, as truth values}
-    private static String defragment(Fields fields) {
+    private static String defragment(Section fields) {
         boolean on =
                 fields.oneOf("defragment", List.of("off", "on", "false", "true"))
                         .filter(word -> word.equals("on") || word.equals("true"))
@@ -272,14 +273,14 @@ public final class Experiments {
         return on ? "on" : "off";
     }
 
-    private static boolean flag(Fields fields, String key, boolean otherwise) {
+    private static boolean flag(Section fields, String key, boolean otherwise) {
         return fields.oneOf(key, List.of("true", "false"))
                 .map(Boolean::parseBoolean)
                 .orElse(otherwise);
     }
 
     /// {@return a word that this release knows; one that is planned is refused as such}
-    private static Optional<String> word(Fields fields, String key, List<String> known) {
+    private static Optional<String> word(Section fields, String key, List<String> known) {
         Optional<String> word = fields.text(key);
         if (word.isPresent()
                 && !known.contains(word.get())

@@ -5,6 +5,7 @@ import io.stoker.simulator.edge.trace.TraceException;
 import io.stoker.simulator.edge.trace.TraceFolder;
 import io.stoker.simulator.failure.ComponentFailures;
 import io.stoker.simulator.failure.FailureProfile;
+import io.stoker.spec.document.Tree;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -44,29 +45,29 @@ final class FailureReader {
     /// @param leaseMillis how long a node may be silent, 0 when nodes have no lease
     record Found(FailureProfile profile, long leaseMillis) {}
 
-    Found read(Fields fields, List<String> notices) {
+    Found read(Section fields, List<String> notices) {
         Optional<Tree> tree = fields.tree("failures");
-        if (tree.isEmpty() || !(tree.get() instanceof Tree.Section section)) {
+        if (tree.isEmpty() || !(tree.get() instanceof Tree.Entries section)) {
             FailureProfile profile = named(fields, "failures").orElse(FailureProfile.NONE);
             return new Found(profile, profile.active() ? LEASE_MILLIS : 0);
         }
-        Fields own = Fields.of(section, KEYS);
+        Section own = Section.of(section, KEYS);
         FailureProfile profile = own.text("trace").isPresent() ? recorded(own, notices) : made(own);
         return new Found(profile, own.duration("lease").orElse(LEASE_MILLIS));
     }
 
-    private static Optional<FailureProfile> named(Fields fields, String key) {
+    private static Optional<FailureProfile> named(Section fields, String key) {
         List<String> names = FailureProfile.all().stream().map(FailureProfile::name).toList();
         return fields.oneOf(key, names).flatMap(FailureProfile::named);
     }
 
-    private static FailureProfile made(Fields own) {
+    private static FailureProfile made(Section own) {
         refuse(own, RECORD_KEYS, "only a trace of your own needs this key");
         FailureProfile profile =
                 named(own, "profile")
                         .orElseThrow(() ->
                                 new ExperimentException(
-                                        own.place(),
+                                        own.mark(),
                                         "failures: expected a key \"profile\" or \"trace\""));
         if (!(profile instanceof ComponentFailures failures)) {
             refuse(own, CHANGES, "the profile %s has no such number".formatted(profile.name()));
@@ -81,18 +82,18 @@ final class FailureReader {
                 .withRepairMillis(own.duration("repair").orElse(0));
     }
 
-    private static double rate(Fields own, String key, double otherwise) {
+    private static double rate(Section own, String key, double otherwise) {
         return own.number(key, 0, MOST_RATE).orElse(otherwise);
     }
 
     /// YAML reads bare `on` and `off` as truth values.
-    private static boolean on(Fields own, String key) {
+    private static boolean on(Section own, String key) {
         return own.oneOf(key, List.of("on", "off", "true", "false"))
                 .map(word -> word.equals("on") || word.equals("true"))
                 .orElse(true);
     }
 
-    private FailureProfile recorded(Fields own, List<String> notices) {
+    private FailureProfile recorded(Section own, List<String> notices) {
         refuse(own, List.of("profile"), "a section has either a profile or a trace");
         refuse(own, CHANGES, "a trace says all that happens");
         String trace = own.text("trace").orElse("");
@@ -121,7 +122,7 @@ final class FailureReader {
         }
     }
 
-    private Path file(Fields own, String trace) {
+    private Path file(Section own, String trace) {
         Path file = folder.resolve(trace);
         if (!Files.isReadable(file)) {
             throw new ExperimentException(
@@ -132,13 +133,13 @@ final class FailureReader {
         return file;
     }
 
-    private static ExperimentException missing(Fields own) {
+    private static ExperimentException missing(Section own) {
         return new ExperimentException(
-                own.place(),
+                own.mark(),
                 "failures: a trace of your own needs servers and days: how many were watched, and how long");
     }
 
-    private static void refuse(Fields own, List<String> keys, String why) {
+    private static void refuse(Section own, List<String> keys, String why) {
         for (String key : keys) {
             if (own.tree(key).isPresent()) {
                 throw new ExperimentException(own.at(key), "%s: %s".formatted(key, why));

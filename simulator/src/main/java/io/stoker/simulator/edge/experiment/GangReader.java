@@ -7,6 +7,7 @@ import io.stoker.model.Role;
 import io.stoker.model.TopologyRules;
 import io.stoker.simulator.workload.ArrivalSource;
 import io.stoker.simulator.workload.ShapedArrivals;
+import io.stoker.spec.document.Tree;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -38,7 +39,7 @@ final class GangReader {
     private GangReader() {}
 
     /// Complains when there is something to read.
-    static void refuse(Fields fields, String why) {
+    static void refuse(Section fields, String why) {
         for (String key : List.of("topology", "roles")) {
             if (fields.tree(key).isPresent()) {
                 throw new ExperimentException(fields.at(key), key + ": " + why);
@@ -47,7 +48,7 @@ final class GangReader {
     }
 
     /// {@return the jobs of the source with what the fields say}
-    static ArrivalSource shaped(ArrivalSource source, Fields fields, List<Role> roles) {
+    static ArrivalSource shaped(ArrivalSource source, Section fields, List<Role> roles) {
         TopologyRules rules = rules(fields);
         if (!roles.isEmpty() && (rules.segmentWorkers() > 0 || rules.spares() > 0)) {
             throw new ExperimentException(
@@ -59,16 +60,16 @@ final class GangReader {
                 : new ShapedArrivals(source, rules, roles);
     }
 
-    private static TopologyRules rules(Fields fields) {
+    private static TopologyRules rules(Section fields) {
         Optional<Tree> tree = fields.tree("topology");
         if (tree.isEmpty()) {
             return TopologyRules.NONE;
         }
-        if (!(tree.get() instanceof Tree.Section section)) {
+        if (!(tree.get() instanceof Tree.Entries section)) {
             throw new ExperimentException(
-                    tree.get().place(), "topology: expected a section such as {required: rack}");
+                    tree.get().mark(), "topology: expected a section such as {required: rack}");
         }
-        Fields own = Fields.of(section, RULES);
+        Section own = Section.of(section, RULES);
         try {
             return TopologyRules.NONE.toBuilder()
                     .required(level(own, "required"))
@@ -83,38 +84,38 @@ final class GangReader {
                     .build();
         } catch (IllegalArgumentException contradiction) {
             throw new ExperimentException(
-                    section.place(), String.valueOf(contradiction.getMessage()));
+                    section.mark(), String.valueOf(contradiction.getMessage()));
         }
     }
 
-    private static Optional<Level> level(Fields fields, String key) {
+    private static Optional<Level> level(Section fields, String key) {
         return fields.oneOf(key, LEVELS).flatMap(Level::of);
     }
 
     /// {@return the roles of every job, none for jobs whose workers are alike}
-    static List<Role> roles(Fields fields) {
+    static List<Role> roles(Section fields) {
         Optional<Tree> tree = fields.tree("roles");
         if (tree.isEmpty()) {
             return List.of();
         }
         if (!(tree.get() instanceof Tree.Items items)) {
             throw new ExperimentException(
-                    tree.get().place(), "roles: expected a list of {name, workers, gpus}");
+                    tree.get().mark(), "roles: expected a list of {name, workers, gpus}");
         }
         List<Role> roles = new ArrayList<>();
         for (Tree item : items.values()) {
-            if (!(item instanceof Tree.Section section)) {
+            if (!(item instanceof Tree.Entries section)) {
                 throw new ExperimentException(
-                        item.place(), "roles: expected a list of {name, workers, gpus}");
+                        item.mark(), "roles: expected a list of {name, workers, gpus}");
             }
-            Fields own = Fields.of(section, ROLE);
+            Section own = Section.of(section, ROLE);
             GpuRequest gpus =
                     GpuRequest.whole((int) own.whole("gpus", 0, GpuRequest.MAX_PER_NODE).orElse(0));
             String name = own.text("name").orElse("role-" + (roles.size() + 1));
             int workers = (int) own.whole("workers", 1, JobSpec.MAX_WORKERS).orElse(1);
             if (roles.stream().anyMatch(role -> role.name().equals(name))) {
                 throw new ExperimentException(
-                        item.place(),
+                        item.mark(),
                         "roles: expected each name once, found %s twice".formatted(name));
             }
             roles.add(new Role(name, workers, ShapedArrivals.withHostShare(gpus)));

@@ -11,6 +11,7 @@ import io.stoker.simulator.workload.LoadedArrivals;
 import io.stoker.simulator.workload.LublinArrivals;
 import io.stoker.simulator.workload.PoissonArrivals;
 import io.stoker.simulator.workload.RecordedArrivals;
+import io.stoker.spec.document.Tree;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -80,8 +81,8 @@ final class GeneratedReader {
     private GeneratedReader() {}
 
     /// @param gpusPerNode GPUs of the cluster's largest node
-    static ArrivalSource read(Tree.Section section, int gpusPerNode) {
-        Fields fields = Fields.of(section, KEYS);
+    static ArrivalSource read(Tree.Entries section, int gpusPerNode) {
+        Section fields = Section.of(section, KEYS);
         if (fields.text("elasticShare").isPresent()) {
             GangReader.refuse(fields, "expected no elasticShare beside it");
         }
@@ -95,7 +96,7 @@ final class GeneratedReader {
                 fields);
     }
 
-    private static ArrivalSource generated(Fields fields, int gpusPerNode) {
+    private static ArrivalSource generated(Section fields, int gpusPerNode) {
         String kind = fields.oneOf("generate", PaceReader.KINDS).orElse("poisson");
         OptionalDouble load = fields.positive("load", 100);
         if (load.isPresent()) {
@@ -122,7 +123,7 @@ final class GeneratedReader {
         return load.isPresent() ? new LoadedArrivals(jobs, load.getAsDouble()) : jobs;
     }
 
-    private static ArrivalSource lublin(Fields fields, int gpusPerNode) {
+    private static ArrivalSource lublin(Section fields, int gpusPerNode) {
         return new LublinArrivals(
                 count(fields),
                 new RecordedArrivals.Making(Math.max(1, gpusPerNode), 1, 1),
@@ -130,7 +131,7 @@ final class GeneratedReader {
                 users(fields));
     }
 
-    private static ArrivalSource classes(Fields fields) {
+    private static ArrivalSource classes(Section fields) {
         return new ClassArrivals(
                 count(fields),
                 ClassReader.read(fields.tree("classes").orElseThrow()),
@@ -138,22 +139,22 @@ final class GeneratedReader {
                 users(fields));
     }
 
-    private static int count(Fields fields) {
+    private static int count(Section fields) {
         return (int) fields.whole("jobs", 1, MOST_JOBS).orElse(DEFAULT_JOBS);
     }
 
-    private static List<Integer> priorities(Fields fields) {
+    private static List<Integer> priorities(Section fields) {
         return numbers(fields, "priorities", 500, value -> PlainTrace.priority(value).orElse(-1));
     }
 
-    private static List<String> users(Fields fields) {
+    private static List<String> users(Section fields) {
         return fields.list("users")
                 .map(list -> list.stream().map(Tree.Scalar::text).toList())
                 .filter(list -> !list.isEmpty())
                 .orElse(List.of("simulated"));
     }
 
-    private static PoissonArrivals jobs(Fields fields) {
+    private static PoissonArrivals jobs(Section fields) {
         return new PoissonArrivals(
                 count(fields),
                 fields.positive("jobsPerMinute", 1e9).orElse(2),
@@ -165,7 +166,7 @@ final class GeneratedReader {
                 elastic(fields));
     }
 
-    private static JobSizes sizes(Fields fields) {
+    private static JobSizes sizes(Section fields) {
         if (fields.list("sizes").filter(list -> !list.isEmpty()).isEmpty()) {
             return new JobSizes.Apart(
                     numbers(fields, "gpus", 1, value -> number(value, 0, GpuRequest.MAX_PER_NODE)),
@@ -197,12 +198,12 @@ final class GeneratedReader {
             }
         }
         throw new ExperimentException(
-                item.place(),
+                item.mark(),
                 "sizes: expected GPUs such as 0.25, 1 or 8, or a gang such as 4x8 (4 workers of 8), found \"%s\""
                         .formatted(item.text()));
     }
 
-    private static void refuse(Fields fields, String key, String beside) {
+    private static void refuse(Section fields, String key, String beside) {
         if (fields.tree(key).isPresent()) {
             throw new ExperimentException(
                     fields.at(key), "%s: expected no such key beside %s".formatted(key, beside));
@@ -210,7 +211,7 @@ final class GeneratedReader {
     }
 
     /// {@return the jobs, each as an array when the fields say which tasks it has}
-    private static ArrivalSource arrays(ArrivalSource jobs, Fields fields) {
+    private static ArrivalSource arrays(ArrivalSource jobs, Section fields) {
         Optional<String> text = fields.text("array");
         if (text.isEmpty()) {
             return jobs;
@@ -231,7 +232,7 @@ final class GeneratedReader {
         return new ArrayArrivals(jobs, rules);
     }
 
-    private static PoissonArrivals.Elastic elastic(Fields fields) {
+    private static PoissonArrivals.Elastic elastic(Section fields) {
         OptionalDouble share = fields.positive("elasticShare", 1);
         if (share.isEmpty() && fields.text("elasticPause").isPresent()) {
             throw new ExperimentException(
@@ -245,13 +246,13 @@ final class GeneratedReader {
     }
 
     private static List<Integer> numbers(
-            Fields fields, String key, int otherwise, ToIntFunction<String> read) {
+            Section fields, String key, int otherwise, ToIntFunction<String> read) {
         List<Integer> numbers = new ArrayList<>();
         for (Tree.Scalar item : fields.list(key).orElse(List.of())) {
             int number = read.applyAsInt(item.text());
             if (number < 0) {
                 throw new ExperimentException(
-                        item.place(),
+                        item.mark(),
                         "%s: expected a value that fits, found \"%s\"".formatted(key, item.text()));
             }
             numbers.add(number);

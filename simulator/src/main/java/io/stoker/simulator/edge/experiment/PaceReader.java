@@ -5,6 +5,7 @@ import io.stoker.simulator.workload.Gaps;
 import io.stoker.simulator.workload.PacedArrivals;
 import io.stoker.simulator.workload.Quantiles;
 import io.stoker.simulator.workload.RateCurve;
+import io.stoker.spec.document.Tree;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -30,7 +31,7 @@ final class PaceReader {
 
     private PaceReader() {}
 
-    static ArrivalSource read(Fields fields, String kind, ArrivalSource jobs) {
+    static ArrivalSource read(Section fields, String kind, ArrivalSource jobs) {
         List<String> known =
                 switch (kind) {
                     case "diurnal" -> List.of("hours", "days", "gaps");
@@ -59,7 +60,7 @@ final class PaceReader {
         };
     }
 
-    private static RateCurve curve(Fields fields) {
+    private static RateCurve curve(Section fields) {
         List<Double> hours =
                 fields.tree("hours").isPresent()
                         ? numbers(fields, "hours", 24)
@@ -76,13 +77,13 @@ final class PaceReader {
         }
     }
 
-    private static Gaps gaps(Fields fields) {
+    private static Gaps gaps(Section fields) {
         return fields.tree("gaps").isPresent()
                 ? new Gaps.Measured(quantiles(fields, "gaps"))
                 : new Gaps.Exponential();
     }
 
-    private static Gaps bursts(Fields fields, double perMinute) {
+    private static Gaps bursts(Section fields, double perMinute) {
         if (fields.tree("load").isPresent()) {
             throw new ExperimentException(
                     fields.at("load"),
@@ -95,7 +96,7 @@ final class PaceReader {
                 above(fields, "burstLength", 20 * 60_000) / gapMillis);
     }
 
-    private static long above(Fields fields, String key, long usual) {
+    private static long above(Section fields, String key, long usual) {
         long millis = fields.duration(key).orElse(usual);
         if (millis == 0) {
             throw fields.wrong(key, "a duration above 0");
@@ -104,7 +105,7 @@ final class PaceReader {
     }
 
     /// {@return a distribution in seconds}
-    static Quantiles quantiles(Fields fields, String key) {
+    static Quantiles quantiles(Section fields, String key) {
         try {
             return new Quantiles(numbers(fields, key, 13));
         } catch (IllegalArgumentException falling) {
@@ -113,7 +114,7 @@ final class PaceReader {
         }
     }
 
-    private static List<Double> numbers(Fields fields, String key, int count) {
+    private static List<Double> numbers(Section fields, String key, int count) {
         List<Double> numbers = new ArrayList<>();
         for (Tree.Scalar item : fields.list(key).orElse(List.of())) {
             double number;
@@ -124,7 +125,7 @@ final class PaceReader {
             }
             if (!(number >= 0 && number <= 1e12)) {
                 throw new ExperimentException(
-                        item.place(),
+                        item.mark(),
                         "%s: expected numbers of 0 or more, found \"%s\""
                                 .formatted(key, item.text()));
             }

@@ -36,13 +36,13 @@ final class PhysicsReader {
 
     /// @param folder what files are relative to
     /// @param nodes how many the cluster has
-    static Physics read(Fields fields, TraceFolder traces, Path folder, int nodes) {
+    static Physics read(Section fields, TraceFolder traces, Path folder, int nodes) {
         Physics machines = machines(fields, traces).withLate(late(fields, nodes));
         return CarbonReader.read(fields, traces, folder).map(machines::withCarbon).orElse(machines);
     }
 
     /// {@return what the keys of machines turn on}
-    static Physics machines(Fields fields, TraceFolder traces) {
+    static Physics machines(Section fields, TraceFolder traces) {
         return new Physics(
                 SpeedReader.read(fields, traces),
                 SavingReader.read(fields),
@@ -52,7 +52,7 @@ final class PhysicsReader {
                 LateNodes.NONE);
     }
 
-    private static Optional<Heat> heat(Fields fields) {
+    private static Optional<Heat> heat(Section fields) {
         return fields.section("heat", List.of("inlet", "top", "swing", "limit"), "{inlet: 27}")
                 .map(own -> {
                     try {
@@ -62,12 +62,12 @@ final class PhysicsReader {
                                 own.number("swing", 0, 30).orElse(3),
                                 own.number("limit", 0, 120).orElse(85));
                     } catch (IllegalArgumentException tooWarm) {
-                        throw new ExperimentException(own.place(), "heat." + tooWarm.getMessage());
+                        throw new ExperimentException(own.mark(), "heat." + tooWarm.getMessage());
                     }
                 });
     }
 
-    private static StartUp startUp(Fields fields) {
+    private static StartUp startUp(Section fields) {
         long meetMillis = fields.duration("rendezvous").orElse(0);
         return fields.section("image", List.of("size", "bandwidth", "different"), "{size: 20}")
                 .map(own ->
@@ -80,7 +80,7 @@ final class PhysicsReader {
                 .orElse(new StartUp(0, 1, 1, meetMillis));
     }
 
-    private static LateNodes late(Fields fields, int nodes) {
+    private static LateNodes late(Section fields, int nodes) {
         return fields.section("late", List.of("nodes", "after", "every"), "{nodes: 16, after: 1h}")
                 .map(own -> {
                     long after =
@@ -98,8 +98,8 @@ final class PhysicsReader {
                 .orElse(LateNodes.NONE);
     }
 
-    static ExperimentException missing(Fields own, String section, String key) {
+    static ExperimentException missing(Section own, String section, String key) {
         return new ExperimentException(
-                own.place(), "%s: key \"%s\" is missing".formatted(section, key));
+                own.mark(), "%s: key \"%s\" is missing".formatted(section, key));
     }
 }

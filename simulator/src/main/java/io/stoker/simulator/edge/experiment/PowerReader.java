@@ -3,6 +3,7 @@ package io.stoker.simulator.edge.experiment;
 import io.stoker.model.Level;
 import io.stoker.model.NodeSpec;
 import io.stoker.model.PowerBudget;
+import io.stoker.spec.document.Tree;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -23,28 +24,28 @@ final class PowerReader {
 
     private PowerReader() {}
 
-    static List<PowerBudget> read(Fields fields, List<NodeSpec> nodes) {
+    static List<PowerBudget> read(Section fields, List<NodeSpec> nodes) {
         Optional<Tree> tree = fields.tree("powerBudgets");
         if (tree.isEmpty()) {
             return List.of();
         }
         if (!(tree.get() instanceof Tree.Items items)) {
             throw new ExperimentException(
-                    tree.get().place(),
+                    tree.get().mark(),
                     "powerBudgets: expected a list such as [{level: cluster, watts: 40000}]");
         }
         List<PowerBudget> budgets = new ArrayList<>();
         for (Tree item : items.values()) {
-            if (!(item instanceof Tree.Section section)) {
+            if (!(item instanceof Tree.Entries section)) {
                 throw new ExperimentException(
-                        item.place(), "powerBudgets: expected {level, domain, watts}");
+                        item.mark(), "powerBudgets: expected {level, domain, watts}");
             }
-            add(Fields.of(section, KEYS), nodes, budgets);
+            add(Section.of(section, KEYS), nodes, budgets);
         }
         return budgets;
     }
 
-    private static void add(Fields fields, List<NodeSpec> nodes, List<PowerBudget> budgets) {
+    private static void add(Section fields, List<NodeSpec> nodes, List<PowerBudget> budgets) {
         Level level =
                 fields.oneOf("level", List.of("node", "rack", "block", "row", "cluster"))
                         .flatMap(Level::of)
@@ -57,8 +58,7 @@ final class PowerReader {
             try {
                 budgets.add(new PowerBudget(level, domain, watts));
             } catch (IllegalArgumentException wrong) {
-                throw new ExperimentException(
-                        fields.place(), "powerBudgets: " + wrong.getMessage());
+                throw new ExperimentException(fields.mark(), "powerBudgets: " + wrong.getMessage());
             }
             return;
         }
@@ -68,8 +68,8 @@ final class PowerReader {
         names.forEach(name -> budgets.add(new PowerBudget(level, name, watts)));
     }
 
-    private static ExperimentException missing(Fields fields, String key) {
+    private static ExperimentException missing(Section fields, String key) {
         return new ExperimentException(
-                fields.place(), "powerBudgets: key \"%s\" is missing".formatted(key));
+                fields.mark(), "powerBudgets: key \"%s\" is missing".formatted(key));
     }
 }

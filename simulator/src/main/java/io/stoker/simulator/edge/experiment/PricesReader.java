@@ -3,6 +3,7 @@ package io.stoker.simulator.edge.experiment;
 import io.stoker.model.GpuSpec;
 import io.stoker.model.NodeSpec;
 import io.stoker.simulator.physics.Tariff;
+import io.stoker.spec.document.Tree;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -26,14 +27,14 @@ final class PricesReader {
 
     private PricesReader() {}
 
-    static Tariff read(Fields fields, List<NodeSpec> nodes) {
+    static Tariff read(Section fields, List<NodeSpec> nodes) {
         TreeSet<String> types = new TreeSet<>();
         for (NodeSpec node : nodes) {
             node.gpus().stream().map(GpuSpec::type).forEach(types::add);
         }
         List<String> known = new ArrayList<>(types);
         known.add(BY_HOUR);
-        Optional<Fields> section = fields.section("prices", known, "{H100: 2.5}");
+        Optional<Section> section = fields.section("prices", known, "{H100: 2.5}");
         if (section.isEmpty()) {
             return Tariff.USUAL;
         }
@@ -49,21 +50,22 @@ final class PricesReader {
     }
 
     private static double[] factors(Tree tree) {
-        if (!(tree instanceof Tree.Section hours)) {
+        if (!(tree instanceof Tree.Entries hours)) {
             throw new ExperimentException(
-                    tree.place(), "prices.byHour: expected a section such as {22-24: 0.6}");
+                    tree.mark(), "prices.byHour: expected a section such as {22-24: 0.6}");
         }
-        List<String> spans = List.copyOf(hours.values().keySet());
-        Fields own = Fields.of(hours, spans);
+        List<String> spans = hours.values().stream().map(Tree.Entry::key).toList();
+        Section own = Section.of(hours, spans);
         double[] factors = new double[24];
         Arrays.fill(factors, 1);
-        for (String span : spans) {
+        for (Tree.Entry entry : hours.values()) {
+            String span = entry.key();
             Matcher found = HOURS.matcher(span);
             int from = found.matches() ? Integer.parseInt(found.group(1)) : 24;
             int until = found.matches() ? Integer.parseInt(found.group(2)) : 24;
             if (from >= until || until > 24) {
                 throw new ExperimentException(
-                        hours.keys().getOrDefault(span, hours.place()),
+                        entry.keyMark(),
                         "prices.byHour: expected hours such as 22-24, found \"%s\""
                                 .formatted(span));
             }

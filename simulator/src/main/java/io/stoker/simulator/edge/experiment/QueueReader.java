@@ -2,10 +2,10 @@ package io.stoker.simulator.edge.experiment;
 
 import io.stoker.model.QueueSpec;
 import io.stoker.scheduler.state.Policies;
+import io.stoker.spec.document.Tree;
 import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 
 /// Reads the `queues` of an experiment: names with what each is allowed, and how many of the jobs
@@ -45,8 +45,8 @@ final class QueueReader {
     /// {@return the queues, in the order of the file}
     static List<QueueSpec> read(Optional<Tree> tree) {
         List<QueueSpec> queues = new ArrayList<>();
-        for (Map.Entry<String, Tree> each : section(tree).entrySet()) {
-            queues.add(queue(each.getKey(), fields(each)));
+        for (Tree.Entry each : section(tree)) {
+            queues.add(queue(each.key(), fields(each)));
         }
         return queues;
     }
@@ -54,40 +54,40 @@ final class QueueReader {
     /// {@return the queues that jobs go to, each as often as it has lots}
     static List<String> lots(Optional<Tree> tree) {
         List<String> lots = new ArrayList<>();
-        for (Map.Entry<String, Tree> each : section(tree).entrySet()) {
+        for (Tree.Entry each : section(tree)) {
             long count = fields(each).whole("jobs", 0, MOST_LOTS).orElse(1);
             for (long i = 0; i < count; i++) {
-                lots.add(each.getKey());
+                lots.add(each.key());
             }
         }
         if (lots.isEmpty()) {
             throw new ExperimentException(
-                    tree.map(Tree::place).orElseThrow(), "queues: no queue gets any jobs");
+                    tree.map(Tree::mark).orElseThrow(), "queues: no queue gets any jobs");
         }
         return lots;
     }
 
-    private static Map<String, Tree> section(Optional<Tree> tree) {
+    private static List<Tree.Entry> section(Optional<Tree> tree) {
         if (tree.isEmpty()) {
-            return Map.of();
+            return List.of();
         }
-        if (tree.get() instanceof Tree.Section section && !section.values().isEmpty()) {
+        if (tree.get() instanceof Tree.Entries section && !section.values().isEmpty()) {
             return section.values();
         }
         throw new ExperimentException(
-                tree.get().place(), "queues: expected names, such as {research: {weight: 3}}");
+                tree.get().mark(), "queues: expected names, such as {research: {weight: 3}}");
     }
 
-    private static Fields fields(Map.Entry<String, Tree> each) {
-        if (each.getValue() instanceof Tree.Section section) {
-            return Fields.of(section, KEYS);
+    private static Section fields(Tree.Entry each) {
+        if (each.value() instanceof Tree.Entries section) {
+            return Section.of(section, KEYS);
         }
         throw new ExperimentException(
-                each.getValue().place(),
-                "queues: expected keys of %s such as {weight: 3}".formatted(each.getKey()));
+                each.value().mark(),
+                "queues: expected keys of %s such as {weight: 3}".formatted(each.key()));
     }
 
-    private static QueueSpec queue(String name, Fields fields) {
+    private static QueueSpec queue(String name, Section fields) {
         try {
             return new QueueSpec(name, false)
                     .toBuilder()
@@ -109,12 +109,12 @@ final class QueueReader {
                             .place(fields.oneOf("place", Policies.placementNames()).orElse(""))
                             .build();
         } catch (IllegalArgumentException contradiction) {
-            throw new ExperimentException(fields.place(), "queues: " + contradiction.getMessage());
+            throw new ExperimentException(fields.mark(), "queues: " + contradiction.getMessage());
         }
     }
 
     /// {@return the number under the key in thousandths; `otherwise` when it is absent}
-    private static long gpus(Fields fields, String key, long otherwise) {
+    private static long gpus(Section fields, String key, long otherwise) {
         Optional<String> text = fields.text(key);
         if (text.isEmpty() || text.get().equals("any") && otherwise < 0) {
             return otherwise;

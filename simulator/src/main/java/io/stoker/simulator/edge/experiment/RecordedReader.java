@@ -54,7 +54,7 @@ final class RecordedReader {
     ///
     /// @param notices gets what people should know about the file
     static ArrivalSource read(
-            Fields fields, TraceSource source, ClusterRoom room, List<String> notices) {
+            Section fields, TraceSource source, ClusterRoom room, List<String> notices) {
         TraceRead<RecordedJob> read =
                 source.recorded(fields.text("gpuType").orElse(GavelTrace.V100));
         notices.addAll(read.notices());
@@ -76,13 +76,13 @@ final class RecordedReader {
         return new RecordedArrivals(first, making, fields.duration("jitter").orElse(0));
     }
 
-    private static Admission admission(Fields fields) {
+    private static Admission admission(Section fields) {
         List<String> words = Arrays.stream(Admission.values()).map(Admission::word).toList();
         String word = fields.oneOf("admission", words).orElse(Admission.NONE.word());
         return Admission.values()[words.indexOf(word)];
     }
 
-    private static double estimate(Fields fields) {
+    private static double estimate(Section fields) {
         String estimate = fields.text("estimate").orElse("exact");
         Matcher factor = FACTOR.matcher(estimate);
         if (factor.matches() && Double.parseDouble(factor.group(1)) > 0) {

@@ -36,7 +36,7 @@ record RepackKeys(Overhead overhead, int slowdownMilli) {
                     "prices");
 
     /// {@return the keys, when the engine is `repack`}
-    static Optional<RepackKeys> read(Fields fields) {
+    static Optional<RepackKeys> read(Section fields) {
         String engine = fields.oneOf("engine", List.of("brain", "repack")).orElse("brain");
         Optional<String> overhead = fields.oneOf("overhead", Overhead.words());
         if (engine.equals("brain")) {
@@ -55,7 +55,7 @@ record RepackKeys(Overhead overhead, int slowdownMilli) {
                         (int) Math.round(fields.positive("slowdown", 1_000).orElse(1) * 1_000)));
     }
 
-    private static void refuse(Fields fields, List<String> keys, String engine) {
+    private static void refuse(Section fields, List<String> keys, String engine) {
         for (String key : keys) {
             if (fields.tree(key).isPresent()) {
                 throw new ExperimentException(

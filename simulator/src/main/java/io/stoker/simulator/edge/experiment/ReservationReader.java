@@ -3,6 +3,7 @@ package io.stoker.simulator.edge.experiment;
 import io.stoker.model.CronRule;
 import io.stoker.model.ReservationSpec;
 import io.stoker.model.ReservationSpec.Place;
+import io.stoker.spec.document.Tree;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -28,7 +29,7 @@ final class ReservationReader {
     private ReservationReader() {}
 
     /// {@return the reservations; their starts count from the begin of the run}
-    static List<ReservationSpec> read(Fields experiment) {
+    static List<ReservationSpec> read(Section experiment) {
         Optional<Tree> tree = experiment.tree("reservations");
         if (tree.isEmpty()) {
             return List.of();
@@ -39,17 +40,17 @@ final class ReservationReader {
         }
         List<ReservationSpec> all = new ArrayList<>();
         for (Tree item : items.values()) {
-            if (!(item instanceof Tree.Section section)) {
+            if (!(item instanceof Tree.Entries section)) {
                 throw new ExperimentException(
-                        item.place(),
+                        item.mark(),
                         "reservations: expected {name, start, duration, ...}, found a single value");
             }
-            all.add(one(Fields.of(section, KEYS)));
+            all.add(one(Section.of(section, KEYS)));
         }
         return all;
     }
 
-    private static ReservationSpec one(Fields fields) {
+    private static ReservationSpec one(Section fields) {
         boolean maintenance =
                 fields.oneOf("kind", List.of("reservation", "maintenance"))
                         .map("maintenance"::equals)
@@ -77,7 +78,7 @@ final class ReservationReader {
                     List.of(),
                     "");
         } catch (IllegalArgumentException refused) {
-            throw new ExperimentException(fields.place(), "reservations: " + refused.getMessage());
+            throw new ExperimentException(fields.mark(), "reservations: " + refused.getMessage());
         }
     }
 }

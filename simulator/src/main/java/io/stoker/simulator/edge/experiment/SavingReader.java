@@ -25,7 +25,7 @@ final class SavingReader {
 
     private SavingReader() {}
 
-    static Optional<SaveCost> read(Fields fields) {
+    static Optional<SaveCost> read(Section fields) {
         Optional<SaveCost> cost =
                 fields.section("saving", KEYS, "{size: 80, tier: remote}").map(SavingReader::cost);
         String checkpoint = fields.text("checkpoint").orElse("none");
@@ -38,7 +38,7 @@ final class SavingReader {
         return cost;
     }
 
-    private static SaveCost cost(Fields own) {
+    private static SaveCost cost(Section own) {
         SaveCost.Tier tier =
                 SaveCost.Tier.valueOf(
                         own.oneOf("tier", List.of("local", "peer", "remote"))

@@ -37,13 +37,13 @@ final class SpeedReader {
 
     private SpeedReader() {}
 
-    static Optional<GangSpeed> read(Fields fields, TraceFolder traces) {
+    static Optional<GangSpeed> read(Section fields, TraceFolder traces) {
         return fields.section("speed", KEYS, EXAMPLE)
                 .map(own ->
                         own.text("profile").isPresent() ? measured(own, traces) : computed(own));
     }
 
-    private static GangSpeed computed(Fields own) {
+    private static GangSpeed computed(Section own) {
         if (own.tree("together").isPresent()) {
             throw new ExperimentException(
                     own.at("together"), "speed.together: goes with profile: gavel");
@@ -60,14 +60,14 @@ final class SpeedReader {
                 links(own));
     }
 
-    private static ExperimentException missing(Fields own, String key) {
+    private static ExperimentException missing(Section own, String key) {
         return new ExperimentException(
-                own.place(), "speed: key \"%s\" is missing; write %s".formatted(key, EXAMPLE));
+                own.mark(), "speed: key \"%s\" is missing; write %s".formatted(key, EXAMPLE));
     }
 
-    private static Interconnect links(Fields own) {
+    private static Interconnect links(Section own) {
         Interconnect usual = Interconnect.DGX_H100;
-        Optional<Fields> stated = own.section("links", LEVELS, "{rack: 50, block: 12.5}");
+        Optional<Section> stated = own.section("links", LEVELS, "{rack: 50, block: 12.5}");
         return stated.isEmpty()
                 ? usual
                 : new Interconnect(
@@ -78,13 +78,13 @@ final class SpeedReader {
                         link(stated.get(), "cluster", usual.cluster()));
     }
 
-    private static Interconnect.Link link(Fields stated, String level, Interconnect.Link usual) {
+    private static Interconnect.Link link(Section stated, String level, Interconnect.Link usual) {
         return new Interconnect.Link(
                 stated.positive(level, 1e6).orElse(usual.gigabytesPerSecond()),
                 usual.latencyMicros());
     }
 
-    private static GangSpeed measured(Fields own, TraceFolder traces) {
+    private static GangSpeed measured(Section own, TraceFolder traces) {
         for (String key : COMPUTED) {
             if (own.tree(key).isPresent()) {
                 throw new ExperimentException(
@@ -113,7 +113,7 @@ final class SpeedReader {
         }
     }
 
-    private static List<String> applications(Fields own, String profile) {
+    private static List<String> applications(Section own, String profile) {
         if (profile.equals("pollux")) {
             return PolluxProfiles.NAMES;
         }
@@ -127,7 +127,7 @@ final class SpeedReader {
 
     /// {@return the models that the profile names, in all their batch sizes}
     private static List<MeasuredRates.Model> models(
-            Fields own, String profile, TraceFolder traces) {
+            Section own, String profile, TraceFolder traces) {
         List<MeasuredRates.Model> all = GavelRates.read(traces);
         List<MeasuredRates.Model> found =
                 all.stream()

@@ -5,6 +5,8 @@ import io.stoker.simulator.edge.trace.TraceFolder;
 import io.stoker.simulator.failure.FailureProfile;
 import io.stoker.simulator.fleet.FleetModel;
 import io.stoker.simulator.whatif.Surroundings;
+import io.stoker.spec.document.Mark;
+import io.stoker.spec.document.Tree;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -45,8 +47,8 @@ public final class SurroundingsReader {
     /// @throws ExperimentException for anything that cannot be meant
     public Surroundings read(
             String option, Map<String, String> values, List<NodeSpec> nodes, List<String> notices) {
-        Tree.Section none = new Tree.Section(new Tree.Place(option, 0, 0), Map.of(), Map.of());
-        Fields fields = Fields.of(none.with(option, values), KEYS);
+        Tree.Entries none = new Tree.Entries(List.of(), new Mark(option, 0, 0));
+        Section fields = Section.of(Section.overridden(none, option, values), KEYS);
         FleetModel fleet =
                 new FleetModel(
                         failures(fields, notices),
@@ -58,11 +60,11 @@ public final class SurroundingsReader {
                 fleet, Experiments.checkpoint(fields), PricesReader.read(fields, nodes));
     }
 
-    private FailureProfile failures(Fields fields, List<String> notices) {
-        if (fields.tree("failures").orElse(null) instanceof Tree.Section section
-                && section.values().containsKey("lease")) {
+    private FailureProfile failures(Section fields, List<String> notices) {
+        if (fields.tree("failures").orElse(null) instanceof Tree.Entries section
+                && section.get("lease").isPresent()) {
             throw new ExperimentException(
-                    section.place(), "failures.lease: nodes keep the leases that they have");
+                    section.mark(), "failures.lease: nodes keep the leases that they have");
         }
         return new FailureReader(traces, folder).read(fields, notices).profile();
     }

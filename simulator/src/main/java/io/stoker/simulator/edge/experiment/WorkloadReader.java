@@ -12,6 +12,7 @@ import io.stoker.simulator.workload.OpenbArrivals;
 import io.stoker.simulator.workload.OpenbPod;
 import io.stoker.simulator.workload.PlainArrivals;
 import io.stoker.simulator.workload.PlainRow;
+import io.stoker.spec.document.Tree;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -58,18 +59,18 @@ final class WorkloadReader {
     }
 
     ArrivalSource read(Tree tree, List<String> notices) {
-        if (!(tree instanceof Tree.Section section)) {
+        if (!(tree instanceof Tree.Entries section)) {
             throw new ExperimentException(
-                    tree.place(), "workload: expected {trace: ...} or {generate: poisson, ...}");
+                    tree.mark(), "workload: expected {trace: ...} or {generate: poisson, ...}");
         }
-        if (section.values().containsKey("generate")) {
+        if (section.get("generate").isPresent()) {
             return GeneratedReader.read(section, room.gpusPerNode());
         }
-        Fields fields = Fields.of(section, TRACE_KEYS);
+        Section fields = Section.of(section, TRACE_KEYS);
         return GangReader.shaped(recorded(fields, notices), fields, List.of());
     }
 
-    private ArrivalSource recorded(Fields fields, List<String> notices) {
+    private ArrivalSource recorded(Section fields, List<String> notices) {
         String key = fields.text("swf").isPresent() ? "swf" : "trace";
         try {
             return key.equals("swf")
@@ -80,15 +81,15 @@ final class WorkloadReader {
         }
     }
 
-    private static String required(Fields fields) {
+    private static String required(Section fields) {
         return fields.text("trace")
                 .orElseThrow(() ->
                         new ExperimentException(
-                                fields.place(),
+                                fields.mark(),
                                 "workload: expected a key \"trace\", \"swf\" or \"generate\""));
     }
 
-    private ArrivalSource traced(Fields fields, String trace, List<String> notices) {
+    private ArrivalSource traced(Section fields, String trace, List<String> notices) {
         if (OpenbTrace.names(trace)) {
             refuse(fields, RecordedReader.KEYS, COUNTS_GPUS);
         }
@@ -106,14 +107,14 @@ final class WorkloadReader {
                 : plain(fields, source, notices);
     }
 
-    private ArrivalSource swf(Fields fields, List<String> notices) {
+    private ArrivalSource swf(Section fields, List<String> notices) {
         refuse(fields, List.of("trace", "format"), "a workload has either a trace or a swf file");
         refuse(fields, OPENB_KEYS, "only pods of the openb trace know this key");
         Path file = file(fields, "swf", fields.text("swf").orElse("")).file();
         return RecordedReader.read(fields, new TraceSource(file, TraceFormat.SWF), room, notices);
     }
 
-    private TraceSource file(Fields fields, String key, String name) {
+    private TraceSource file(Section fields, String key, String name) {
         Path file = folder.resolve(name);
         if (!Files.isReadable(file) || Files.isDirectory(file)) {
             throw new ExperimentException(
@@ -131,7 +132,7 @@ final class WorkloadReader {
         return new TraceSource(file, named.orElseGet(() -> TraceFormat.of(file)));
     }
 
-    private static void refuse(Fields fields, List<String> keys, String why) {
+    private static void refuse(Section fields, List<String> keys, String why) {
         for (String key : keys) {
             if (fields.text(key).isPresent()) {
                 throw new ExperimentException(fields.at(key), "%s: %s".formatted(key, why));
@@ -139,7 +140,7 @@ final class WorkloadReader {
         }
     }
 
-    private static ArrivalSource openb(Fields fields, TraceSource source, List<String> notices) {
+    private static ArrivalSource openb(Section fields, TraceSource source, List<String> notices) {
         TraceRead<OpenbPod> read = OpenbTrace.pods(source.file()).requireRows();
         notices.addAll(read.notices());
         boolean timed = read.rows().stream().allMatch(OpenbPod::timed);
@@ -147,7 +148,7 @@ final class WorkloadReader {
         long duration = duration(fields, traceTimes);
         if (!timed && (traceTimes || duration == OpenbArrivals.AS_RECORDED)) {
             throw new ExperimentException(
-                    fields.place(),
+                    fields.mark(),
                     "workload: %s has no times; use arrival: 0s and duration: forever or a fixed time"
                             .formatted(fields.text("trace").orElse(read.source())));
         }
@@ -163,7 +164,7 @@ final class WorkloadReader {
         return new OpenbArrivals(read.rows(), inflate, traceTimes, everyMillis, duration, foresees);
     }
 
-    private static boolean arrivesWithTrace(Fields fields, boolean timed) {
+    private static boolean arrivesWithTrace(Section fields, boolean timed) {
         String arrival = fields.text("arrival").orElse(timed ? "trace" : "0s");
         if (arrival.equals("trace")) {
             return true;
@@ -176,7 +177,7 @@ final class WorkloadReader {
         return false;
     }
 
-    private static long duration(Fields fields, boolean traceTimes) {
+    private static long duration(Section fields, boolean traceTimes) {
         String duration = fields.text("duration").orElse(traceTimes ? "trace" : "forever");
         return switch (duration) {
             case "trace" -> OpenbArrivals.AS_RECORDED;
@@ -185,7 +186,7 @@ final class WorkloadReader {
         };
     }
 
-    private ArrivalSource plain(Fields fields, TraceSource source, List<String> notices) {
+    private ArrivalSource plain(Section fields, TraceSource source, List<String> notices) {
         TraceRead<PlainRow> read = source.rows(Math.max(1, room.gpusPerNode()), GavelTrace.V100);
         notices.addAll(read.notices());
         return new PlainArrivals(room.fitting(fields, read.rows(), PlainRow::totalMilli, notices));

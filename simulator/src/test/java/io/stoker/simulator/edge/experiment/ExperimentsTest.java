@@ -77,7 +77,7 @@ class ExperimentsTest {
                     ordr: fifo                   | e.yaml:4:1: unknown key "ordr"; did you mean "order"?
                     place: best_fit              | did you mean "best-fit"?
                     place: thermal               | place: "thermal" is not supported yet; there is best-fit
-                    order: las                   | e.yaml:4:8: key "order" stands here twice
+                    order: las                   | e.yaml:4:8: the key order stands here twice
                     preemption: on               | preemption: "on" is unknown
                     defragment: always           | defragment: "always" is unknown
                     failures: sometimes          | failures: "sometimes" is unknown
@@ -86,12 +86,12 @@ class ExperimentsTest {
                     startup: -3s                 | startup: expected a duration
                     strict: maybe                | strict: "maybe" is unknown
                     shuffleNodes: often          | shuffleNodes: "often" is unknown
-                    'place: [a'                  | this is not YAML
+                    'place: [a'                  | not valid YAML
                     """)
     void refusesWhatItCannotRunAndSaysWhere(String line, String message) {
         String text = line.startsWith("order") ? GOOD + "order: las\n" : GOOD + line + "\n";
         String expected =
-                line.startsWith("order") ? "e.yaml:4:1: key \"order\" stands here twice" : message;
+                line.startsWith("order") ? "e.yaml:4:1: the key order stands here twice" : message;
 
         assertThatThrownBy(() -> load(text, Map.of()))
                 .isInstanceOf(ExperimentException.class)

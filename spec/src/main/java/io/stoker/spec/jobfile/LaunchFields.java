@@ -1,0 +1,107 @@
+package io.stoker.spec.jobfile;
+
+import io.stoker.model.JobSpec;
+import io.stoker.model.LaunchRules;
+import io.stoker.model.LaunchRules.Launcher;
+import io.stoker.model.Workload;
+import io.stoker.spec.document.Fields;
+import java.util.Arrays;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+
+/// Reads `image`, `launcher` and `ranksPerWorker` (or `ranksPerNode`, which means the same).
+final class LaunchFields {
+
+    private static final Map<String, Launcher> LAUNCHERS = launchers();
+
+    /// Programs that start ranks themselves, and so are started once a worker however many ranks
+    /// are asked for.
+    private static final List<String> STARTERS =
+            List.of("torchrun", "ft_launcher", "torch.distributed.run", "torch.distributed.launch");
+
+    private LaunchFields() {}
+
+    static JobSpec read(Fields fields, JobSpec job) {
+        JobSpec launched = launcher(fields, job);
+        Optional<String> image = fields.text("image");
+        if (image.isEmpty()) {
+            return launched;
+        }
+        if (launched.workload() instanceof Workload.Builtin builtin && !fields.has("run")) {
+            fields.wrong(
+                    "image",
+                    "expected run beside it, found the built-in workload " + builtin.executor());
+            return launched;
+        }
+        return fields.made(
+                "image",
+                launched,
+                () -> launched.withLaunch(launched.launch().withImage(image.get())));
+    }
+
+    private static JobSpec launcher(Fields fields, JobSpec job) {
+        Optional<Launcher> launcher = fields.choice("launcher", LAUNCHERS);
+        boolean both = fields.has("ranksPerWorker") && fields.has("ranksPerNode");
+        if (both) {
+            fields.wrong("ranksPerNode", "says the same as ranksPerWorker; give one of them");
+        }
+        String name = fields.has("ranksPerWorker") ? "ranksPerWorker" : "ranksPerNode";
+        OptionalLong ranks =
+                fields.quantity(
+                        name,
+                        "a number from 1 to %d, or gpu for one per GPU"
+                                .formatted(LaunchRules.MAX_RANKS),
+                        LaunchFields::count);
+        if (launcher.isEmpty() && ranks.isEmpty()) {
+            return job;
+        }
+        if (job.workload() instanceof Workload.Builtin builtin && !fields.has("run")) {
+            fields.wrong(
+                    launcher.isPresent() ? "launcher" : name,
+                    "expected run beside it, found the built-in workload " + builtin.executor());
+            return job;
+        }
+        Launcher chosen = launcher.orElseGet(() -> chosenFor(job.workload()));
+        LaunchRules rules =
+                fields.made(
+                        name,
+                        LaunchRules.DEFAULT,
+                        () -> new LaunchRules(chosen, (int) ranks.orElse(0)));
+        return fields.made("launcher", job, () -> job.withLaunch(rules));
+    }
+
+    /// {@return the number of ranks, 0 for one per GPU}
+    private static OptionalLong count(String text) {
+        if (text.equals("gpu")) {
+            return OptionalLong.of(0);
+        }
+        boolean inRange =
+                text.matches("[1-9]\\d{0,3}") && Integer.parseInt(text) <= LaunchRules.MAX_RANKS;
+        return inRange ? OptionalLong.of(Integer.parseInt(text)) : OptionalLong.empty();
+    }
+
+    /// {@return the launcher of a job that names none, but says how many ranks it wants}
+    private static Launcher chosenFor(Workload workload) {
+        List<String> words =
+                switch (workload) {
+                    case Workload.Exec exec -> exec.argv();
+                    case Workload.Script script -> List.of(script.text().strip().split("\\s+"));
+                    case Workload.Builtin _ -> List.of();
+                };
+        boolean starts =
+                words.stream()
+                        .limit(3)
+                        .map(word -> word.substring(word.lastIndexOf('/') + 1))
+                        .anyMatch(STARTERS::contains);
+        return starts ? Launcher.TORCHRUN : Launcher.RANKS;
+    }
+
+    private static Map<String, Launcher> launchers() {
+        Map<String, Launcher> launchers = new LinkedHashMap<>();
+        Arrays.stream(Launcher.values()).forEach(one -> launchers.put(one.word(), one));
+        return launchers;
+    }
+}

@@ -1,0 +1,231 @@
+package io.stoker.spec.sbatch;
+
+import io.stoker.spec.document.Mark;
+import io.stoker.spec.document.Tree;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+
+/// Works out how many nodes, tasks, GPUs and cores a script asks for. Each node becomes a worker,
+/// each task a rank that `srun` starts.
+///
+/// Where a script names no number of nodes, Slurm looks for as many as it takes. Here it is one, or
+/// as many as it takes with [#USUAL_GPUS] GPUs each.
+final class GangSize {
+
+    /// GPUs of one node, where a script leaves it open.
+    private static final long USUAL_GPUS = 8;
+
+    private final Translation all;
+    private final long tasks;
+    private final long tasksPerNode;
+    private final long tasksPerGpu;
+    private final Optional<AskedGpus> gpus;
+    private final Optional<AskedGpus> gpusPerNode;
+    private final Optional<AskedGpus> gpusPerTask;
+
+    private GangSize(Translation all) {
+        this.all = all;
+        this.tasks = all.whole("ntasks");
+        this.tasksPerNode = all.whole("ntasks-per-node");
+        this.tasksPerGpu = all.whole("ntasks-per-gpu");
+        this.gpus = gpus("gpus");
+        this.gpusPerTask = gpus("gpus-per-task");
+        this.gpusPerNode = gpus("gpus-per-node").or(this::generic);
+    }
+
+    static void put(Translation all) {
+        new GangSize(all).put();
+    }
+
+    private void put() {
+        long nodes = nodes();
+        Optional<AskedGpus> each = gpusOfNode(nodes);
+        long ranks = ranks(nodes, each.map(AskedGpus::count).orElse(0L));
+        if (each.isEmpty() && gpusPerTask.isPresent()) {
+            each = gpusPerTask.map(one -> one.times(ranks));
+        }
+        JobTree job = all.job();
+        job.put(origin("nodes", "ntasks", "gpus"), JobTree.number(nodes), "workers");
+        if (ranks > 1) {
+            String by = origin("ntasks-per-node", "ntasks", "ntasks-per-gpu", "gpus-per-task");
+            job.put(by, JobTree.number(ranks), "ranksPerWorker");
+        }
+        long count = each.map(AskedGpus::count).orElse(0L);
+        if (count > 0) {
+            String by = origin("gpus-per-node", "gres", "gpus", "gpus-per-task", "ntasks-per-gpu");
+            job.put(by, each.orElseThrow().tree(), "gpus");
+        }
+        long cores = cores(ranks, count);
+        if (cores > 0) {
+            String by = origin("cpus-per-task", "cpus-per-gpu", "mincpus", "ntasks");
+            job.put(by, JobTree.number(cores), "cpus");
+        }
+        memory(Math.max(1, cores), count);
+    }
+
+    /// {@return where the first of these options that was given stands}
+    private String origin(String... names) {
+        for (String name : names) {
+            if (all.has(name)) {
+                return all.option(name).map(GivenOption::origin).orElse("");
+            }
+        }
+        return "";
+    }
+
+    private long nodes() {
+        Optional<GivenOption> option = all.option("nodes");
+        if (option.isPresent()) {
+            String value = option.get().value();
+            if (!value.matches("[1-9]\\d{0,5}(-[1-9]\\d{0,5})?")) {
+                all.wrong(option.get(), "a number such as 4, or a range such as 2-4");
+                return 1;
+            }
+            if (value.contains("-")) {
+                all.approximated("nodes", "`workers`: the least of the range");
+            }
+            return Long.parseLong(value.split("-")[0]);
+        }
+        if (tasks > 0 && tasksPerNode > 0) {
+            return upTo(tasks, tasksPerNode);
+        }
+        long total = totalGpus();
+        long usual =
+                gpusPerNode.map(AskedGpus::count).filter(count -> count > 0).orElse(USUAL_GPUS);
+        long nodes = Math.max(1, upTo(total, usual));
+        if (tasks > 1) {
+            String where = nodes == 1 ? "one node" : nodes + " nodes";
+            all.approximated(
+                    "ntasks", "`ranksPerWorker`: all on %s; say --nodes for more".formatted(where));
+        } else if (nodes > 1) {
+            all.approximated(
+                    "gpus",
+                    "`gpus`: %d nodes of %d; say --nodes for others".formatted(nodes, usual));
+        }
+        return nodes;
+    }
+
+    private static long upTo(long all, long each) {
+        return (all + each - 1) / each;
+    }
+
+    private long totalGpus() {
+        long ofTasks = gpusPerTask.map(one -> one.count() * Math.max(1, tasks)).orElse(0L);
+        long ofCounts = tasksPerGpu > 0 ? upTo(tasks, tasksPerGpu) : 0;
+        return gpus.map(AskedGpus::count).orElse(Math.max(ofTasks, ofCounts));
+    }
+
+    private Optional<AskedGpus> gpusOfNode(long nodes) {
+        if (gpusPerNode.isPresent()) {
+            return gpusPerNode;
+        }
+        if (gpus.isPresent()) {
+            if (gpus.get().count() % nodes != 0) {
+                all.approximated("gpus", "`gpus`: as many on each node, rounded up");
+            }
+            return gpus.map(some -> some.among(nodes));
+        }
+        boolean counted = tasksPerGpu > 0 && tasks > 0;
+        return counted
+                ? Optional.of(new AskedGpus("", "", upTo(upTo(tasks, tasksPerGpu), nodes)))
+                : Optional.empty();
+    }
+
+    /// {@return tasks of each node}
+    private long ranks(long nodes, long gpusOfNode) {
+        if (tasks > 0) {
+            if (tasks % nodes != 0) {
+                all.approximated("ntasks", "`ranksPerWorker`: as many on each node, rounded up");
+            }
+            return upTo(tasks, nodes);
+        }
+        if (tasksPerNode > 0) {
+            return tasksPerNode;
+        }
+        long perTask = gpusPerTask.map(AskedGpus::count).orElse(0L);
+        return perTask > 0
+                ? Math.max(1, gpusOfNode / perTask)
+                : Math.max(1, gpusOfNode * tasksPerGpu);
+    }
+
+    /// {@return cores of each node; 0 for a job with GPUs that names none, which may use what is
+    /// there}
+    private long cores(long ranks, long gpusOfNode) {
+        long perTask = all.whole("cpus-per-task");
+        long perGpu = all.whole("cpus-per-gpu");
+        long together = all.has("overcommit") ? 1 : ranks;
+        long least = gpusOfNode == 0 ? together : 0;
+        long asked = perTask > 0 ? perTask * together : perGpu * gpusOfNode;
+        return Math.max(all.whole("mincpus"), asked > 0 ? asked : least);
+    }
+
+    private void memory(long cores, long gpusOfNode) {
+        OptionalLong ofNode = all.mebibytes("mem");
+        OptionalLong perCore = all.mebibytes("mem-per-cpu");
+        OptionalLong perGpu = all.mebibytes("mem-per-gpu");
+        long size = ofNode.orElse(perCore.orElse(0) * cores + perGpu.orElse(0) * gpusOfNode);
+        if (size > 0) {
+            String by = origin("mem", "mem-per-cpu", "mem-per-gpu");
+            all.job().put(by, JobTree.text(size(size)), "memory");
+        } else if (ofNode.isPresent()) {
+            all.approximated("mem", "no `memory` is asked for, and none is kept for the job");
+        }
+        all.mebibytes("tmp")
+                .ifPresent(scratch ->
+                        all.job().put(origin("tmp"), JobTree.text(size(scratch)), "scratch"));
+    }
+
+    private static String size(long mebibytes) {
+        return mebibytes % 1_024 == 0 ? mebibytes / 1_024 + "GiB" : mebibytes + "MiB";
+    }
+
+    private Optional<AskedGpus> gpus(String name) {
+        Optional<GivenOption> option = all.option(name);
+        Optional<AskedGpus> asked = option.flatMap(one -> AskedGpus.of(one.value()));
+        if (option.isPresent() && asked.isEmpty()) {
+            all.wrong(option.get(), AskedGpus.EXPECTED);
+        }
+        return asked;
+    }
+
+    /// {@return the GPUs in `--gres=gpu:h100:8`}
+    private Optional<AskedGpus> generic() {
+        Optional<GivenOption> option = all.option("gres");
+        if (option.isEmpty() || option.get().value().equals("none")) {
+            return Optional.empty();
+        }
+        Optional<AskedGpus> found = Optional.empty();
+        for (String one : option.get().value().split(",")) {
+            String[] words = one.split(":", 2);
+            String rest = words.length > 1 ? words[1] : "1";
+            if (words[0].equals("mps") && rest.matches("[1-9]\\d?")) {
+                share(option.get(), Integer.parseInt(rest));
+                continue;
+            }
+            if (!words[0].equals("gpu")) {
+                all.problem(
+                        option.get(),
+                        "expected gpu:N, or mps:N for a part of one, found %s; no other resources are counted"
+                                .formatted(one));
+                continue;
+            }
+            found = AskedGpus.of(rest);
+            if (found.isEmpty()) {
+                all.wrong(option.get(), AskedGpus.EXPECTED);
+            }
+        }
+        return found;
+    }
+
+    /// A part of one GPU, in percent.
+    private void share(GivenOption option, int percent) {
+        Mark nowhere = new Mark(1, 1);
+        Tree part = new Tree.Scalar(Tree.Kind.NUMBER, "0.%02d".formatted(percent), nowhere);
+        List<Tree.Entry> entries =
+                List.of(
+                        new Tree.Entry("count", nowhere, part),
+                        new Tree.Entry("isolation", nowhere, JobTree.text("memory")));
+        all.put(option, new Tree.Entries(entries, nowhere), "gpus");
+    }
+}

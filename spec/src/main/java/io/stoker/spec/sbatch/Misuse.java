@@ -1,0 +1,26 @@
+package io.stoker.spec.sbatch;
+
+/// Something a script asks for that is wrong, in words for its author: where, what was expected,
+/// what was found.
+public final class Misuse extends Exception {
+    private static final long serialVersionUID = 1;
+
+    Misuse(String message) {
+        super(message);
+    }
+
+    static Misuse of(GivenOption given, String expected) {
+        return new Misuse(
+                "%s: --%s: expected %s, found %s"
+                        .formatted(
+                                given.origin(),
+                                given.option().name(),
+                                expected,
+                                given.value().isEmpty() ? "nothing" : given.value()));
+    }
+
+    /// {@return what is wrong}
+    public String words() {
+        return String.valueOf(getMessage());
+    }
+}

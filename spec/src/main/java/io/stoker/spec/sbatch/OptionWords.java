@@ -1,0 +1,141 @@
+package io.stoker.spec.sbatch;
+
+import io.stoker.spec.document.Suggestions;
+import io.stoker.spec.sbatch.SbatchOption.Value;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/// Reads words as `sbatch` does: `-n4`, `-n 4`, `--ntasks=4`, `--ntasks 4`, letters together
+/// (`-HW`), and long names cut short where they stay clear.
+final class OptionWords {
+    private final List<Word> words;
+    private final boolean directive;
+    private final List<GivenOption> given = new ArrayList<>();
+    private final List<Unknown> unknown = new ArrayList<>();
+    private int next;
+
+    private OptionWords(List<Word> words, boolean directive) {
+        this.words = words;
+        this.directive = directive;
+    }
+
+    /// An option that `sbatch` does not have either.
+    ///
+    /// @param hint the option that was probably meant, with a question mark, or nothing
+    record Unknown(Word word, String hint) {
+        String message() {
+            return "%s: unknown option %s%s".formatted(word.origin(), word.text(), hint);
+        }
+    }
+
+    /// What stood there.
+    ///
+    /// @param rest the first word that is no option, and all behind it
+    record Read(List<GivenOption> given, List<Unknown> unknown, List<Word> rest) {}
+
+    /// {@return the options at the beginning of the words, and the rest}
+    ///
+    /// @param directive whether they are all options: then what follows an unknown one is its value
+    /// @throws Misuse when a value is missing, or there where none may be
+    static Read read(List<Word> words, boolean directive) throws Misuse {
+        OptionWords reader = new OptionWords(words, directive);
+        while (reader.next < words.size()) {
+            Word word = words.get(reader.next);
+            if (word.text().equals("--")) {
+                reader.next++;
+                break;
+            }
+            if (word.text().length() < 2 || !word.text().startsWith("-")) {
+                break;
+            }
+            reader.next++;
+            if (word.text().startsWith("--")) {
+                reader.longName(word);
+            } else {
+                reader.letters(word);
+            }
+        }
+        return new Read(reader.given, reader.unknown, words.subList(reader.next, words.size()));
+    }
+
+    private void longName(Word word) throws Misuse {
+        int equals = word.text().indexOf('=');
+        String name = word.text().substring(2, equals < 0 ? word.text().length() : equals);
+        Optional<SbatchOption> option = named(name);
+        if (option.isEmpty()) {
+            List<String> names = SbatchOptions.all().stream().map(SbatchOption::name).toList();
+            String hint =
+                    Suggestions.nearest(name, names)
+                            .map(near -> "; did you mean --" + near + "?")
+                            .orElse("");
+            unknown.add(new Unknown(word, hint));
+            boolean value = next < words.size() && !words.get(next).text().startsWith("-");
+            next += directive && equals < 0 && value ? 1 : 0;
+        } else if (equals < 0) {
+            add(option.get(), word);
+        } else if (option.get().value() == Value.NONE) {
+            throw new Misuse(
+                    "%s: --%s: expected no value, found %s"
+                            .formatted(word.origin(), name, word.text().substring(equals + 1)));
+        } else {
+            String value = word.text().substring(equals + 1);
+            given.add(new GivenOption(option.get(), value, word.origin()));
+        }
+    }
+
+    private static Optional<SbatchOption> named(String name) {
+        List<SbatchOption> begin =
+                SbatchOptions.all().stream()
+                        .filter(option -> option.name().startsWith(name))
+                        .toList();
+        return begin.stream()
+                .filter(option -> option.name().equals(name) || begin.size() == 1)
+                .findFirst();
+    }
+
+    private void letters(Word word) throws Misuse {
+        String text = word.text();
+        for (int i = 1; i < text.length(); i++) {
+            char letter = text.charAt(i);
+            Optional<SbatchOption> option =
+                    SbatchOptions.all().stream().filter(one -> one.letter() == letter).findFirst();
+            if (option.isEmpty()) {
+                unknown.add(new Unknown(new Word("-" + letter, word.origin()), ""));
+                return;
+            }
+            if (option.get().value() != Value.NONE && i + 1 < text.length()) {
+                given.add(new GivenOption(option.get(), text.substring(i + 1), word.origin()));
+                return;
+            }
+            add(option.get(), word);
+        }
+    }
+
+    /// Adds an option whose value, if it needs one, is the next word.
+    private void add(SbatchOption option, Word word) throws Misuse {
+        if (option.value() != Value.NEEDED) {
+            given.add(new GivenOption(option, "", word.origin()));
+        } else if (next == words.size()) {
+            throw new Misuse(
+                    "%s: --%s: expected a value, found none"
+                            .formatted(word.origin(), option.name()));
+        } else {
+            given.add(new GivenOption(option, words.get(next++).text(), word.origin()));
+        }
+    }
+
+    /// {@return the options that environment variables such as `SBATCH_PARTITION` give}
+    static List<GivenOption> ofEnvironment(Map<String, String> environment) {
+        List<GivenOption> given = new ArrayList<>();
+        for (SbatchOption option : SbatchOptions.all()) {
+            String value = environment.get(option.variable());
+            boolean flag = option.value() == Value.NONE;
+            if (value != null && (!flag || value.matches("|yes|[1-9]\\d*"))) {
+                given.add(new GivenOption(option, flag ? "" : value, option.variable()));
+            }
+        }
+        return given;
+    }
+}

@@ -1,0 +1,156 @@
+package io.stoker.spec.sbatch;
+
+import io.stoker.spec.sbatch.SbatchOption.Value;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+
+/// All options of `sbatch`, and what becomes of each. The manual's table is made from this one.
+public final class SbatchOptions {
+
+    /// Columns: short letter, long name (`=` needs a value, `?` may have one), `SBATCH_` variable,
+    /// fate, what it becomes or why it does not. A dash stands for nothing.
+    private static final String TABLE =
+            """
+            J job-name=            JOB_NAME         mapped       `name`; without it the script's file name
+            p partition=           PARTITION        mapped       `queue`
+            N nodes=               -                mapped       `workers`; the least of a range
+            n ntasks=              -                mapped       `ranksPerWorker`, and `workers` where nodes are not given
+            - ntasks-per-node=     -                mapped       `ranksPerWorker`
+            - ntasks-per-gpu=      -                mapped       `ranksPerWorker`
+            c cpus-per-task=       -                mapped       `cpus`, times the tasks of a node
+            - cpus-per-gpu=        CPUS_PER_GPU     mapped       `cpus`, times the GPUs of a node
+            - mincpus=             -                mapped       `cpus`, at least so many
+            G gpus=                GPUS             mapped       `gpus`, divided by the nodes
+            - gpus-per-node=       GPUS_PER_NODE    mapped       `gpus`
+            - gpus-per-task=       GPUS_PER_TASK    mapped       `gpus`, times the tasks of a node
+            - gres=                GRES             mapped       `gpus`, for `gpu` and `mps`; other resources are refused
+            - mem=                 MEM_PER_NODE     mapped       `memory`
+            - mem-per-cpu=         MEM_PER_CPU      mapped       `memory`, times the cores of a node
+            - mem-per-gpu=         MEM_PER_GPU      mapped       `memory`, times the GPUs of a node
+            - tmp=                 -                mapped       `scratch`
+            t time=                TIMELIMIT        mapped       `time.limit`
+            b begin=               -                mapped       `time.begin`
+            - deadline=            -                mapped       `time.deadline`
+            a array=               ARRAY_INX        mapped       `array`
+            d dependency=          -                mapped       `dependencies`
+            H hold                 -                mapped       `held`
+            - reservation=         RESERVATION      mapped       `reservation`
+            - segment=             -                mapped       `topology.segment`
+            - requeue              REQUEUE          mapped       what happens anyway: a lost node or a preemption starts the job again
+            - signal=              SIGNAL           mapped       `checkpoint.signal` and `checkpoint.lead`
+            - no-requeue           NO_REQUEUE       mapped       `retries.rules` and `preemption.preemptible`: neither a lost node nor another job starts it again
+            D chdir=               -                mapped       `workdir`; without it the directory of the submission
+            - wrap=                -                mapped       `run`
+            - export=              EXPORT           mapped       `env`
+            A account=             ACCOUNT          mapped       the label `account`
+            q qos=                 QOS              mapped       the label `qos`
+            - comment=             -                mapped       the label `comment`
+            - wckey=               WCKEY            mapped       the label `wckey`
+            W wait                 WAIT             mapped       waits for the job's end and ends with its code
+            - parsable             -                mapped       prints the id alone
+            - test-only            -                mapped       says when the job would start, and submits nothing
+            Q quiet                -                mapped       prints nothing but errors
+            - exclusive?           EXCLUSIVE        approximated `topology.exclusive: node`; the job gets what it asks for, not all of the node
+            - switches=            REQ_SWITCH       approximated `topology.preferred: rack`
+            - contiguous           -                approximated `topology.preferred: rack`
+            - nice?                -                approximated `priority`: 500 less the adjustment
+            - priority=            -                approximated `priority`, on Stoker's scale: 500 is usual
+            o output=              OUTPUT           mapped       `output`, beside the log that Stoker keeps; `sbatch` says `slurm-%j.out` itself
+            e error=               ERROR            approximated it goes where `--output` goes
+            - open-mode=           OPEN_MODE        mapped       `output.append`
+            - acctg-freq=          ACCTG_FREQ       ignored      everything is measured at one rate
+            - batch=               BATCH            ignored      the script runs on the first node
+            S core-spec=           CORE_SPEC        ignored      no cores are set apart
+            - thread-spec=         THREAD_SPEC      ignored      no cores are set apart
+            - cores-per-socket=    -                ignored      cores are counted, not where they sit
+            - sockets-per-node=    -                ignored      cores are counted, not where they sit
+            - threads-per-core=    THREADS_PER_CORE ignored      cores are counted, not where they sit
+            - ntasks-per-core=     -                ignored      cores are counted, not where they sit
+            - ntasks-per-socket=   -                ignored      cores are counted, not where they sit
+            B extra-node-info=     -                ignored      cores are counted, not where they sit
+            - hint=                HINT             ignored      tasks are not bound to cores
+            - mem-bind=            MEM_BIND         ignored      tasks are not bound to memory
+            - gpu-bind=            GPU_BIND         ignored      `srun` takes it
+            - tres-bind=           TRES_BIND        ignored      tasks are not bound to devices
+            - gres-flags=          GRES_FLAGS       ignored      tasks are not bound to devices
+            m distribution=        DISTRIBUTION     ignored      `srun` takes it
+            - cpu-freq=            CPU_FREQ_REQ     ignored      the node's own setting stays
+            - gpu-freq=            GPU_FREQ         ignored      the node's own setting stays
+            - power=               POWER            ignored      power budgets are the cluster's
+            - delay-boot=          DELAY_BOOT       ignored      nodes are not booted for jobs
+            - wait-all-nodes=      WAIT_ALL_NODES   ignored      a job starts when all its nodes are ready
+            - get-user-env?        GET_USER_ENV     ignored      the submitter's variables are passed on
+            - ignore-pbs           IGNORE_PBS       ignored      only #SBATCH and #STOKER lines are read
+            - kill-on-invalid-dep= -                ignored      a job that can never start stays in the list: `stoker cancel`
+            - mail-type=           -                ignored      nobody sends mail: `stoker events -f` follows the job
+            - mail-user=           -                ignored      nobody sends mail: `stoker events -f` follows the job
+            - mcs-label=           -                ignored      there are no such labels
+            - network=             NETWORK          ignored      the network is as it is
+            k no-kill?             NO_KILL          ignored      a lost node starts the job again
+            O overcommit           OVERCOMMIT       ignored      `srun` may start more tasks than there are cores
+            s oversubscribe        -                ignored      nodes are shared anyway
+            - prefer=              -                ignored      a wish; nodes have no features here
+            - profile=             PROFILE          ignored      usage is measured for every job
+            - propagate?           -                ignored      limits are the node's
+            - reboot               -                ignored      nodes are not booted for jobs
+            - spread-job           SPREAD_JOB       ignored      the cluster's policy places workers
+            - spread-segments      -                ignored      the cluster's policy places workers
+            - consolidate-segments -                ignored      the cluster's policy places workers
+            - time-min=            -                ignored      a limit is never shortened
+            - use-min-nodes        USE_MIN_NODES    ignored      the least number of nodes is taken anyway
+            - extra=               -                ignored      only people read it
+            v verbose              DEBUG            ignored      `stoker submit --explain` tells more
+            C constraint=          CONSTRAINT       refused      nodes have no features; name a GPU type (`--gpus-per-node=h100:8`) or a `--reservation`
+            w nodelist=            -                refused      nodes are not chosen by name; reserve them and name the `--reservation`
+            F nodefile=            -                refused      nodes are not chosen by name; reserve them and name the `--reservation`
+            x exclude=             -                refused      nodes are not excluded by job; `stoker drain NODE` keeps all jobs off a bad one
+            i input=               INPUT            refused      let the script read it: `program < FILE`
+            L licenses=            -                refused      licences are not counted; a queue with a limit of running jobs can stand for one
+            - gpus-per-socket=     -                refused      say `--gpus-per-node`
+            - tres-per-task=       -                refused      say `--cpus-per-task` and `--gpus-per-task`
+            - container=           CONTAINER        refused      start the container in the script
+            - container-image=     -                refused      start the container in the script
+            - container-mounts=    -                refused      start the container in the script
+            - container-name=      -                refused      start the container in the script
+            - container-workdir=   -                refused      start the container in the script
+            - bb=                  -                refused      there are no burst buffers; copy files in the script
+            - bbf=                 -                refused      there are no burst buffers; copy files in the script
+            M clusters=            CLUSTERS         refused      `stoker submit --server URL` names another cluster
+            - cluster-constraint=  -                refused      `stoker submit --server URL` names another cluster
+            - export-file=         -                refused      read it in the script: `source FILE`
+            - uid=                 -                refused      a job runs for who submits it
+            - gid=                 -                refused      a job runs for who submits it
+            """;
+
+    private static final Map<String, SbatchOption> ALL = read();
+
+    private SbatchOptions() {}
+
+    private static Map<String, SbatchOption> read() {
+        Map<String, SbatchOption> all = new LinkedHashMap<>();
+        TABLE.lines()
+                .forEach(line -> {
+                    String[] columns = line.split(" +", 5);
+                    String word = columns[1];
+                    Value value =
+                            word.endsWith("=")
+                                    ? Value.NEEDED
+                                    : word.endsWith("?") ? Value.POSSIBLE : Value.NONE;
+                    String name = value == Value.NONE ? word : word.substring(0, word.length() - 1);
+                    char letter = columns[0].equals("-") ? ' ' : columns[0].charAt(0);
+                    String variable = columns[2].equals("-") ? "" : "SBATCH_" + columns[2];
+                    Fate fate = Fate.valueOf(columns[3].toUpperCase(Locale.ROOT));
+                    all.put(
+                            name,
+                            new SbatchOption(name, letter, value, variable, fate, columns[4]));
+                });
+        return all;
+    }
+
+    /// {@return all options, those that mean something first}
+    public static List<SbatchOption> all() {
+        return List.copyOf(ALL.values());
+    }
+}

@@ -1,0 +1,188 @@
+package io.stoker.spec.sbatch;
+
+import io.stoker.model.JobSpec;
+import io.stoker.spec.document.Tree;
+import java.time.Instant;
+import java.time.ZoneId;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/// What a script asks for beside its size: names, times, places, signals.
+///
+/// @param now epoch milliseconds that times count from
+/// @param zone whose clocks are meant
+record ScriptRules(Translation all, long now, ZoneId zone) {
+
+    /// What Slurm's documentation gives as the wait for the switches one wants.
+    private static final long SWITCH_WAIT_SECONDS = 300;
+
+    /// What Slurm's documentation gives for a signal without a time.
+    private static final long SIGNAL_LEAD_SECONDS = 60;
+
+    private static final int USUAL_NICE = 100;
+    private static final Pattern SIGNAL =
+            Pattern.compile("(?:[RB]+:)?([A-Za-z0-9]+)(?:@(\\d{1,5}))?");
+    private static final Pattern SWITCHES = Pattern.compile("(\\d{1,4})(?:@(.+))?");
+
+    /// Signals by their number on Linux, as scripts give them.
+    private static final Map<String, String> SIGNALS =
+            Map.of("1", "HUP", "2", "INT", "3", "QUIT", "10", "USR1", "12", "USR2", "15", "TERM");
+
+    void put() {
+        all.same("partition", "queue");
+        all.option("hold").ifPresent(hold -> all.put(hold, JobTree.truth(true), "held"));
+        priority();
+        all.same("array", "array");
+        dependencies();
+        times();
+        all.same("reservation", "reservation");
+    }
+
+    private void priority() {
+        Optional<GivenOption> nice = all.option("nice");
+        if (nice.isPresent()) {
+            String value = nice.get().value();
+            if (value.matches("-?\\d{1,9}")) {
+                long changed = JobSpec.NORMAL_PRIORITY - Long.parseLong(value);
+                long allowed = Math.clamp(changed, -1_000_000L, 1_000_000L);
+                all.put(nice.get(), JobTree.number(allowed), "priority");
+            } else if (value.isEmpty()) {
+                int changed = JobSpec.NORMAL_PRIORITY - USUAL_NICE;
+                all.put(nice.get(), JobTree.number(changed), "priority");
+            } else {
+                all.wrong(nice.get(), "a whole number such as 100");
+            }
+        }
+        Optional<GivenOption> priority = all.option("priority");
+        if (priority.isPresent()) {
+            String value = priority.get().value();
+            if (value.matches("\\d{1,7}")) {
+                all.put(priority.get(), JobTree.number(Long.parseLong(value)), "priority");
+            } else {
+                all.wrong(priority.get(), "a number from 0 to 1000000; 500 is usual");
+            }
+        }
+    }
+
+    private void dependencies() {
+        Optional<GivenOption> option = all.option("dependency");
+        if (option.isPresent()) {
+            String value = option.get().value().replace("afterburstbuffer", "afterany");
+            String named = value.matches("\\d.*") ? "afterany:" + value : value;
+            all.put(option.get(), JobTree.text(named), "dependencies");
+        }
+    }
+
+    private void times() {
+        Optional<GivenOption> limit = all.option("time");
+        if (limit.isPresent()) {
+            OptionalLong seconds = SlurmTimes.seconds(limit.get().value());
+            if (seconds.isEmpty()) {
+                all.wrong(limit.get(), SlurmTimes.SPAN);
+            } else if (seconds.getAsLong() > 0) {
+                String span = SlurmTimes.span(seconds.getAsLong());
+                all.put(limit.get(), JobTree.text(span), "time", "limit");
+            }
+        }
+        point("begin");
+        point("deadline");
+    }
+
+    private void point(String name) {
+        Optional<GivenOption> option = all.option(name);
+        if (option.isPresent()) {
+            OptionalLong at = SlurmTimes.at(option.get().value(), now, zone);
+            if (at.isEmpty()) {
+                all.wrong(option.get(), SlurmTimes.POINT);
+            } else {
+                String instant = Instant.ofEpochMilli(at.getAsLong()).toString();
+                all.put(option.get(), JobTree.text(instant), "time", name);
+            }
+        }
+    }
+
+    void putPlaces() {
+        Optional<GivenOption> exclusive = all.option("exclusive");
+        if (exclusive.isPresent()) {
+            String level = exclusive.get().value().equals("topo") ? "rack" : "node";
+            all.put(exclusive.get(), JobTree.text(level), "topology", "exclusive");
+        }
+        long segment = all.whole("segment");
+        if (segment > 0) {
+            GivenOption option = all.option("segment").orElseThrow();
+            all.put(option, JobTree.number(segment), "topology", "segment");
+        }
+        all.option("contiguous")
+                .ifPresent(near -> all.put(near, JobTree.text("rack"), "topology", "preferred"));
+        all.option("switches").ifPresent(this::switches);
+    }
+
+    private void switches(GivenOption option) {
+        Matcher matcher = SWITCHES.matcher(option.value());
+        OptionalLong wait = OptionalLong.of(SWITCH_WAIT_SECONDS);
+        if (matcher.matches() && matcher.group(2) != null) {
+            wait = SlurmTimes.seconds(matcher.group(2));
+        }
+        if (!matcher.matches() || wait.isEmpty()) {
+            all.wrong(option, "a number and perhaps a time to wait for it, such as 1@30:00");
+            return;
+        }
+        all.put(option, JobTree.text("rack"), "topology", "preferred");
+        boolean one = matcher.group(1).equals("1");
+        if (one && wait.getAsLong() > 0 && !all.has("segment")) {
+            String span = SlurmTimes.span(wait.getAsLong());
+            all.put(option, JobTree.text(span), "topology", "preferredFor");
+        } else {
+            all.approximated("switches", "`topology.preferred: rack`: in as few racks as it takes");
+        }
+    }
+
+    void putStops() {
+        all.option("signal").ifPresent(this::signal);
+        // As under Slurm, a script that fails has failed.
+        all.job().put("", JobTree.number(0), "retries");
+        all.option("no-requeue").ifPresent(this::never);
+    }
+
+    /// Neither a lost node nor a preemption starts it again.
+    private void never(GivenOption option) {
+        Tree places = JobTree.texts(List.of("node", "gpu", "network"));
+        Tree rule = JobTree.map(Map.of("cause", places, "action", JobTree.text("fail")));
+        all.put(option, JobTree.number(0), "retries", "max");
+        all.put(option, JobTree.items(List.of(rule)), "retries", "rules");
+        all.put(option, JobTree.truth(false), "preemption", "preemptible");
+    }
+
+    private void signal(GivenOption option) {
+        Matcher matcher = SIGNAL.matcher(option.value());
+        String name = matcher.matches() ? matcher.group(1).toUpperCase(Locale.ROOT) : "";
+        String known =
+                SIGNALS.getOrDefault(name, name.startsWith("SIG") ? name.substring(3) : name);
+        if (known.isEmpty() || known.matches("\\d.*")) {
+            all.wrong(option, "a signal and perhaps seconds before the end, such as USR1@120");
+            return;
+        }
+        long lead = SIGNAL_LEAD_SECONDS;
+        if (matcher.group(2) != null) {
+            lead = Long.parseLong(matcher.group(2));
+        }
+        all.put(option, JobTree.text(known), "checkpoint", "signal");
+        all.put(option, JobTree.text(SlurmTimes.span(lead)), "checkpoint", "lead");
+        if (option.value().startsWith("B:")) {
+            all.approximated(
+                    "signal",
+                    "`checkpoint.signal`: programs of steps that handle it get it as well");
+        }
+    }
+
+    void putLabels() {
+        for (String name : new String[] {"account", "qos", "comment", "wckey"}) {
+            all.same(name, "labels", name);
+        }
+    }
+}

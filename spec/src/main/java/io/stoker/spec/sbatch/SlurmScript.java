@@ -1,0 +1,346 @@
+package io.stoker.spec.sbatch;
+
+import io.stoker.spec.document.FileProblem;
+import io.stoker.spec.document.Format;
+import io.stoker.spec.document.MalformedException;
+import io.stoker.spec.document.Tree;
+import io.stoker.spec.document.Trees;
+import io.stoker.spec.jobfile.JobFile;
+import java.nio.charset.StandardCharsets;
+import java.time.ZoneId;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.atomic.AtomicLong;
+
+/// Reads a script that was written for `sbatch`, with its options, as a job file.
+///
+/// Options in the environment (`SBATCH_PARTITION`) win over those in the script, the command line
+/// wins over both, and `#STOKER key=value` lines set keys of the job file after all of them.
+public final class SlurmScript {
+
+    /// Longest script: its text travels in the job.
+    public static final int MAX_BYTES = 256 << 10;
+
+    /// Where `sbatch` puts the output of a script that does not say.
+    public static final String USUAL_OUTPUT = "slurm-%j.out";
+
+    private static final Map<String, String> SAME_KEY =
+            Map.of(
+                    "nodes",
+                    "workers",
+                    "ranksPerNode",
+                    "ranksPerWorker",
+                    "faultTolerance",
+                    "retries");
+
+    private final Submission submission;
+    private String text;
+    private final Translation all = new Translation();
+    private final List<String> problems = all.problems();
+    private final List<Note> more = new ArrayList<>();
+
+    private SlurmScript(Submission submission) {
+        this.submission = submission;
+        this.text = submission.text();
+    }
+
+    /// What is submitted, and where.
+    ///
+    /// @param text of the script; empty beside `--wrap`, which gives a command in its place
+    /// @param name of its file, which names the job when nothing else does
+    /// @param arguments of the script
+    /// @param options of `sbatch`, as words
+    /// @param output the file for its output when it names none, such as `slurm-%j.out`; empty for
+    ///   none
+    /// @param environment of whoever submits
+    /// @param directory where it is submitted
+    /// @param now epoch milliseconds that times count from
+    /// @param zone whose clocks are meant
+    /// @param lenient whether what is not known or not supported is left out
+    public record Submission(
+            String text,
+            String name,
+            List<String> arguments,
+            List<String> options,
+            String output,
+            Map<String, String> environment,
+            String directory,
+            long now,
+            ZoneId zone,
+            boolean lenient) {}
+
+    /// What came of a script.
+    public sealed interface Result {}
+
+    /// A job file that is valid in itself.
+    ///
+    /// @param notes what became of each option
+    public record Job(Tree.Entries file, List<Note> notes, Manner manner) implements Result {
+
+        /// {@return how many options are not done as they were asked; empty when all are}
+        ///
+        /// @param name of the script's file
+        public Optional<String> differences(String name) {
+            long near = count(Fate.APPROXIMATED);
+            long ignored = count(Fate.IGNORED);
+            return near + ignored == 0
+                    ? Optional.empty()
+                    : Optional.of(
+                            "%d options approximated, %d ignored: `stoker submit --explain %s` lists them"
+                                    .formatted(near, ignored, name));
+        }
+
+        private long count(Fate fate) {
+            return notes.stream().filter(note -> note.fate() == fate).count();
+        }
+    }
+
+    /// Everything that is wrong; never empty.
+    public record Refused(List<String> problems) implements Result {}
+
+    /// {@return the words behind the options of an `sbatch`: a script's name and its arguments}
+    ///
+    /// @throws Misuse when an option lacks its value
+    public static List<String> behindOptions(List<String> words) throws Misuse {
+        List<Word> rest = OptionWords.read(Word.of(words, "command line"), false).rest();
+        return rest.stream().map(Word::text).toList();
+    }
+
+    /// {@return whether the words hold a command in place of a script}
+    ///
+    /// @throws Misuse when an option lacks its value
+    public static boolean wraps(List<String> words) throws Misuse {
+        return wrapped(OptionWords.read(Word.of(words, "command line"), false)).isPresent();
+    }
+
+    private static Optional<String> wrapped(OptionWords.Read read) {
+        return read.given().stream()
+                .filter(given -> given.option().name().equals("wrap"))
+                .map(GivenOption::value)
+                .reduce((_, last) -> last);
+    }
+
+    /// {@return the script as a job, or what is wrong with it}
+    public static Result read(Submission submission) {
+        return new SlurmScript(submission).read();
+    }
+
+    private Result read() {
+        try {
+            OptionWords.Read line =
+                    OptionWords.read(Word.of(submission.options(), "command line"), false);
+            if (text.isEmpty() && wrapped(line).isPresent()) {
+                text = "#!/bin/sh\n" + wrapped(line).get() + "\n";
+            }
+            requireScript();
+            ScriptHead head = ScriptHead.read(text);
+            options(head, line);
+            translate();
+            for (Word word : head.stoker()) {
+                stoker(word);
+            }
+        } catch (Misuse misuse) {
+            problems.add(misuse.words());
+        }
+        List<Note> notes = new ArrayList<>(all.notes(submission.lenient()));
+        notes.addAll(more);
+        Tree.Entries file = all.job().build();
+        if (problems.isEmpty()) {
+            check(file);
+        }
+        return problems.isEmpty() ? new Job(file, notes, manner()) : new Refused(problems);
+    }
+
+    private void requireScript() throws Misuse {
+        int bytes = text.getBytes(StandardCharsets.UTF_8).length;
+        if (bytes > MAX_BYTES) {
+            throw new Misuse(
+                    "expected a script of at most %d KiB, found %d KiB; keep data in a file of its own"
+                            .formatted(MAX_BYTES >> 10, bytes >> 10));
+        }
+        String first = text.lines().findFirst().orElse("");
+        if (!first.startsWith("#!")) {
+            String program = submission.name().endsWith(".py") ? "python3" : "bash";
+            throw new Misuse(
+                    "line 1: expected #! and the program that runs the script, such as #!/bin/bash, found %s; put it there, or `stoker submit -- %s %s`"
+                            .formatted(
+                                    first.isBlank() ? "nothing" : shortened(first),
+                                    program,
+                                    submission.name()));
+        }
+        if (text.indexOf('\0') >= 0) {
+            throw new Misuse("expected a script, found a file with NUL characters");
+        }
+        int end = text.indexOf('\n');
+        if (end > 0 && text.charAt(end - 1) == '\r') {
+            throw new Misuse(
+                    "line 1: expected lines that end as on Linux, found those of Windows (\\r\\n); `dos2unix` mends them");
+        }
+    }
+
+    private static String shortened(String line) {
+        return line.length() <= 40 ? line : line.substring(0, 37) + "...";
+    }
+
+    private void options(ScriptHead head, OptionWords.Read commandLine) throws Misuse {
+        for (List<Word> line : head.slurm()) {
+            OptionWords.Read read = OptionWords.read(line, true);
+            if (!read.rest().isEmpty()) {
+                Word word = read.rest().getFirst();
+                boolean parts = word.text().matches("hetjob|packjob");
+                problems.add(
+                        parts
+                                ? word.origin()
+                                        + ": jobs of unlike parts are `roles` in a job file, and no scripts"
+                                : "%s: expected an option such as --nodes=2, found %s"
+                                        .formatted(word.origin(), word.text()));
+            }
+            add(read);
+        }
+        all.add(OptionWords.ofEnvironment(submission.environment()));
+        add(commandLine);
+        Optional<GivenOption> wrap = all.option("wrap");
+        if (wrap.isPresent() && !submission.text().isEmpty()) {
+            all.problem(wrap.get(), "expected no script beside it, found one");
+        }
+        for (int line : head.late()) {
+            String why = "it stands behind the first command, where it is a comment";
+            more.add(new Note(Fate.IGNORED, "line " + line, "#SBATCH", why));
+        }
+    }
+
+    private void add(OptionWords.Read read) {
+        all.add(read.given());
+        for (OptionWords.Unknown unknown : read.unknown()) {
+            if (submission.lenient()) {
+                Word word = unknown.word();
+                String why = "unknown" + unknown.hint();
+                more.add(new Note(Fate.REFUSED, word.origin(), word.text(), why));
+            } else {
+                problems.add(unknown.message());
+            }
+        }
+    }
+
+    private void translate() {
+        JobTree job = all.job();
+        String name = submission.name();
+        job.put("", JobTree.text(name.length() > 100 ? name.substring(0, 100) : name), "name");
+        all.same("job-name", "name");
+        ScriptRules rules = new ScriptRules(all, submission.now(), submission.zone());
+        rules.put();
+        GangSize.put(all);
+        rules.putPlaces();
+        rules.putStops();
+        rules.putLabels();
+        output();
+        job.put("", JobTree.text(submission.directory()), "workdir");
+        all.option("chdir")
+                .ifPresent(option ->
+                        all.put(
+                                option,
+                                JobTree.text(below(submission.directory(), option.value())),
+                                "workdir"));
+        environment();
+        job.put("", JobTree.text("batch"), "launcher");
+        job.put("", JobTree.text(text), "run");
+        if (!submission.arguments().isEmpty()) {
+            job.put("", JobTree.texts(submission.arguments()), "args");
+        }
+    }
+
+    /// Errors go there as well: the log keeps one stream.
+    private void output() {
+        Optional<GivenOption> given = all.option("output");
+        String usual =
+                all.has("array") ? submission.output().replace("%j", "%A_%a") : submission.output();
+        String file = given.map(GivenOption::value).orElse(all.text("error").orElse(usual));
+        if (file.isEmpty() || file.equals("none") || file.equals("/dev/null")) {
+            return;
+        }
+        String origin = given.or(() -> all.option("error")).map(GivenOption::origin).orElse("");
+        if (all.text("open-mode").orElse("").startsWith("a")) {
+            all.job().put(origin, JobTree.text(file), "output", "file");
+            all.job().put(origin, JobTree.truth(true), "output", "append");
+        } else {
+            all.job().put(origin, JobTree.text(file), "output");
+        }
+    }
+
+    private static String below(String directory, String path) {
+        return path.startsWith("/") ? path : directory + "/" + path;
+    }
+
+    private void environment() {
+        PassedOn passed = PassedOn.of(all.text("export").orElse("ALL"), submission.environment());
+        passed.variables()
+                .forEach((name, value) -> all.job().put("", JobTree.text(value), "env", name));
+        if (!passed.secrets().isEmpty()) {
+            String names = String.join(",", passed.secrets());
+            stays(
+                    passed.secrets(),
+                    "others can read a job's variables; --export=ALL,%s".formatted(names));
+        }
+        if (!passed.functions().isEmpty()) {
+            stays(passed.functions(), "functions of your shell; define them in the script");
+        }
+    }
+
+    private void stays(List<String> names, String why) {
+        String all = String.join(", ", names);
+        more.add(new Note(Fate.APPROXIMATED, "environment", all, "not passed on: " + why));
+    }
+
+    /// Sets a key of the job file, as `time.limit=2h` or `topology={required: rack}` says.
+    private void stoker(Word word) throws Misuse {
+        int equals = word.text().indexOf('=');
+        String key = equals < 0 ? "" : word.text().substring(0, equals);
+        if (key.isEmpty() || key.startsWith(".") || key.endsWith(".") || key.contains("..")) {
+            throw new Misuse(
+                    "%s: #STOKER: expected key=value, such as time.limit=2h, found %s"
+                            .formatted(word.origin(), word.text()));
+        }
+        String[] path = key.split("\\.");
+        path[0] = SAME_KEY.getOrDefault(path[0], path[0]);
+        String value = word.text().substring(equals + 1);
+        try {
+            Tree tree = value.isEmpty() ? JobTree.text("") : Trees.read(value, Format.YAML);
+            all.job().put(word.origin(), tree, path);
+        } catch (MalformedException malformed) {
+            throw new Misuse(
+                    "%s: #STOKER: %s: %s"
+                            .formatted(word.origin(), key, malformed.problem().message()));
+        }
+        more.add(
+                new Note(
+                        Fate.MAPPED,
+                        word.origin(),
+                        word.text(),
+                        "`" + String.join(".", path) + "`"));
+    }
+
+    /// Jobs that are named by their task_id are known to the controller alone.
+    private void check(Tree.Entries file) {
+        AtomicLong someJob = new AtomicLong(Long.MAX_VALUE / 2);
+        JobFile.Defaults defaults =
+                new JobFile.Defaults(
+                        submission.now(),
+                        "unknown",
+                        _ -> OptionalLong.of(someJob.getAndIncrement()));
+        if (JobFile.parse(file, defaults) instanceof JobFile.Refused refused) {
+            for (FileProblem problem : refused.problems()) {
+                String origin = all.job().origin(problem.pointer());
+                String at = origin.isEmpty() ? "" : origin + ": ";
+                problems.add(at + problem.field() + ": " + problem.message());
+            }
+        }
+    }
+
+    private Manner manner() {
+        return new Manner(
+                all.has("wait"), all.has("parsable"), all.has("test-only"), all.has("quiet"));
+    }
+}

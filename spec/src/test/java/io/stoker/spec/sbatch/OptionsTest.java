@@ -1,0 +1,205 @@
+package io.stoker.spec.sbatch;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/// What single options become.
+class OptionsTest {
+    private static final Map<String, String> PLAIN = new Scripts().file(Scripts.with());
+
+    @ParameterizedTest(name = "{0}")
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                // options | workers | ranks | gpus | cpus
+                "-N 4 --gpus-per-node=8                     | 4 | 1 | 8        | -",
+                "-N 4 -n 32 -c 4 --gres=gpu:h100:8          | 4 | 8 | H100:8   | 32",
+                "-n 8                                       | 1 | 8 | -        | 8",
+                "-n 16 --ntasks-per-node=4                  | 4 | 4 | -        | 4",
+                "-n 16 --gpus-per-task=1                    | 2 | 8 | 8        | -",
+                "-N 2 --ntasks-per-node=4 --gpus-per-task=2 | 2 | 4 | 8        | -",
+                "-G 16                                      | 2 | 1 | 8        | -",
+                "-N 4 -G a100:16 --ntasks-per-gpu=1         | 4 | 4 | A100:4   | -",
+                "-n 16 --ntasks-per-gpu=2                   | 1 | 16 | 8       | -",
+                "-N 1 -G 4 --cpus-per-gpu=12                | 1 | 1 | 4        | 48",
+                "-N 2-4 --mincpus=6                         | 2 | 1 | -        | 6",
+                "-n 4 -c 2 -O                               | 1 | 4 | -        | 2",
+                "--gres=gpu                                 | 1 | 1 | 1        | -",
+                "--gpus=nvidia_h100_80gb_hbm3:2             | 1 | 1 | H100:2   | -",
+                "--gres=gpu:rtx_4090:1                      | 1 | 1 | RTX4090:1 | -",
+            })
+    void sizesOfGangs(String options, String workers, String ranks, String gpus, String cpus) {
+        Map<String, String> job = new Scripts().file(Scripts.with(options));
+
+        assertThat(job.get("workers")).isEqualTo(workers);
+        assertThat(job.getOrDefault("ranksPerWorker", "1")).isEqualTo(ranks);
+        assertThat(job.getOrDefault("gpus", "-")).isEqualTo(gpus);
+        assertThat(job.getOrDefault("cpus", "-"))
+                .isEqualTo(cpus.equals("-") && gpus.equals("-") ? "1" : cpus);
+    }
+
+    @Test
+    void partsOfGpus() {
+        assertThat(new Scripts().file(Scripts.with("--gres=gpu:a100_1g.5gb:1")))
+                .containsEntry("gpus.mig", "1g.5gb")
+                .containsEntry("gpus.type", "A100");
+        assertThat(new Scripts().file(Scripts.with("--gres=mps:25")))
+                .containsEntry("gpus.count", "0.25")
+                .containsEntry("gpus.isolation", "memory");
+        assertThat(new Scripts().problems(Scripts.with("--gres=nvme:1")))
+                .singleElement()
+                .asString()
+                .contains("line 2: --gres: expected gpu:N", "found nvme:1");
+    }
+
+    @ParameterizedTest(name = "{0} is {1}")
+    @CsvSource({
+        "90, 1h30m",
+        "1, 1m",
+        "30:00, 30m",
+        "0:45, 45s",
+        "2:00:00, 2h",
+        "1-0, 1d",
+        "1-12:30, 1d12h30m",
+        "3-00:00:00, 3d"
+    })
+    void limits(String limit, String span) {
+        assertThat(new Scripts().file(Scripts.with("--time=" + limit)))
+                .containsEntry("time.limit", span);
+        assertThat(new Scripts().file(Scripts.with("-t UNLIMITED")))
+                .doesNotContainKey("time.limit");
+    }
+
+    @ParameterizedTest(name = "{0} is {1}")
+    @CsvSource({
+        "16:00, 2026-03-02T16:00:00Z",
+        "09:00:00, 2026-03-03T09:00:00Z",
+        "noon, 2026-03-02T12:00:00Z",
+        "now+2hours, 2026-03-02T12:00:00Z",
+        "now+90, 2026-03-02T10:01:30Z",
+        "tomorrow, 2026-03-03T00:00:00Z",
+        "2026-12-24T08:00, 2026-12-24T08:00:00Z",
+        "12/24/26-08:00, 2026-12-24T08:00:00Z"
+    })
+    void beginTimes(String begin, String at) {
+        assertThat(new Scripts().file(Scripts.with("--begin=" + begin)))
+                .containsEntry("time.begin", at);
+    }
+
+    @Test
+    void signalsAndPlaces() {
+        assertThat(
+                        new Scripts()
+                                .file(
+                                        Scripts.with(
+                                                "--signal=B:USR1@120", "--switches=1@30", "-N2")))
+                .containsEntry("checkpoint.signal", "USR1")
+                .containsEntry("checkpoint.lead", "2m")
+                .containsEntry("topology.preferred", "rack")
+                .containsEntry("topology.preferredFor", "30m");
+        assertThat(new Scripts().file(Scripts.with("--signal=10")))
+                .containsEntry("checkpoint.signal", "USR1");
+    }
+
+    @Test
+    void aCommandStandsForAScript() throws Misuse {
+        Scripts wrap = new Scripts().options("-n2", "--wrap=srun hostname");
+
+        assertThat(wrap.file("")).containsEntry("run", "#!/bin/sh\nsrun hostname\n");
+        assertThat(SlurmScript.wraps(List.of("--wrap", "true"))).isTrue();
+        assertThat(wrap.problems(Scripts.with()))
+                .containsExactly("command line: --wrap: expected no script beside it, found one");
+    }
+
+    @Test
+    void filesForOutput() {
+        assertThat(new Scripts().file(Scripts.with("-o logs/%x.out -e logs/%x.err")))
+                .containsEntry("output", "logs/%x.out");
+        assertThat(new Scripts().file(Scripts.with("-o a.out --open-mode=append")))
+                .containsEntry("output.file", "a.out")
+                .containsEntry("output.append", "true");
+        assertThat(new Scripts().file(Scripts.with())).doesNotContainKey("output");
+        assertThat(new Scripts().sbatch().file(Scripts.with()))
+                .containsEntry("output", "slurm-%j.out");
+        assertThat(new Scripts().sbatch().file(Scripts.with("-a 0-3")))
+                .containsEntry("output", "slurm-%A_%a.out");
+        assertThat(new Scripts().sbatch().file(Scripts.with("-o /dev/null")))
+                .doesNotContainKey("output");
+    }
+
+    @Test
+    void jobsThatMustNotRunTwice() {
+        assertThat(new Scripts().file(Scripts.with("--no-requeue")))
+                .containsEntry("retries.max", "0")
+                .containsEntry("preemption.preemptible", "false");
+        assertThat(new Scripts().file(Scripts.with("--no-requeue --requeue")))
+                .containsEntry("retries", "0")
+                .doesNotContainKey("preemption.preemptible");
+    }
+
+    /// A value for each option that has a meaning here.
+    private static String sample(String name) {
+        return switch (name) {
+            case "job-name", "partition", "account", "qos", "comment", "wckey", "reservation" ->
+                    "x";
+            case "mem", "mem-per-cpu", "mem-per-gpu", "tmp" -> "2G";
+            case "gres" -> "gpu:2";
+            case "begin", "deadline" -> "now+1hour";
+            case "array" -> "0-9%2";
+            case "dependency" -> "afterok:3";
+            case "chdir" -> "sub";
+            case "export" -> "A=1";
+            case "signal" -> "USR1@60";
+            case "segment" -> "1";
+            case "priority" -> "700";
+            case "open-mode" -> "append";
+            default -> "2";
+        };
+    }
+
+    static Stream<SbatchOption> options() {
+        return SbatchOptions.all().stream().filter(option -> !option.name().equals("wrap"));
+    }
+
+    /// Nothing counts as mapped that leaves the job and the submission as they were.
+    @ParameterizedTest(name = "{0}")
+    @MethodSource("options")
+    void everyOptionDoesWhatItsRowSays(SbatchOption option) {
+        String word =
+                "--"
+                        + option.name()
+                        + (option.value() == SbatchOption.Value.NEEDED
+                                ? "=" + sample(option.name())
+                                : "");
+        String beside =
+                switch (option.name()) {
+                    case "mem-per-gpu", "cpus-per-gpu", "ntasks-per-gpu" -> "--gpus-per-node=2 ";
+                    case "open-mode" -> "--output=a ";
+                    default -> "";
+                };
+        String script = Scripts.with(beside + word);
+        if (option.fate() == Fate.REFUSED) {
+            assertThat(new Scripts().problems(script))
+                    .singleElement()
+                    .asString()
+                    .startsWith("line 2: --" + option.name() + ": not supported; ");
+            return;
+        }
+        SlurmScript.Job job = new Scripts().job(script);
+        Map<String, String> file = Scripts.flat(job.file());
+        file.remove("run");
+        Map<String, String> without = new Scripts().file(Scripts.with(beside.strip()));
+        without.remove("run");
+        boolean changes = !file.equals(without) || !job.manner().equals(Manner.USUAL);
+        assertThat(changes)
+                .isEqualTo(option.fate() != Fate.IGNORED && !option.name().equals("requeue"));
+        assertThat(PLAIN).containsEntry("launcher", "batch");
+    }
+}
