@@ -8,6 +8,7 @@ import io.stoker.agent.core.WorkerLimits;
 import io.stoker.model.Cause;
 import io.stoker.model.CheckpointReport;
 import io.stoker.model.WorkerExit;
+import io.stoker.model.edge.AtomicFile;
 import io.stoker.protocol.CheckpointCodec;
 import io.stoker.protocol.MalformedException;
 import java.io.IOException;
@@ -17,7 +18,6 @@ import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.Base64;
 import java.util.LinkedHashMap;
@@ -223,7 +223,6 @@ final class AgentJournal implements AutoCloseable {
     }
 
     private FileChannel rewrite() throws IOException {
-        Path fresh = file.resolveSibling(file.getFileName() + ".new");
         StringBuilder text = new StringBuilder();
         ends.oldestFirst().forEach((key, exit) -> text.append(exitLine(key, exit, 0)).append('\n'));
         started.forEach((key, process) -> text.append(startLine(key, process)).append('\n'));
@@ -234,17 +233,9 @@ final class AgentJournal implements AutoCloseable {
             text.append(termLine()).append('\n');
         }
         text.append("next ").append(nextReport).append('\n');
-        try (FileChannel out =
-                FileChannel.open(
-                        fresh,
-                        StandardOpenOption.CREATE,
-                        StandardOpenOption.WRITE,
-                        StandardOpenOption.TRUNCATE_EXISTING)) {
-            write(out, text.toString());
-            out.force(false);
-        }
-        Files.move(
-                fresh, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+        AtomicFile.of(file)
+                .writeDurably(next ->
+                        Files.write(next, text.toString().getBytes(StandardCharsets.UTF_8)));
         rewriteAtBytes = Math.max(REWRITE_BYTES, 2L * text.length());
         return FileChannel.open(file, StandardOpenOption.WRITE, StandardOpenOption.APPEND);
     }

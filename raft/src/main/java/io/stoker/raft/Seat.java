@@ -1,11 +1,9 @@
 package io.stoker.raft;
 
+import io.stoker.model.edge.AtomicFile;
 import java.io.IOException;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.regex.Matcher;
@@ -62,15 +60,8 @@ record Seat(UUID cluster, String id) {
 
     /// Writes the line in one step, before anything else of the journal.
     void write(Path directory) throws IOException {
-        Path temporary = directory.resolve(FILE + ".tmp");
-        Files.writeString(temporary, "cluster %s seat %s\n".formatted(cluster, id));
-        try (FileChannel channel = FileChannel.open(temporary, StandardOpenOption.WRITE)) {
-            channel.force(true);
-        }
-        Files.move(temporary, directory.resolve(FILE), StandardCopyOption.ATOMIC_MOVE);
-        try (FileChannel names = FileChannel.open(directory, StandardOpenOption.READ)) {
-            names.force(true);
-        }
+        AtomicFile.of(directory.resolve(FILE))
+                .writeDurably("cluster %s seat %s\n".formatted(cluster, id));
     }
 
     /// {@return the name of the member that sits there}

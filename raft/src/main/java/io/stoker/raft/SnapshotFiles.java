@@ -1,11 +1,11 @@
 package io.stoker.raft;
 
 import io.stoker.model.StateImage;
+import io.stoker.model.edge.AtomicFile;
 import io.stoker.protocol.MalformedException;
 import io.stoker.protocol.SnapshotCodec;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
-import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -13,7 +13,6 @@ import java.nio.channels.FileChannel;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.security.DigestOutputStream;
 import java.security.MessageDigest;
@@ -104,22 +103,16 @@ final class SnapshotFiles extends SimpleStateMachineStorage {
     /// @return the log index that the oldest one kept reaches to
     long write(TermIndex at, StateImage image) throws IOException {
         Path file = getSnapshotFile(at.getTerm(), at.getIndex()).toPath();
-        Path temporary = file.resolveSibling(file.getFileName() + ".tmp");
         MessageDigest digest = MD5FileUtil.newMD5();
-        try {
-            try (FileOutputStream out = new FileOutputStream(temporary.toFile());
-                    OutputStream buffered =
+        AtomicFile.of(file)
+                .writeDurably(next -> {
+                    try (OutputStream out =
                             new BufferedOutputStream(
-                                    new DigestOutputStream(out, digest), 1 << 16)) {
-                SnapshotCodec.write(image, buffered);
-                buffered.flush();
-                out.getFD().sync();
-            }
-            Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE);
-        } finally {
-            // Parts of snapshots would keep a full disk full.
-            Files.deleteIfExists(temporary);
-        }
+                                    new DigestOutputStream(Files.newOutputStream(next), digest),
+                                    1 << 16)) {
+                        SnapshotCodec.write(image, out);
+                    }
+                });
         MD5Hash hash = MD5Hash.newInstance(digest.digest());
         MD5FileUtil.saveMD5File(file.toFile(), hash);
         syncDirectory(file);

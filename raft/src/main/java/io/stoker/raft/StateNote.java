@@ -1,9 +1,9 @@
 package io.stoker.raft;
 
+import io.stoker.model.edge.AtomicFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -34,9 +34,7 @@ record StateNote(long command, String stateHash) {
 
     /// Writes the note in one step.
     static void write(Path directory, StateNote note) throws IOException {
-        Path temporary = directory.resolve(FILE + ".tmp");
-        Files.writeString(
-                temporary, "command %d snapshot %s\n".formatted(note.command, note.stateHash));
-        Files.move(temporary, directory.resolve(FILE), StandardCopyOption.ATOMIC_MOVE);
+        AtomicFile.of(directory.resolve(FILE))
+                .write("command %d snapshot %s\n".formatted(note.command, note.stateHash));
     }
 }

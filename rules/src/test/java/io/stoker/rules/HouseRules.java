@@ -29,7 +29,7 @@ final class HouseRules {
             List.of("model", "scheduler", "control", "simulator", "chaos");
 
     /// Rooms of simulations that read and write files, have threads, or follow the wall clock.
-    private static final List<String> EDGES = List.of("simulator.edge", "chaos.edge");
+    private static final List<String> EDGES = List.of("model.edge", "simulator.edge", "chaos.edge");
 
     private static final Set<String> HASH_ORDERED =
             Set.of(
@@ -137,7 +137,8 @@ final class HouseRules {
                                         "java.util.logging..",
                                         "java.lang.reflect..",
                                         "java.lang.foreign..",
-                                        "java.lang.ref..")
+                                        "java.lang.ref..",
+                                        room("model.edge"))
                                 .or(
                                         named(
                                                 Set.of(

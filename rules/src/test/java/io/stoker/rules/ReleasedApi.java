@@ -24,7 +24,8 @@ import java.util.stream.Stream;
 final class ReleasedApi {
 
     private static final Pattern STABLE_SOURCE =
-            Pattern.compile("(?:model|simulator)/src/main/java/([\\w/]+)\\.java");
+            Pattern.compile(
+                    "(?:model|simulator)/src/main/java/(?!io/stoker/model/edge)([\\w/]+)\\.java");
 
     private static final List<String> ENTRY_POINTS =
             List.of(

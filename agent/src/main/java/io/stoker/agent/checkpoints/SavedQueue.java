@@ -1,12 +1,12 @@
 package io.stoker.agent.checkpoints;
 
 import io.stoker.agent.store.Origin;
+import io.stoker.model.edge.AtomicFile;
 import java.io.IOException;
 import java.nio.charset.CharacterCodingException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -106,25 +106,18 @@ final class SavedQueue {
 
     private void write(Saved saved) {
         Origin origin = saved.origin();
-        Path file = directory.resolve(saved.fileName());
-        Path next = directory.resolve(saved.fileName() + ".new");
         try {
-            Files.writeString(
-                    next,
-                    "%d %d %d %d %d %d%n%s%n"
-                            .formatted(
-                                    origin.jobId(),
-                                    origin.epoch(),
-                                    origin.rank(),
-                                    origin.step(),
-                                    origin.part(),
-                                    origin.parts(),
-                                    saved.path()));
-            Files.move(
-                    next,
-                    file,
-                    StandardCopyOption.ATOMIC_MOVE,
-                    StandardCopyOption.REPLACE_EXISTING);
+            AtomicFile.of(directory.resolve(saved.fileName()))
+                    .write(
+                            "%d %d %d %d %d %d%n%s%n"
+                                    .formatted(
+                                            origin.jobId(),
+                                            origin.epoch(),
+                                            origin.rank(),
+                                            origin.step(),
+                                            origin.part(),
+                                            origin.parts(),
+                                            saved.path()));
         } catch (IOException diskFull) {
             LOG.warn("{} will not outlast this agent's end: {}", saved.path(), diskFull.toString());
         }

@@ -1,9 +1,8 @@
 package io.stoker.agent.logs;
 
+import io.stoker.model.edge.AtomicFile;
 import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 
 /// The part of a log that was dropped. Offsets do not change by it: whoever reads on at one within
 /// the gap reads on behind it.
@@ -26,9 +25,7 @@ record Gap(long from, long to) {
 
     /// Writes it down at once or not at all.
     void keep(LogFile log) throws IOException {
-        Path fresh = log.directory().resolve("stdout.gap.new");
-        Files.writeString(fresh, from + " " + to + "\n");
-        Files.move(fresh, log.gap(), StandardCopyOption.ATOMIC_MOVE);
+        AtomicFile.of(log.gap()).write(from + " " + to + "\n");
     }
 
     long length() {

@@ -1,12 +1,12 @@
 package io.stoker.agent.logs;
 
+import io.stoker.model.edge.AtomicFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
-import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.util.Arrays;
 
 /// When a log grew: pairs of a size and the time at which the log had it, both rising. A worker
 /// writes into its log itself, so that nothing stands in its way and nothing is lost when the agent
@@ -66,16 +66,8 @@ final class WriteTimes implements AutoCloseable {
         for (int i = (entries + 1) % 2; i < entries; i += 2) {
             kept.put(all.slice(i * ENTRY_BYTES, ENTRY_BYTES));
         }
-        Path fresh = log.directory().resolve("stdout.times.new");
-        try (FileChannel file =
-                FileChannel.open(
-                        fresh,
-                        StandardOpenOption.CREATE,
-                        StandardOpenOption.TRUNCATE_EXISTING,
-                        StandardOpenOption.WRITE)) {
-            file.write(kept.flip());
-        }
-        Files.move(fresh, log.times(), StandardCopyOption.ATOMIC_MOVE);
+        byte[] bytes = Arrays.copyOf(kept.array(), kept.position());
+        AtomicFile.of(log.times()).write(next -> Files.write(next, bytes));
     }
 
     long count() {

@@ -3,6 +3,7 @@ package io.stoker.agent.process;
 import io.stoker.agent.core.WorkerKey;
 import io.stoker.agent.core.WorkerLimits;
 import io.stoker.agent.os.ProcessStat;
+import io.stoker.model.edge.AtomicFile;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.RandomAccessFile;
@@ -10,7 +11,6 @@ import java.lang.ProcessBuilder.Redirect;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -164,9 +164,7 @@ public final class LeaseGuard {
             String text = text(deadlines.get(), uptimeHundredths(), now());
             try {
                 // In one step: whoever is frozen half way must not leave half a line.
-                Path next = data.resolve("lease.next");
-                Files.writeString(next, text);
-                Files.move(next, data.resolve("lease"), StandardCopyOption.ATOMIC_MOVE);
+                AtomicFile.of(data.resolve("lease")).write(text);
             } catch (IOException full) {
                 // Overwriting needs no new block.
                 try (var file = new RandomAccessFile(data.resolve("lease").toFile(), "rw")) {

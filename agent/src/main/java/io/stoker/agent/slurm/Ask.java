@@ -1,6 +1,7 @@
 package io.stoker.agent.slurm;
 
 import io.stoker.agent.slurm.CommandLine.Misuse;
+import io.stoker.model.edge.AtomicFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -8,7 +9,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.util.ArrayList;
@@ -101,9 +101,8 @@ record Ask(Path folder, List<String> words, SortedMap<String, String> environmen
 
     /// Writes numbers down for an agent after this one.
     void note(String name, List<Long> numbers) throws IOException {
-        Path fresh = folder.resolve(name + ".new");
-        Files.write(fresh, numbers.stream().map(String::valueOf).toList());
-        Files.move(fresh, folder.resolve(name), StandardCopyOption.ATOMIC_MOVE);
+        AtomicFile.of(folder.resolve(name))
+                .write(next -> Files.write(next, numbers.stream().map(String::valueOf).toList()));
     }
 
     /// {@return the numbers under this name; none when nothing was written}

@@ -1,9 +1,9 @@
 package io.stoker.agent.slurm;
 
+import io.stoker.model.edge.AtomicFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 
@@ -75,14 +75,12 @@ final class CommandShim {
     static void install(Path folder) throws IOException {
         Files.createDirectories(folder);
         for (String name : NAMES) {
-            Path fresh = folder.resolve(name + ".new");
-            Files.writeString(fresh, TEXT);
-            Files.setPosixFilePermissions(fresh, PosixFilePermissions.fromString("rwxr-xr-x"));
-            Files.move(
-                    fresh,
-                    folder.resolve(name),
-                    StandardCopyOption.ATOMIC_MOVE,
-                    StandardCopyOption.REPLACE_EXISTING);
+            AtomicFile.of(folder.resolve(name))
+                    .write(next -> {
+                        Files.writeString(next, TEXT);
+                        Files.setPosixFilePermissions(
+                                next, PosixFilePermissions.fromString("rwxr-xr-x"));
+                    });
         }
     }
 }

@@ -3,20 +3,15 @@ package io.stoker.agent.witness;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.stoker.agent.core.WitnessState;
 import io.stoker.model.NodeLease;
+import io.stoker.model.edge.AtomicFile;
 import io.stoker.protocol.WitnessContact;
 import io.stoker.protocol.proto.WitnessFile;
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 
 /// Keeps a [WitnessState] in one file. The file is synced, because other nodes rely on this node's
 /// extensions also after it lost power.
@@ -77,23 +72,6 @@ public record WitnessStore(Path file, String bootId) {
                     .setSerial(grant.serial())
                     .setUntil(grant.until());
         }
-        Path next = file.resolveSibling(file.getFileName() + ".new");
-        Files.deleteIfExists(next);
-        try (FileChannel channel =
-                FileChannel.open(
-                        next,
-                        Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE),
-                        PosixFilePermissions.asFileAttribute(
-                                PosixFilePermissions.fromString("rw-------")))) {
-            ByteBuffer bytes = ByteBuffer.wrap(out.build().toByteArray());
-            while (bytes.hasRemaining()) {
-                channel.write(bytes);
-            }
-            channel.force(true);
-        }
-        Files.move(next, file, StandardCopyOption.ATOMIC_MOVE);
-        try (FileChannel folder = FileChannel.open(file.toAbsolutePath().getParent())) {
-            folder.force(true);
-        }
+        AtomicFile.secret(file).writeDurably(next -> Files.write(next, out.build().toByteArray()));
     }
 }

@@ -2,10 +2,10 @@ package io.stoker.agent.workdir;
 
 import io.stoker.agent.core.WorkerKey;
 import io.stoker.model.Order;
+import io.stoker.model.edge.AtomicFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
@@ -51,9 +51,7 @@ public final class GangFile {
         if (gang == null || !Files.isDirectory(directory.path())) {
             return;
         }
-        Path next = directory.path().resolve("gang.next");
-        Files.writeString(next, json(gang, key.rank()));
-        Files.move(next, directory.gang(), StandardCopyOption.ATOMIC_MOVE);
+        AtomicFile.of(directory.gang()).write(json(gang, key.rank()));
     }
 
     /// Writes down which gang a worker knows from its start: `stoker-notify wait-membership` tells

@@ -2,10 +2,8 @@ package io.stoker.agent.workdir;
 
 import io.stoker.model.Cause;
 import io.stoker.model.SaveReason;
+import io.stoker.model.edge.AtomicFile;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.time.Instant;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -57,10 +55,8 @@ public final class NoticeFile {
     }
 
     private static void write(WorkerDirectory worker, String line) {
-        Path next = worker.path().resolve("notice.next");
         try {
-            Files.writeString(next, line + "\n");
-            Files.move(next, worker.notice(), StandardCopyOption.ATOMIC_MOVE);
+            AtomicFile.of(worker.notice()).write(line + "\n");
         } catch (IOException diskFull) {
             LOG.warn(
                     "{}: its notice could not be written: {}",

@@ -1,9 +1,9 @@
 package io.stoker.agent.workdir;
 
+import io.stoker.model.edge.AtomicFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermissions;
 
 /// The program `stoker-notify` on every worker's `PATH`.
@@ -56,13 +56,11 @@ public final class Notifier {
     }
 
     private static void install(Path directory, String name, String text) throws IOException {
-        Path fresh = directory.resolve(name + ".new");
-        Files.writeString(fresh, text);
-        Files.setPosixFilePermissions(fresh, PosixFilePermissions.fromString("rwxr-xr-x"));
-        Files.move(
-                fresh,
-                directory.resolve(name),
-                StandardCopyOption.ATOMIC_MOVE,
-                StandardCopyOption.REPLACE_EXISTING);
+        AtomicFile.of(directory.resolve(name))
+                .write(next -> {
+                    Files.writeString(next, text);
+                    Files.setPosixFilePermissions(
+                            next, PosixFilePermissions.fromString("rwxr-xr-x"));
+                });
     }
 }

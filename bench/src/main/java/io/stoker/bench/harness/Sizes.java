@@ -1,5 +1,6 @@
 package io.stoker.bench.harness;
 
+import io.stoker.simulator.report.Distribution;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -21,7 +22,7 @@ public final class Sizes {
     }
 
     public static double median(List<Double> values) {
-        return values.stream().sorted().toList().get(values.size() / 2);
+        return Distribution.of(values.stream().mapToDouble(Double::doubleValue).toArray()).p50();
     }
 
     public static Sample sample(int size, long work, Span span) {

@@ -13,6 +13,7 @@ import io.stoker.bench.rig.LiveControllers;
 import io.stoker.bench.rig.PretendMachines;
 import io.stoker.bench.rig.SteadyLoad;
 import io.stoker.bench.rig.WriteProbe;
+import io.stoker.simulator.report.Distribution;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -321,9 +322,9 @@ public final class FailoverBenchmark implements Benchmark {
                         "times",
                         sorted.length,
                         "p50Seconds",
-                        sorted[sorted.length / 2],
+                        Distribution.of(sorted).p50(),
                         "p99Seconds",
-                        sorted[(int) Math.ceil(sorted.length * 0.99) - 1],
+                        Distribution.of(sorted).p99(),
                         "maxSeconds",
                         sorted[sorted.length - 1],
                         "sumSeconds",

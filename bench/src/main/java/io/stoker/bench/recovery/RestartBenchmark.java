@@ -11,6 +11,7 @@ import io.stoker.model.JobSpec;
 import io.stoker.model.Realm;
 import io.stoker.model.StateImage;
 import io.stoker.model.WorkerRequest;
+import io.stoker.simulator.report.Distribution;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -72,13 +73,12 @@ public final class RestartBenchmark implements Benchmark {
                         BenchResult.row(
                                 "round", round + 1, "readySeconds", seconds[round], "jobs", found));
             }
-            Arrays.sort(seconds);
             rows.add(
                     BenchResult.row(
                             "round",
                             "median",
                             "readySeconds",
-                            seconds[rounds / 2],
+                            Distribution.of(seconds).p50(),
                             "jobs",
                             queued + 1));
             return new BenchResult(

@@ -9,6 +9,7 @@ import io.stoker.model.JobSpec;
 import io.stoker.model.Order;
 import io.stoker.model.Realm;
 import io.stoker.model.WorkerRequest;
+import io.stoker.simulator.report.Distribution;
 import java.lang.management.ManagementFactory;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -112,10 +113,14 @@ public final class ReplaceBenchmark implements Benchmark {
 
     private static Map<String, Object> row(String what, double[] sorted) {
         return BenchResult.row(
-                "of", what,
-                "p50", sorted[sorted.length / 2],
-                "p99", sorted[sorted.length * 99 / 100],
-                "most", sorted[sorted.length - 1]);
+                "of",
+                what,
+                "p50",
+                Distribution.of(sorted).p50(),
+                "p99",
+                Distribution.of(sorted).p99(),
+                "most",
+                sorted[sorted.length - 1]);
     }
 
     /// {@return the orders that start the gang of a lost node again}

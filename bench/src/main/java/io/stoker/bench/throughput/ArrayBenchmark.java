@@ -13,6 +13,7 @@ import io.stoker.model.JobSpec;
 import io.stoker.model.Realm;
 import io.stoker.protocol.CommandCodec;
 import io.stoker.protocol.MalformedException;
+import io.stoker.simulator.report.Distribution;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -65,13 +66,13 @@ public final class ArrayBenchmark implements Benchmark {
             double[] millis = submit(link, tasks, rounds);
             serverCpu = cluster.cpuSeconds() - serverCpu;
             double wall = Arrays.stream(millis).sum() / 1e3;
-            Arrays.sort(millis);
+            Distribution ack = Distribution.of(millis);
             rows.addFirst(
                     BenchResult.row(
                             "tasks", tasks,
-                            "ackMillisP50", millis[rounds / 2],
-                            "ackMillisP90", millis[rounds * 9 / 10],
-                            "ackMillisMax", millis[rounds - 1],
+                            "ackMillisP50", ack.p50(),
+                            "ackMillisP90", ack.p90(),
+                            "ackMillisMax", Arrays.stream(millis).max().orElseThrow(),
                             "serverCpuMillis", 1e3 * serverCpu / rounds));
             return new BenchResult(
                     name(),

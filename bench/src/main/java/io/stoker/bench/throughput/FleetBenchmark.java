@@ -6,6 +6,7 @@ import io.stoker.bench.harness.Benchmark;
 import io.stoker.bench.harness.Parameters;
 import io.stoker.bench.rig.HttpLink;
 import io.stoker.bench.rig.LiveCluster;
+import io.stoker.simulator.report.Distribution;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -133,12 +134,18 @@ public final class FleetBenchmark implements Benchmark {
             } while (page.at("/metadata/remainingItemCount").asInt() > 0);
         }
         double[] sorted = Arrays.stream(seconds).filter(one -> one > 0).sorted().toArray();
+        double[] found = sorted.length == 0 ? new double[] {Double.NaN} : sorted;
         return BenchResult.row(
-                "silent", silent,
-                "seen", seen,
-                "medianSeconds", quantile(sorted, 0.5),
-                "p99Seconds", quantile(sorted, 0.99),
-                "mostSeconds", quantile(sorted, 1));
+                "silent",
+                silent,
+                "seen",
+                seen,
+                "medianSeconds",
+                Distribution.of(found).p50(),
+                "p99Seconds",
+                Distribution.of(found).p99(),
+                "mostSeconds",
+                found[found.length - 1]);
     }
 
     /// {@return the number in the name `fleet-00012`, -1 for another node}
@@ -146,11 +153,5 @@ public final class FleetBenchmark implements Benchmark {
         String text = event.toString();
         int at = text.indexOf("fleet-");
         return at < 0 ? -1 : Integer.parseInt(text.substring(at + 6, at + 11));
-    }
-
-    private static double quantile(double[] sorted, double share) {
-        return sorted.length == 0
-                ? Double.NaN
-                : sorted[(int) Math.min(sorted.length - 1L, Math.round(share * sorted.length))];
     }
 }

@@ -15,6 +15,7 @@ import io.stoker.raft.JournalException;
 import io.stoker.raft.JournalListener;
 import io.stoker.raft.JournalMember;
 import io.stoker.raft.RatisJournal;
+import io.stoker.simulator.report.Distribution;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -23,7 +24,6 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -130,9 +130,9 @@ public final class JournalBenchmark implements Benchmark {
                                 "ratePerCpuSecond",
                                 rate,
                                 "ackMillisP50",
-                                millis[entries / 2],
+                                Distribution.of(millis).p50(),
                                 "ackMillisP99",
-                                millis[Math.min(entries - 1, entries * 99 / 100)]));
+                                Distribution.of(millis).p99()));
             }
         } catch (JournalException broken) {
             throw new IOException(broken);
@@ -143,7 +143,7 @@ public final class JournalBenchmark implements Benchmark {
                 name(), parameters.asMap(), rate, wall, cpu, OptionalDouble.empty(), rows);
     }
 
-    /// {@return how long each append took, sorted}
+    /// {@return how long each append took}
     private static double[] append(
             RatisJournal journal, List<Command> commands, int entries, int inFlight) {
         long[] requestIds = new long[commands.size()];
@@ -160,7 +160,6 @@ public final class JournalBenchmark implements Benchmark {
             }
         }
         open.forEach(CompletableFuture::join);
-        Arrays.sort(millis);
         return millis;
     }
 

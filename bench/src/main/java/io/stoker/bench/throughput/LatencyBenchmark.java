@@ -6,6 +6,7 @@ import io.stoker.bench.harness.Benchmark;
 import io.stoker.bench.harness.Parameters;
 import io.stoker.bench.rig.LiveCluster;
 import io.stoker.bench.rig.Submitter;
+import io.stoker.simulator.report.Distribution;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.Arrays;
@@ -61,6 +62,7 @@ public final class LatencyBenchmark implements Benchmark {
             double wall = (System.nanoTime() - start) / 1e9;
             cpu = cluster.cpuSeconds() - cpu;
             long[] waits = waits(cluster, sentAt);
+            Distribution wait = Distribution.of(Arrays.stream(waits).asDoubleStream().toArray());
             return new BenchResult(
                     name(),
                     parameters.asMap(),
@@ -70,9 +72,9 @@ public final class LatencyBenchmark implements Benchmark {
                     OptionalDouble.empty(),
                     List.of(
                             BenchResult.row(
-                                    "waitMillisP50", quantile(waits, 0.5),
-                                    "waitMillisP90", quantile(waits, 0.9),
-                                    "waitMillisP99", quantile(waits, 0.99),
+                                    "waitMillisP50", (long) wait.p50(),
+                                    "waitMillisP90", (long) wait.p90(),
+                                    "waitMillisP99", (long) wait.p99(),
                                     "waitMillisMost", waits[waits.length - 1])));
         }
     }
@@ -94,9 +96,5 @@ public final class LatencyBenchmark implements Benchmark {
             throw new IllegalStateException("a job started before it was sent, or was not listed");
         }
         return waits;
-    }
-
-    private static long quantile(long[] sorted, double share) {
-        return sorted[Math.min(sorted.length - 1, (int) (share * sorted.length))];
     }
 }

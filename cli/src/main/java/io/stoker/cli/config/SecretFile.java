@@ -1,11 +1,9 @@
 package io.stoker.cli.config;
 
+import io.stoker.model.edge.AtomicFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Optional;
 
 /// Files that only their owner can read, such as the one with a token.
@@ -21,20 +19,7 @@ public final class SecretFile {
 
     /// Writes the file as a whole or not at all; nobody else can read it at any time.
     public static void write(Path file, String text) throws IOException {
-        Path folder = file.toAbsolutePath().getParent();
-        Files.createDirectories(folder);
-        Path fresh =
-                Files.createTempFile(
-                        folder,
-                        "secret",
-                        "",
-                        PosixFilePermissions.asFileAttribute(
-                                PosixFilePermissions.fromString("rw-------")));
-        try {
-            Files.writeString(fresh, text + "\n", StandardOpenOption.WRITE);
-            Files.move(fresh, file, StandardCopyOption.ATOMIC_MOVE);
-        } finally {
-            Files.deleteIfExists(fresh);
-        }
+        Files.createDirectories(file.toAbsolutePath().getParent());
+        AtomicFile.secret(file).write(text + "\n");
     }
 }

@@ -8,21 +8,21 @@ import io.stoker.cli.Session;
 import io.stoker.cli.Verb;
 import io.stoker.cli.output.Spans;
 import io.stoker.model.StateImage;
+import io.stoker.model.edge.AtomicFile;
 import io.stoker.raft.Backup;
 import io.stoker.raft.JournalException;
 import io.stoker.raft.JournalReplay;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
 import picocli.CommandLine.Model.CommandSpec;
 
 /// `stoker backup`: the state of a cluster, running or stopped, in one file.
@@ -73,20 +73,21 @@ public final class BackupVerb implements Verb {
         if (folder == null || !Files.isDirectory(folder)) {
             throw CliFailure.usage("%s: there is no such directory".formatted(folder));
         }
-        // A temporary file is readable by its owner only, and this one holds hashes of tokens.
-        Path unfinished = Files.createTempFile(folder, ".stoker-backup-", "");
+        Optional<String> data = arguments.text("--data-dir");
+        AtomicReference<StateImage> checked = new AtomicReference<>();
         try {
-            Optional<String> data = arguments.text("--data-dir");
-            if (data.isPresent()) {
-                fromJournal(session.path(data.get()), unfinished);
-            } else {
-                Servers.client(arguments, session)
-                        .get("/api/v1/backup", body -> fill(unfinished, body));
-            }
-            StateImage image = Backup.read(unfinished);
-            sync(unfinished);
-            Files.move(unfinished, file, StandardCopyOption.ATOMIC_MOVE);
-            sync(folder);
+            // Secret, because a backup holds hashes of tokens.
+            AtomicFile.secret(file)
+                    .writeDurably(unfinished -> {
+                        if (data.isPresent()) {
+                            fromJournal(session.path(data.get()), unfinished);
+                        } else {
+                            Servers.client(arguments, session)
+                                    .get("/api/v1/backup", body -> fill(unfinished, body));
+                        }
+                        checked.set(Backup.read(unfinished));
+                    });
+            StateImage image = Objects.requireNonNull(checked.get());
             session.out()
                     .printf(
                             "Saved %d jobs, %d nodes and %d queues, as of %s, in %s.%n",
@@ -98,8 +99,6 @@ public final class BackupVerb implements Verb {
             return ExitCode.OK;
         } catch (JournalException refused) {
             throw new CliFailure(ExitCode.FAILURE, String.valueOf(refused.getMessage()));
-        } finally {
-            Files.deleteIfExists(unfinished);
         }
     }
 
@@ -141,12 +140,6 @@ public final class BackupVerb implements Verb {
         } catch (IOException full) {
             throw new CliFailure(
                     ExitCode.FAILURE, "the backup cannot be written: " + full.getMessage());
-        }
-    }
-
-    private static void sync(Path fileOrFolder) throws IOException {
-        try (FileChannel channel = FileChannel.open(fileOrFolder, StandardOpenOption.READ)) {
-            channel.force(true);
         }
     }
 }

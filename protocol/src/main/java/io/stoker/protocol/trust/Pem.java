@@ -1,14 +1,10 @@
 package io.stoker.protocol.trust;
 
+import io.stoker.model.edge.AtomicFile;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
@@ -113,23 +109,8 @@ final class Pem {
 
     /// Writes a file that only its owner can read, in one step that outlasts a power cut.
     static void write(Path file, String text) throws IOException {
-        Path directory = directory(file);
-        Path temporary = Files.createTempFile(directory, ".new-", "");
-        try {
-            try (FileChannel out = FileChannel.open(temporary, StandardOpenOption.WRITE)) {
-                ByteBuffer bytes = StandardCharsets.UTF_8.encode(text);
-                while (bytes.hasRemaining()) {
-                    out.write(bytes);
-                }
-                out.force(true);
-            }
-            Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE);
-        } finally {
-            Files.deleteIfExists(temporary);
-        }
-        try (FileChannel names = FileChannel.open(directory, StandardOpenOption.READ)) {
-            names.force(true);
-        }
+        directory(file);
+        AtomicFile.secret(file).writeDurably(text);
     }
 
     /// {@return the file's directory, which only its owner can enter once it is made here}

@@ -8,16 +8,14 @@ import com.github.luben.zstd.ZstdInputStream;
 import com.github.luben.zstd.ZstdOutputStream;
 import io.stoker.control.Brain;
 import io.stoker.model.Command;
+import io.stoker.model.edge.AtomicFile;
 import io.stoker.scheduler.Planner;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.URISyntaxException;
-import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.stream.Stream;
@@ -55,7 +53,10 @@ public final class RunFile {
     ///
     /// @throws IOException also when the run has something that no file can hold
     public void write(Saved saved, Givens givens) throws IOException {
-        Path temporary = file.resolveSibling(file.getFileName() + ".tmp");
+        AtomicFile.of(file).writeDurably(temporary -> write(saved, givens, temporary));
+    }
+
+    private void write(Saved saved, Givens givens, Path temporary) throws IOException {
         try (OutputStream disk = Files.newOutputStream(temporary);
                 ZstdOutputStream packed = new ZstdOutputStream(disk, 1)) {
             packed.setChecksum(true).setCloseFrameOnFlush(true);
@@ -68,14 +69,6 @@ public final class RunFile {
         } catch (KryoException refused) {
             throw reason(refused);
         }
-        try (FileChannel whole = FileChannel.open(temporary, StandardOpenOption.WRITE)) {
-            whole.force(true);
-        }
-        Files.move(
-                temporary,
-                file,
-                StandardCopyOption.ATOMIC_MOVE,
-                StandardCopyOption.REPLACE_EXISTING);
     }
 
     /// {@return the run}
