@@ -106,7 +106,8 @@ public final class WitnessSocket implements AutoCloseable {
         }
         try {
             InetAddress found = InetAddress.getByName(host);
-            if (!found.equals(resolved.put(host, found))) {
+            resolved.put(host, found);
+            if (!found.equals(known)) {
                 send(new InetSocketAddress(found, port), sealed);
             }
         } catch (UnknownHostException unknown) {
