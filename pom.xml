@@ -27,6 +27,7 @@
     <module>server</module>
     <module>chaos</module>
     <module>cli</module>
+    <module>dist</module>
     <module>bench</module>
     <module>rules</module>
   </modules>
@@ -84,6 +85,7 @@
       <dependency><groupId>io.stoker</groupId><artifactId>stoker-server</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.stoker</groupId><artifactId>stoker-chaos</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.stoker</groupId><artifactId>stoker-cli</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.stoker</groupId><artifactId>stoker-dist</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.stoker</groupId><artifactId>stoker-bench</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.netty</groupId><artifactId>netty-bom</artifactId><version>${netty.version}</version><type>pom</type><scope>import</scope></dependency>
       <dependency>

@@ -5,7 +5,7 @@
   <artifactId>stoker-bench</artifactId>
   <dependencies>
     <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-databind</artifactId></dependency>
-    <dependency><groupId>io.stoker</groupId><artifactId>stoker-cli</artifactId></dependency>
+    <dependency><groupId>io.stoker</groupId><artifactId>stoker-dist</artifactId></dependency>
     <dependency><groupId>org.openjdk.jmh</groupId><artifactId>jmh-core</artifactId></dependency>
   </dependencies>
 

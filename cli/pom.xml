@@ -4,14 +4,10 @@
   <parent><groupId>io.stoker</groupId><artifactId>stoker-parent</artifactId><version>0.1.0-SNAPSHOT</version></parent>
   <artifactId>stoker-cli</artifactId>
   <dependencies>
-    <dependency><groupId>io.stoker</groupId><artifactId>stoker-server</artifactId></dependency>
-    <dependency><groupId>io.stoker</groupId><artifactId>stoker-agent</artifactId></dependency>
-    <dependency><groupId>io.stoker</groupId><artifactId>stoker-simulator</artifactId></dependency>
-    <dependency><groupId>io.stoker</groupId><artifactId>stoker-chaos</artifactId></dependency>
+    <dependency><groupId>io.stoker</groupId><artifactId>stoker-api</artifactId></dependency>
+    <dependency><groupId>io.stoker</groupId><artifactId>stoker-spec</artifactId></dependency>
+    <dependency><groupId>io.stoker</groupId><artifactId>stoker-scheduler</artifactId></dependency>
+    <dependency><groupId>io.stoker</groupId><artifactId>stoker-protocol</artifactId></dependency>
     <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId></dependency>
-    <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId></dependency>
-    <dependency><groupId>org.slf4j</groupId><artifactId>jul-to-slf4j</artifactId></dependency>
-    <dependency><groupId>com.microsoft.playwright</groupId><artifactId>playwright</artifactId><scope>test</scope></dependency>
   </dependencies>
-
 </project>

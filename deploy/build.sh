@@ -66,7 +66,7 @@ build() {
         grep -E '^\[ERROR\]' "$log" | head -20 >&2
         fail "the build did not work; the whole log is in $log"
     fi
-    collect_jars cli "$next" lib
+    collect_jars dist "$next" lib
     collect_jars bench "$next" bench
     ln -s "$jdk" "$next/runtime"
     train "$next"

@@ -236,7 +236,7 @@ final class HouseRules {
                                         "java.lang.System.exit",
                                         "java.lang.Runtime.exit",
                                         "java.lang.Runtime.halt")))
-                .as("only programs (cli, bench) end the process")
+                .as("only programs (dist, bench) end the process")
                 .allowEmptyShould(true);
     }
 
@@ -248,7 +248,7 @@ final class HouseRules {
                 .haveName("main")
                 .should()
                 .beDeclaredInClassesThat(notAProgram())
-                .as("only programs (cli, bench) have a main method")
+                .as("only programs (dist, bench) have a main method")
                 .allowEmptyShould(true);
     }
 
@@ -309,7 +309,7 @@ final class HouseRules {
 
     private DescribedPredicate<JavaClass> notAProgram() {
         return resideInAPackage(root + "..")
-                .and(not(resideInAnyPackage(room("cli"), room("bench"))))
+                .and(not(resideInAnyPackage(room("dist"), room("bench"))))
                 .as("parts that are no program");
     }
 

@@ -192,10 +192,13 @@ class HouseRulesTest {
         return Files.isDirectory(module.resolve("src/main"));
     }
 
+    /// Leaves out the entry point too: it lies in `dist`, under its released name.
     private static JavaClasses withoutRules() {
         return CODE.that(
                 com.tngtech.archunit.base.DescribedPredicate.describe(
                         "are not rules",
-                        (JavaClass type) -> !type.getPackageName().startsWith("io.stoker.rules")));
+                        (JavaClass type) ->
+                                !type.getPackageName().startsWith("io.stoker.rules")
+                                        && !type.getName().equals("io.stoker.cli.Main")));
     }
 }

@@ -1,8 +1,8 @@
 package io.stoker.rules;
 
-import io.stoker.cli.Verb;
-import io.stoker.cli.Verbs;
 import io.stoker.cli.config.Setting;
+import io.stoker.cli.core.Verb;
+import io.stoker.dist.Verbs;
 import io.stoker.spec.sbatch.Fate;
 import io.stoker.spec.sbatch.SbatchOption;
 import io.stoker.spec.sbatch.SbatchOptions;

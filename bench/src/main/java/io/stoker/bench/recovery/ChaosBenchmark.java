@@ -8,7 +8,7 @@ import io.stoker.bench.rig.CountingWork;
 import io.stoker.bench.rig.HttpLink;
 import io.stoker.bench.rig.LiveAgent;
 import io.stoker.bench.rig.LiveCluster;
-import io.stoker.cli.recovery.CountingJobs.Run;
+import io.stoker.dist.recovery.CountingJobs.Run;
 import io.stoker.model.JobState;
 import java.io.IOException;
 import java.util.ArrayList;

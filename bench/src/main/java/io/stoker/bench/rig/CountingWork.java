@@ -2,8 +2,8 @@ package io.stoker.bench.rig;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.stoker.cli.recovery.CountingJobs;
-import io.stoker.cli.recovery.CountingJobs.Run;
+import io.stoker.dist.recovery.CountingJobs;
+import io.stoker.dist.recovery.CountingJobs.Run;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

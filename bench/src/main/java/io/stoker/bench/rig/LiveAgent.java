@@ -1,6 +1,6 @@
 package io.stoker.bench.rig;
 
-import io.stoker.cli.recovery.ProcessWords;
+import io.stoker.dist.recovery.ProcessWords;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

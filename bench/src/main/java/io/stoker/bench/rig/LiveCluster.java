@@ -2,7 +2,7 @@ package io.stoker.bench.rig;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.stoker.cli.recovery.ProcessWords;
+import io.stoker.dist.recovery.ProcessWords;
 import io.stoker.model.StateImage;
 import io.stoker.protocol.net.FreePorts;
 import io.stoker.raft.Backup;

@@ -1,8 +1,8 @@
 package io.stoker.cli.config;
 
-import io.stoker.cli.CliFailure;
-import io.stoker.cli.ExitCode;
-import io.stoker.cli.Session;
+import io.stoker.cli.core.CliFailure;
+import io.stoker.cli.core.ExitCode;
+import io.stoker.cli.core.Session;
 import io.stoker.protocol.trust.ServerTrust;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,7 +1,7 @@
 package io.stoker.cli.config;
 
-import io.stoker.cli.CliFailure;
-import io.stoker.cli.ExitCode;
+import io.stoker.cli.core.CliFailure;
+import io.stoker.cli.core.ExitCode;
 import io.stoker.spec.document.MalformedException;
 import io.stoker.spec.document.Mark;
 import io.stoker.spec.document.Suggestions;

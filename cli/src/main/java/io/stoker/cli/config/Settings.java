@@ -1,12 +1,8 @@
 package io.stoker.cli.config;
 
-import io.stoker.agent.logs.LogSpace;
-import io.stoker.agent.sandbox.Confinement;
-import io.stoker.agent.workdir.OutputSpace;
-import io.stoker.cli.CliFailure;
+import io.stoker.cli.core.CliFailure;
 import io.stoker.cli.output.Spans;
 import io.stoker.model.Isolation;
-import io.stoker.server.access.IssuerConfig;
 import io.stoker.spec.document.Quantities;
 import java.net.URI;
 import java.nio.file.Path;
@@ -99,57 +95,9 @@ public final class Settings {
         return Quantities.memoryMib(text(Setting.NODE_CHECKPOINTS)).orElse(0) << 20;
     }
 
-    /// {@return where jobs leave outputs on this node, and what is kept of them}
-    public OutputSpace nodeOutputs() {
-        return new OutputSpace(
-                text(Setting.NODE_OUTPUTS),
-                millis(Setting.NODE_OUTPUT_KEEP),
-                Quantities.memoryMib(text(Setting.NODE_OUTPUT_LIMIT)).orElse(0) << 20);
-    }
-
-    /// {@return what this node keeps of what its workers print}
-    public LogSpace nodeLogs() {
-        return new LogSpace(
-                Math.max(
-                        LogSpace.LEAST_BYTES,
-                        Quantities.memoryMib(text(Setting.NODE_LOG_LIMIT)).orElse(0) << 20),
-                millis(Setting.NODE_LOG_KEEP),
-                Quantities.memoryMib(text(Setting.NODE_LOGS)).orElse(0) << 20);
-    }
-
-    /// {@return how far workers on this node are confined}
-    public Confinement confinement() {
-        String processes = text(Setting.NODE_PROCESSES);
-        return new Confinement(
-                processes.isEmpty() ? 0 : Integer.parseInt(processes),
-                truth(Setting.NEW_PRIVILEGES),
-                text(Setting.NODE_IMAGES),
-                text(Setting.JOB_USER),
-                truth(Setting.PRIVATE_TMP),
-                Quantities.memoryMib(text(Setting.NODE_DISK_RATE)).orElse(0));
-    }
-
     /// {@return what keeps workers on one GPU of this node apart}
     public Isolation gpuSharing() {
         return Isolation.of(text(Setting.GPU_SHARING)).orElse(Isolation.NONE);
-    }
-
-    /// {@return the issuer whose users are let in, when there is one}
-    public Optional<IssuerConfig> issuer() {
-        if (text(Setting.OIDC_ISSUER).isEmpty()) {
-            return Optional.empty();
-        }
-        try {
-            return Optional.of(
-                    new IssuerConfig(
-                            URI.create(text(Setting.OIDC_ISSUER)),
-                            text(Setting.OIDC_AUDIENCE),
-                            text(Setting.OIDC_USER_CLAIM),
-                            text(Setting.OIDC_GROUPS_CLAIM),
-                            IssuerConfig.grants(text(Setting.OIDC_GRANTS))));
-        } catch (IllegalArgumentException wrong) {
-            throw CliFailure.usage(String.valueOf(wrong.getMessage()));
-        }
     }
 
     /// {@return requests that one user may make in a second, on average}

@@ -1,10 +1,10 @@
 package io.stoker.cli.config;
 
-import io.stoker.cli.Arguments;
-import io.stoker.cli.CliFailure;
-import io.stoker.cli.ExitCode;
-import io.stoker.cli.Options;
-import io.stoker.cli.Session;
+import io.stoker.cli.core.Arguments;
+import io.stoker.cli.core.CliFailure;
+import io.stoker.cli.core.ExitCode;
+import io.stoker.cli.core.Options;
+import io.stoker.cli.core.Session;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;

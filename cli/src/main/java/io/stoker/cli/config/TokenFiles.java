@@ -1,8 +1,8 @@
 package io.stoker.cli.config;
 
-import io.stoker.cli.CliFailure;
-import io.stoker.cli.ExitCode;
-import io.stoker.cli.Session;
+import io.stoker.cli.core.CliFailure;
+import io.stoker.cli.core.ExitCode;
+import io.stoker.cli.core.Session;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;

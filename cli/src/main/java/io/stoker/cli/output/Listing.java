@@ -1,7 +1,8 @@
 package io.stoker.cli.output;
 
-import io.stoker.cli.Arguments;
-import io.stoker.cli.Session;
+import io.stoker.cli.core.Arguments;
+import io.stoker.cli.core.OutputFormat;
+import io.stoker.cli.core.Session;
 import io.stoker.spec.json.Json;
 import io.stoker.spec.json.JsonWriter;
 import io.stoker.spec.json.YamlWriter;

@@ -1,5 +1,6 @@
 package io.stoker.cli.output;
 
+import io.stoker.cli.core.Ink;
 import java.io.PrintStream;
 import java.util.ArrayList;
 import java.util.List;

@@ -3,8 +3,8 @@ package io.stoker.cli.verb;
 import static io.stoker.cli.output.Listing.Column.left;
 import static io.stoker.cli.output.Listing.Column.right;
 
-import io.stoker.cli.Session;
-import io.stoker.cli.output.Ink;
+import io.stoker.cli.core.Ink;
+import io.stoker.cli.core.Session;
 import io.stoker.cli.output.Listing;
 import io.stoker.cli.output.Spans;
 import io.stoker.spec.json.Json;
@@ -16,16 +16,16 @@ import java.util.Locale;
 import java.util.Optional;
 
 /// The columns of every list, in one place.
-final class Columns {
+public final class Columns {
     private static final double MOST_SILENT_SECONDS = 3;
 
     private final Ink ink;
 
-    Columns(Session session) {
+    public Columns(Session session) {
         this.ink = session.ink();
     }
 
-    Listing jobs() {
+    public Listing jobs() {
         return new Listing(
                 "job",
                 job -> job.at("metadata.id").text(),
@@ -50,7 +50,7 @@ final class Columns {
     }
 
     /// {@return how people call a job: `12`, a task `12_7`, an array `12_[0-99]`}
-    static String jobId(Json job) {
+    public static String jobId(Json job) {
         String id = job.at("metadata.id").text();
         String array = job.at("spec.array").text();
         String shown = array.length() > 16 ? array.substring(0, 13) + "..." : array;
@@ -109,7 +109,7 @@ final class Columns {
                         left("JOB", Columns::gpuJobs)));
     }
 
-    Listing schedules() {
+    public Listing schedules() {
         return new Listing(
                 "schedule",
                 one -> one.at("metadata.name").text(),
@@ -125,7 +125,7 @@ final class Columns {
                         left("OVERLAP", one -> one.at("spec.overlap").text()).onlyWide()));
     }
 
-    Listing workflows() {
+    public Listing workflows() {
         return new Listing(
                 "workflow",
                 one -> one.at("metadata.name").text(),
@@ -134,7 +134,7 @@ final class Columns {
                         right("JOBS", one -> Integer.toString(one.at("jobs").items().size()))));
     }
 
-    Listing reservations() {
+    public Listing reservations() {
         return new Listing(
                 "reservation",
                 one -> one.at("metadata.name").text(),
@@ -150,7 +150,7 @@ final class Columns {
                         left("NOTE", one -> one.at("spec.note").text()).onlyWide()));
     }
 
-    Listing tokens() {
+    public Listing tokens() {
         return new Listing(
                 "token",
                 one -> one.at("id").text(),
@@ -170,7 +170,7 @@ final class Columns {
                         left("CREATED", one -> one.at("createdAt").text()).onlyWide()));
     }
 
-    Listing audit() {
+    public Listing audit() {
         return new Listing(
                 "entry",
                 one -> one.at("number").text(),
@@ -195,7 +195,7 @@ final class Columns {
         return list.items().isEmpty() ? Json.NULL : list.items().getFirst();
     }
 
-    Listing controllers() {
+    public Listing controllers() {
         return new Listing(
                 "controller",
                 one -> one.at("metadata.name").text(),
@@ -210,7 +210,7 @@ final class Columns {
     }
 
     /// {@return whether the leader has not heard of a controller for longer than an election takes}
-    static boolean away(Json controller) {
+    public static boolean away(Json controller) {
         return controller.at("status.silentSeconds").number() > MOST_SILENT_SECONDS;
     }
 
@@ -221,7 +221,7 @@ final class Columns {
                 : String.format(Locale.ROOT, "%.1f s", seconds.number());
     }
 
-    Listing queues() {
+    public Listing queues() {
         return new Listing(
                 "queue",
                 queue -> queue.at("metadata.name").text(),
@@ -249,7 +249,7 @@ final class Columns {
                 + (borrowed.whole() == 0 ? "" : "+" + QueueText.gpus(borrowed));
     }
 
-    Listing events() {
+    public Listing events() {
         return new Listing(
                 "event",
                 event -> event.at("sequence").text(),
@@ -278,7 +278,7 @@ final class Columns {
                         left("MESSAGE", fault -> fault.at("spec.message").text())));
     }
 
-    static String subject(Json event) {
+    public static String subject(Json event) {
         String kind = event.at("object.kind").text().toLowerCase(Locale.ROOT);
         String name = event.first("object.id", "object.name").text();
         return name.isEmpty() ? kind : kind + "/" + name;
@@ -348,7 +348,7 @@ final class Columns {
         return nodes(job);
     }
 
-    static String nodes(Json job) {
+    public static String nodes(Json job) {
         List<String> names = job.at("status.nodes").items().stream().map(Json::text).toList();
         long more = job.at("status.nodeCount").whole() - names.size();
         return String.join(",", names) + (more > 0 ? " +" + more : "");
@@ -439,7 +439,7 @@ final class Columns {
         }
     }
 
-    static String time(Json value) {
+    public static String time(Json value) {
         return instant(value)
                 .map(at -> Spans.time(at, Instant.now(), ZoneId.systemDefault()))
                 .orElse("");

@@ -1,10 +1,10 @@
 package io.stoker.cli.verb;
 
-import io.stoker.cli.Arguments;
-import io.stoker.cli.ExitCode;
-import io.stoker.cli.Options;
-import io.stoker.cli.Session;
-import io.stoker.cli.Verb;
+import io.stoker.cli.core.Arguments;
+import io.stoker.cli.core.ExitCode;
+import io.stoker.cli.core.Options;
+import io.stoker.cli.core.Session;
+import io.stoker.cli.core.Verb;
 import io.stoker.cli.output.Listing;
 import io.stoker.cli.wire.ServerClient;
 import java.util.ArrayList;

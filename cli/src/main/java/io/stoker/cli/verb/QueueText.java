@@ -6,11 +6,11 @@ import java.util.List;
 import java.util.Locale;
 
 /// One queue in words.
-final class QueueText {
+public final class QueueText {
 
     private QueueText() {}
 
-    static List<String> lines(Json queue) {
+    public static List<String> lines(Json queue) {
         Json spec = queue.at("spec");
         Json status = queue.at("status");
         List<String> lines = new ArrayList<>();

@@ -1,13 +1,13 @@
 package io.stoker.cli.verb;
 
-import io.stoker.cli.Arguments;
-import io.stoker.cli.CliFailure;
-import io.stoker.cli.Session;
 import io.stoker.cli.config.AuthorityFiles;
 import io.stoker.cli.config.Setting;
 import io.stoker.cli.config.Settings;
 import io.stoker.cli.config.SettingsLoader;
 import io.stoker.cli.config.TokenFiles;
+import io.stoker.cli.core.Arguments;
+import io.stoker.cli.core.CliFailure;
+import io.stoker.cli.core.Session;
 import io.stoker.cli.wire.ServerClient;
 import java.net.URI;
 import java.net.URISyntaxException;
@@ -18,11 +18,11 @@ import java.util.Map;
 import java.util.Optional;
 
 /// Finds the controllers that a verb asks, and the token that opens them.
-final class Servers {
+public final class Servers {
     private Servers() {}
 
     /// {@return a client of the controllers named by `--server`, `STOKER_SERVER` or the settings}
-    static ServerClient client(Arguments arguments, Session session) {
+    public static ServerClient client(Arguments arguments, Session session) {
         Settings settings = SettingsLoader.loadForClient(arguments, session);
         return client(origin(settings), settings.text(Setting.SERVER), settings, session);
     }
@@ -31,7 +31,8 @@ final class Servers {
     ///
     /// @param origin who names them, for complaints
     /// @param urls one or several, with commas between them
-    static ServerClient client(String origin, String urls, Settings settings, Session session) {
+    public static ServerClient client(
+            String origin, String urls, Settings settings, Session session) {
         Map<URI, Optional<String>> servers = new LinkedHashMap<>();
         for (URI server : uris(origin, urls)) {
             servers.put(
@@ -46,12 +47,13 @@ final class Servers {
     }
 
     /// {@return the token for a controller}
-    static Optional<TokenFiles.Found> token(Arguments arguments, Session session, URI server) {
+    public static Optional<TokenFiles.Found> token(
+            Arguments arguments, Session session, URI server) {
         return TokenFiles.find(SettingsLoader.loadForClient(arguments, session), session, server);
     }
 
     /// {@return the first controller's address}
-    static URI uri(Arguments arguments, Session session) {
+    public static URI uri(Arguments arguments, Session session) {
         Settings settings = SettingsLoader.loadForClient(arguments, session);
         return uris(origin(settings), settings.text(Setting.SERVER)).getFirst();
     }

@@ -1,4 +1,4 @@
-/// The verbs, one small class each; those that ask a controller do so over its HTTP API alone.
+/// What the client verbs share. They reach a controller through its HTTP API alone.
 @NullMarked
 package io.stoker.cli.verb;
 

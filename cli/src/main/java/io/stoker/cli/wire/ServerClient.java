@@ -1,7 +1,7 @@
 package io.stoker.cli.wire;
 
-import io.stoker.cli.CliFailure;
-import io.stoker.cli.ExitCode;
+import io.stoker.cli.core.CliFailure;
+import io.stoker.cli.core.ExitCode;
 import io.stoker.spec.json.Json;
 import io.stoker.spec.json.JsonReader;
 import io.stoker.spec.json.JsonWriter;

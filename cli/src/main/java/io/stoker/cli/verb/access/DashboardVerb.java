@@ -1,0 +1,91 @@
+package io.stoker.cli.verb.access;
+
+import io.stoker.cli.config.SecretFile;
+import io.stoker.cli.config.SettingsLoader;
+import io.stoker.cli.config.TokenFiles;
+import io.stoker.cli.core.Arguments;
+import io.stoker.cli.core.ExitCode;
+import io.stoker.cli.core.Options;
+import io.stoker.cli.core.Session;
+import io.stoker.cli.core.Verb;
+import io.stoker.cli.verb.Servers;
+import io.stoker.cli.wire.ServerClient;
+import io.stoker.spec.json.Json;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import picocli.CommandLine.Model.CommandSpec;
+
+/// `stoker dashboard`: opens the dashboard, signed in.
+public final class DashboardVerb implements Verb {
+    @Override
+    public String name() {
+        return "dashboard";
+    }
+
+    @Override
+    public String summary() {
+        return "Open the dashboard in your browser, signed in.";
+    }
+
+    @Override
+    public List<String> examples() {
+        return List.of("stoker dashboard", "stoker dashboard --print");
+    }
+
+    @Override
+    public Group group() {
+        return Group.CLUSTER;
+    }
+
+    @Override
+    public void declare(CommandSpec spec) {
+        Options.flag(spec, "Only print the link; it works once, within five minutes.", "--print");
+        Options.server(spec);
+    }
+
+    @Override
+    public int run(Arguments arguments, Session session) {
+        ServerClient client = Servers.client(arguments, session);
+        boolean open = client.get("/api/v1/identity").at("token").words().isEmpty();
+        String path =
+                open
+                        ? "/ui/"
+                        : client.post("/api/v1/sessions/links", new Json.Obj(Map.of()))
+                                .at("path")
+                                .text();
+        Optional<URI> proxy =
+                arguments.has("--server")
+                        ? Optional.empty()
+                        : SettingsLoader.loadForClient(arguments, session).publicUrl();
+        String link = proxy.orElse(client.server()).toString().replaceAll("/+$", "") + path;
+        session.out().println(link);
+        session.out().flush();
+        boolean display =
+                session.environment().containsKey("DISPLAY")
+                        || session.environment().containsKey("WAYLAND_DISPLAY");
+        if (!arguments.has("--print") && display && session.terminal().outInteractive()) {
+            browse(link, session);
+        }
+        return ExitCode.OK;
+    }
+
+    /// The browser gets the name of a file that only this user can read: what a command line holds,
+    /// everybody on the machine can read.
+    private static void browse(String link, Session session) {
+        try {
+            Path page = TokenFiles.state(session).resolve("dashboard.html");
+            SecretFile.write(
+                    page, "<meta http-equiv=\"refresh\" content=\"0;url=%s\">".formatted(link));
+            new ProcessBuilder("xdg-open", page.toString())
+                    .redirectErrorStream(true)
+                    .redirectOutput(ProcessBuilder.Redirect.DISCARD)
+                    .start();
+        } catch (IOException noBrowser) {
+            session.say("no browser was found; open the link yourself");
+        }
+    }
+}

@@ -1,0 +1,61 @@
+package io.stoker.cli.verb.cluster;
+
+import io.stoker.cli.core.Arguments;
+import io.stoker.cli.core.CliFailure;
+import io.stoker.cli.core.ExitCode;
+import io.stoker.cli.core.Options;
+import io.stoker.cli.core.Session;
+import io.stoker.cli.core.Verb;
+import io.stoker.cli.verb.Servers;
+import io.stoker.cli.wire.ServerClient;
+import io.stoker.spec.json.Json;
+import java.util.List;
+import java.util.Map;
+import picocli.CommandLine.Model.CommandSpec;
+
+/// `mark-lost`: the operator's word for a node whose death no witnesses can confirm.
+public final class MarkLostVerb implements Verb {
+    @Override
+    public String name() {
+        return "mark-lost";
+    }
+
+    @Override
+    public String summary() {
+        return "Declare silent nodes dead, so that their jobs run elsewhere.";
+    }
+
+    @Override
+    public List<String> examples() {
+        return List.of("stoker mark-lost n01");
+    }
+
+    @Override
+    public Group group() {
+        return Group.NODES;
+    }
+
+    @Override
+    public void declare(CommandSpec spec) {
+        Options.words(
+                spec,
+                "NODE...",
+                "Nodes that are switched off. A job that still runs there would run twice.");
+        Options.server(spec);
+    }
+
+    @Override
+    public int run(Arguments arguments, Session session) {
+        if (arguments.positionals().isEmpty()) {
+            throw CliFailure.usage("expected the name of a node, such as `stoker mark-lost n01`");
+        }
+        ServerClient client = Servers.client(arguments, session);
+        for (String node : arguments.positionals()) {
+            client.post(
+                    "/api/v1/nodes/" + ServerClient.encode(node) + "/mark-lost",
+                    new Json.Obj(Map.of()));
+            session.out().println("node " + node + " is lost");
+        }
+        return ExitCode.OK;
+    }
+}

@@ -1,0 +1,129 @@
+package io.stoker.cli.verb.cluster;
+
+import io.stoker.cli.core.Arguments;
+import io.stoker.cli.core.CliFailure;
+import io.stoker.cli.core.ExitCode;
+import io.stoker.cli.core.Options;
+import io.stoker.cli.core.Session;
+import io.stoker.cli.core.Verb;
+import io.stoker.cli.output.Listing;
+import io.stoker.cli.verb.Servers;
+import io.stoker.spec.document.Suggestions;
+import io.stoker.spec.json.Json;
+import io.stoker.spec.json.JsonWriter;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import picocli.CommandLine.Model.CommandSpec;
+
+/// `stoker policy`: what the scheduler goes by, shown and changed while it runs. Which keys and
+/// choices there are the controller says, so a new policy needs no word here.
+public final class PolicyVerb implements Verb {
+
+    private static final String PATH = "/api/v1/policies";
+
+    @Override
+    public String name() {
+        return "policy";
+    }
+
+    @Override
+    public String summary() {
+        return "Show the scheduler's policies, or change them: KEY=VALUE.";
+    }
+
+    @Override
+    public List<String> examples() {
+        return List.of(
+                "stoker policy",
+                "stoker policy order=fair place=fgd",
+                "stoker policy backfill=easy preemption=priority");
+    }
+
+    @Override
+    public Group group() {
+        return Group.NODES;
+    }
+
+    @Override
+    public void declare(CommandSpec spec) {
+        Options.words(spec, "KEY=VALUE...", "What to change; the rest stays as it is.");
+        Options.output(spec);
+        Options.server(spec);
+    }
+
+    @Override
+    public int run(Arguments arguments, Session session) {
+        var client = Servers.client(arguments, session);
+        Json policy = client.get(PATH);
+        if (!arguments.positionals().isEmpty()) {
+            String body = JsonWriter.line(changes(arguments.positionals(), policy.at("spec")));
+            policy = client.call("PUT", PATH, "application/json", body).body();
+        }
+        listing().print(session, Listing.format(arguments), policy, settings(policy));
+        return ExitCode.OK;
+    }
+
+    private static Json.Obj changes(List<String> words, Json now) {
+        Map<String, Json> changes = new LinkedHashMap<>();
+        for (String word : words) {
+            int equals = word.indexOf('=');
+            if (equals < 1) {
+                throw CliFailure.usage("expected KEY=VALUE such as order=fair, found " + word);
+            }
+            String key = word.substring(0, equals);
+            List<String> keys = List.copyOf(now.fields().keySet());
+            if (!keys.contains(key)) {
+                throw CliFailure.usage(
+                        "there is no policy \"%s\"%s; known are %s"
+                                .formatted(
+                                        key, Suggestions.hint(key, keys), String.join(", ", keys)));
+            }
+            changes.put(key, value(word.substring(equals + 1), now.at(key)));
+        }
+        return new Json.Obj(changes);
+    }
+
+    /// A value in the type that the key has now; the controller says what is wrong with it.
+    private static Json value(String text, Json now) {
+        return switch (now) {
+            case Json.Bool _ when text.equals("true") || text.equals("on") -> Json.of(true);
+            case Json.Bool _ when text.equals("false") || text.equals("off") -> Json.of(false);
+            case Json.Num _ when text.matches("-?[0-9]{1,15}(\\.[0-9]{1,3})?") ->
+                    new Json.Num(text);
+            default -> Json.of(text);
+        };
+    }
+
+    /// One setting a row: its key, its value, and what else it could be.
+    private static List<Json> settings(Json policy) {
+        return policy.at("spec").fields().entrySet().stream()
+                .map(each ->
+                        (Json)
+                                new Json.Obj(
+                                        Map.of(
+                                                "key",
+                                                Json.of(each.getKey()),
+                                                "value",
+                                                each.getValue(),
+                                                "choices",
+                                                policy.at("choices").at(each.getKey()))))
+                .toList();
+    }
+
+    private static Listing listing() {
+        return new Listing(
+                "policy",
+                each -> each.at("key").text() + "=" + each.at("value").text(),
+                List.of(
+                        Listing.Column.left("POLICY", each -> each.at("key").text()),
+                        Listing.Column.left("VALUE", each -> each.at("value").text()),
+                        Listing.Column.left(
+                                "CHOICES",
+                                each ->
+                                        each.at("choices").items().stream()
+                                                .map(Json::text)
+                                                .collect(Collectors.joining(" ")))));
+    }
+}

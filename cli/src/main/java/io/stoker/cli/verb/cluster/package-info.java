@@ -1,0 +1,5 @@
+/// Verbs for operators: nodes, queues, reservations, policies, power, faults and events.
+@NullMarked
+package io.stoker.cli.verb.cluster;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,148 @@
+package io.stoker.cli.verb.job;
+
+import io.stoker.cli.core.Arguments;
+import io.stoker.cli.core.CliFailure;
+import io.stoker.cli.core.ExitCode;
+import io.stoker.cli.core.Options;
+import io.stoker.cli.core.Session;
+import io.stoker.cli.core.Verb;
+import io.stoker.spec.document.FileProblem;
+import io.stoker.spec.document.Format;
+import io.stoker.spec.document.MalformedException;
+import io.stoker.spec.document.Suggestions;
+import io.stoker.spec.document.Tree;
+import io.stoker.spec.document.Trees;
+import io.stoker.spec.foreign.ForeignSystem;
+import io.stoker.spec.foreign.ImportException;
+import io.stoker.spec.foreign.Imported;
+import io.stoker.spec.jobfile.JobFile;
+import io.stoker.spec.jobfile.WorkflowFile;
+import io.stoker.spec.json.TreeJson;
+import io.stoker.spec.json.YamlWriter;
+import io.stoker.spec.sbatch.Fate;
+import io.stoker.spec.sbatch.Note;
+import io.stoker.spec.sbatch.SlurmScript;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import picocli.CommandLine.Model.CommandSpec;
+
+/// `stoker import`: prints a job file made of another system's.
+public final class ImportVerb implements Verb {
+    private static final String SLURM = "slurm";
+
+    @Override
+    public String name() {
+        return "import";
+    }
+
+    @Override
+    public String summary() {
+        return "Print a job file made of one for Slurm, SkyPilot, Kubernetes, TorchX or Ray.";
+    }
+
+    @Override
+    public List<String> examples() {
+        return List.of(
+                "stoker import slurm train.sh > train.yaml",
+                "stoker import skypilot task.yaml",
+                "stoker import k8s job.yaml   # Job, CronJob, Pod, PyTorchJob, TrainJob, RayJob",
+                "torchx run --dryrun dist.ddp -j 2x8 --script train.py 2>&1 | stoker import torchx -",
+                "stoker import ray rayjob.yaml | stoker submit -");
+    }
+
+    @Override
+    public Group group() {
+        return Group.JOBS;
+    }
+
+    @Override
+    public void declare(CommandSpec spec) {
+        Options.words(
+                spec,
+                "SYSTEM FILE",
+                "slurm, skypilot, k8s, torchx or ray, and a file of it; - reads standard input.");
+    }
+
+    @Override
+    public int run(Arguments arguments, Session session) {
+        List<String> words = arguments.positionals();
+        if (words.size() != 2) {
+            throw CliFailure.usage(
+                    "expected a system and a file, such as `stoker import slurm train.sh`, found "
+                            + (words.isEmpty() ? "neither" : String.join(" ", words)));
+        }
+        SubmittedFile file = SubmittedFile.read(words.get(1), session);
+        Imported imported = read(words.getFirst(), file, session);
+        ScriptNotes.lists(
+                imported.notes(),
+                List.of(Fate.APPROXIMATED, Fate.IGNORED, Fate.REFUSED),
+                session.out());
+        String yaml = YamlWriter.write(imported.file());
+        session.out().print(yaml);
+        session.out().flush();
+        for (Note note : imported.notes()) {
+            if (note.fate() != Fate.MAPPED) {
+                String fate = note.fate() == Fate.REFUSED ? "left out" : note.fate().word();
+                session.say(
+                        "%s: %s: %s %s: %s"
+                                .formatted(
+                                        file.name(),
+                                        note.origin(),
+                                        fate,
+                                        note.what(),
+                                        note.becomes()));
+            }
+        }
+        for (FileProblem problem : problems(yaml)) {
+            session.say(
+                    session.errInk().yellow("to do: ")
+                            + problem.field()
+                            + ": "
+                            + problem.message());
+        }
+        return ExitCode.OK;
+    }
+
+    private static Imported read(String system, SubmittedFile file, Session session) {
+        if (system.equals(SLURM)) {
+            SlurmScript.Job job =
+                    file.script(
+                            List.of(), List.of(), "", Map.of(), session.workingDirectory(), true);
+            return new Imported(TreeJson.of(job.file()), job.notes());
+        }
+        for (ForeignSystem known : ForeignSystem.values()) {
+            if (known.word().equals(system)) {
+                try {
+                    return known.read(file.text(), file.name());
+                } catch (ImportException wrong) {
+                    throw CliFailure.usage(String.valueOf(wrong.getMessage()));
+                }
+            }
+        }
+        List<String> all = new ArrayList<>(List.of(SLURM));
+        Arrays.stream(ForeignSystem.values()).map(ForeignSystem::word).forEach(all::add);
+        throw CliFailure.usage(
+                "expected one of %s, found %s%s"
+                        .formatted(String.join(", ", all), system, Suggestions.hint(system, all)));
+    }
+
+    /// {@return what a person must still write or mend}
+    private static List<FileProblem> problems(String yaml) {
+        try {
+            Tree tree = Trees.read(yaml, Format.YAML);
+            JobFile.Defaults defaults = new JobFile.Defaults(System.currentTimeMillis(), "unknown");
+            if (WorkflowFile.isWorkflow(tree)) {
+                return WorkflowFile.parse(tree, defaults) instanceof WorkflowFile.Refused refused
+                        ? refused.problems()
+                        : List.of();
+            }
+            return JobFile.parse(tree, defaults) instanceof JobFile.Refused refused
+                    ? refused.problems()
+                    : List.of();
+        } catch (MalformedException ownMistake) {
+            return List.of(ownMistake.problem());
+        }
+    }
+}

@@ -1,0 +1,40 @@
+package io.stoker.cli.verb.job;
+
+import io.stoker.cli.wire.ServerClient;
+
+/// Which lines of a job's log are wanted, and how they are shown.
+///
+/// @param ranks such as `3` or `0-7,12`; empty for all
+/// @param tailLines only so many of each rank to begin with; 0 for all
+/// @param since how long ago, or a time; empty for all
+/// @param pattern regular expression that they must have in them; empty for all
+/// @param form how each is shown
+record LineChoice(String ranks, long tailLines, String since, String pattern, Form form) {
+
+    /// How a line is shown.
+    enum Form {
+        /// As it was printed, with its rank where there are several.
+        TEXT,
+        /// The same, with the time before it.
+        TIMED,
+        /// A JSON object.
+        JSON
+    }
+
+    /// Everything, as it was printed.
+    static final LineChoice ALL = new LineChoice("", 0, "", "", Form.TEXT);
+
+    /// {@return the same of these ranks only}
+    LineChoice ofRanks(String value) {
+        return new LineChoice(value, tailLines, since, pattern, form);
+    }
+
+    /// {@return the choice as parameters of a request}
+    String query() {
+        return part("rank", ranks) + part("since", since) + part("grep", pattern);
+    }
+
+    private static String part(String name, String value) {
+        return value.isEmpty() ? "" : "&" + name + "=" + ServerClient.encode(value);
+    }
+}

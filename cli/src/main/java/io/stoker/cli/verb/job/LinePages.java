@@ -1,0 +1,151 @@
+package io.stoker.cli.verb.job;
+
+import io.stoker.cli.core.Session;
+import io.stoker.cli.wire.ServerClient;
+import io.stoker.spec.json.Json;
+import io.stoker.spec.json.JsonWriter;
+import java.time.Instant;
+import java.time.ZoneId;
+import java.time.format.DateTimeFormatter;
+import java.util.HashSet;
+import java.util.Locale;
+import java.util.Set;
+import java.util.regex.Pattern;
+
+/// Reads the lines of one attempt page by page, and prints them. Lines of several ranks carry their
+/// rank; those of one are printed as they are.
+final class LinePages {
+    private static final DateTimeFormatter TIME =
+            DateTimeFormatter.ofPattern("MM-dd HH:mm:ss.SSS", Locale.ROOT);
+
+    /// What could change a terminal for good; colours, and what progress bars do, may pass.
+    private static final Pattern UNFIT_FOR_TERMINALS =
+            Pattern.compile(
+                    "\\x1b(?!\\[[0-9;]{0,20}[A-HJKm])|[\\x00-\\x07\\x0b\\x0c\\x0e-\\x1a\\x1c-\\x1f\\x7f\\x80-\\x9f]");
+
+    private final ServerClient client;
+    private final Session session;
+    private final String path;
+    private final LineChoice choice;
+    private final Set<String> notes = new HashSet<>();
+    private String cursor = "";
+    private boolean open;
+    private boolean known;
+    private boolean more;
+    private String missing = "";
+
+    /// @param attempt its number, 0 for the newest
+    /// @param choice `tailLines` of the past are printed first
+    LinePages(ServerClient client, Session session, String jobId, long attempt, LineChoice choice) {
+        this.client = client;
+        this.session = session;
+        this.choice = choice;
+        this.path =
+                "/api/v1/jobs/%s/lines?%s%s"
+                        .formatted(
+                                ServerClient.encode(jobId),
+                                attempt == 0 ? "" : "attempt=" + attempt,
+                                choice.query());
+    }
+
+    /// Prints what is new.
+    ///
+    /// @param follow whether lines without an end wait for it
+    /// @return whether there was anything, or there is more
+    boolean next(boolean follow) {
+        String place =
+                cursor.isEmpty()
+                        ? choice.tailLines() == 0 ? "" : "&tail=" + choice.tailLines()
+                        : "&cursor=" + cursor;
+        Json page = client.get(path + place + (follow ? "&follow" : ""));
+        boolean several = page.at("ranks").whole() > 1;
+        for (Json line : page.at("items").items()) {
+            print(line, several);
+        }
+        int silent = 0;
+        for (Json one : page.at("missing").items()) {
+            missing = one.at("message").text();
+            silent++;
+            String note =
+                    "note: rank %s on %s: %s"
+                            .formatted(one.at("rank").text(), one.at("node").text(), missing);
+            if (!page.at("items").items().isEmpty() || several) {
+                say(note);
+            }
+        }
+        known |= !page.at("items").items().isEmpty() || silent < page.at("ranks").whole();
+        cursor = page.at("cursor").text();
+        more = page.at("more").truth();
+        return more || !page.at("items").items().isEmpty();
+    }
+
+    /// Prints what there is, and not what a running job goes on to print meanwhile.
+    void printPast() {
+        do {
+            next(false);
+        } while (more && !session.out().checkError());
+    }
+
+    private void say(String note) {
+        if (notes.add(note)) {
+            session.say(note);
+        }
+    }
+
+    /// {@return whether any rank has a log}
+    boolean known() {
+        return known;
+    }
+
+    /// {@return why a rank has none, empty when nobody said}
+    String missing() {
+        return missing;
+    }
+
+    /// Ends a line that has not ended.
+    void finishLine() {
+        if (open) {
+            session.out().println();
+            open = false;
+        }
+    }
+
+    private void print(Json line, boolean several) {
+        if (choice.form() == LineChoice.Form.JSON) {
+            session.out().println(JsonWriter.line(line));
+            return;
+        }
+        String text = line.at("text").text();
+        if (session.terminal().outInteractive()) {
+            text = UNFIT_FOR_TERMINALS.matcher(text).replaceAll("\ufffd");
+        }
+        String time = choice.form() == LineChoice.Form.TIMED && !open ? time(line) : "";
+        if (several) {
+            String rank = rank((int) line.at("rank").whole());
+            session.out().println(time + rank + newestOfLine(text));
+            return;
+        }
+        open = line.at("open").truth();
+        session.out().print(time + text + (open ? "" : "\n"));
+    }
+
+    /// A progress bar writes over itself: only what stood there last is worth a line.
+    private static String newestOfLine(String text) {
+        String line = text.endsWith("\r") ? text.substring(0, text.length() - 1) : text;
+        return line.substring(line.lastIndexOf('\r') + 1);
+    }
+
+    private String time(Json line) {
+        Instant at = Instant.parse(line.at("at").text());
+        return session.ink().dim(TIME.format(at.atZone(ZoneId.systemDefault()))) + " ";
+    }
+
+    private String rank(int rank) {
+        String text = "[" + rank + "] ";
+        return switch (rank % 3) {
+            case 0 -> session.ink().cyan(text);
+            case 1 -> session.ink().yellow(text);
+            default -> session.ink().green(text);
+        };
+    }
+}

@@ -1,0 +1,91 @@
+package io.stoker.cli.verb.job;
+
+import io.stoker.cli.core.CliFailure;
+import io.stoker.cli.core.ExitCode;
+import io.stoker.cli.core.Session;
+import io.stoker.cli.wire.ServerClient;
+import io.stoker.spec.json.Json;
+import java.io.IOException;
+import java.util.Optional;
+
+/// Prints a job's log as it grows, attempt after attempt, until the job has ended.
+final class LogFollower {
+    private static final int FINAL_LOOKS = 3;
+    private final ServerClient client;
+    private final Session session;
+    private final JobWatch watch;
+
+    LogFollower(ServerClient client, Session session) {
+        this.client = client;
+        this.session = session;
+        this.watch = new JobWatch(client, session);
+    }
+
+    /// A log that cannot be read for a moment must not hide how its job ends.
+    private static boolean next(LinePages pages, boolean follow) {
+        try {
+            return pages.next(follow);
+        } catch (CliFailure failure) {
+            if (failure.exitCode() == ExitCode.NOT_FOUND
+                    || failure.exitCode() == ExitCode.FAILURE) {
+                return false;
+            }
+            throw failure;
+        }
+    }
+
+    /// Follows all ranks.
+    ///
+    /// @return the exit code for the job's end
+    int follow(String id) throws IOException {
+        return follow(id, LineChoice.ALL);
+    }
+
+    /// Follows the lines that are wanted.
+    ///
+    /// @return the exit code for the job's end
+    int follow(String id, LineChoice choice) throws IOException {
+        long attempt = 0;
+        int quietLooks = 0;
+        Optional<LinePages> pages = Optional.empty();
+        while (true) {
+            Json job = client.get("/api/v1/jobs/" + ServerClient.encode(id));
+            long newest = job.at("status.attempt").whole();
+            boolean ended = JobWatch.ended(job);
+            // What an earlier attempt left without an end gets none.
+            boolean lineMayEnd = !ended && newest == attempt;
+            boolean moved = pages.isPresent() && next(pages.get(), lineMayEnd);
+            if (!moved && newest > attempt) {
+                pages.ifPresent(LinePages::finishLine);
+                if (attempt > 0) {
+                    session.say("-- attempt %d begins --".formatted(newest));
+                }
+                LineChoice all =
+                        new LineChoice(
+                                choice.ranks(), 0, choice.since(), choice.pattern(), choice.form());
+                pages =
+                        Optional.of(
+                                new LinePages(
+                                        client, session, id, newest, attempt == 0 ? choice : all));
+                attempt = newest;
+                quietLooks = 0;
+                continue;
+            }
+            if (session.out().checkError()) {
+                // Whoever read this has seen enough: `stoker logs 12 -f | grep -m1 ready`.
+                return ExitCode.OK;
+            }
+            if (moved) {
+                watch.quicken();
+                quietLooks = 0;
+                continue;
+            }
+            if (ended && (attempt == 0 || ++quietLooks >= FINAL_LOOKS)) {
+                pages.ifPresent(LinePages::finishLine);
+                session.out().flush();
+                return watch.exitCode(job);
+            }
+            watch.pause();
+        }
+    }
+}

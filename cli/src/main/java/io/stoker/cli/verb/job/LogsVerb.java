@@ -1,0 +1,106 @@
+package io.stoker.cli.verb.job;
+
+import io.stoker.cli.core.Arguments;
+import io.stoker.cli.core.CliFailure;
+import io.stoker.cli.core.ExitCode;
+import io.stoker.cli.core.Options;
+import io.stoker.cli.core.OutputFormat;
+import io.stoker.cli.core.Session;
+import io.stoker.cli.core.Verb;
+import io.stoker.cli.output.Listing;
+import io.stoker.cli.verb.Servers;
+import io.stoker.cli.wire.ServerClient;
+import java.io.IOException;
+import java.util.List;
+import picocli.CommandLine.Model.CommandSpec;
+
+/// `stoker logs`: what a job's workers wrote.
+public final class LogsVerb implements Verb {
+    @Override
+    public String name() {
+        return "logs";
+    }
+
+    @Override
+    public String summary() {
+        return "Show what a job's workers wrote.";
+    }
+
+    @Override
+    public List<String> examples() {
+        return List.of(
+                "stoker logs 12",
+                "stoker logs 12 -f",
+                "stoker logs 12 --rank 3 --tail 20",
+                "stoker logs 12 --since 10m --grep 'nan|error' --times",
+                "stoker logs 12 --attempt 1");
+    }
+
+    @Override
+    public Group group() {
+        return Group.JOBS;
+    }
+
+    @Override
+    public void declare(CommandSpec spec) {
+        Options.words(spec, "JOB", "The job's id.");
+        Options.flag(spec, "Go on until the job has ended.", "-f", "--follow");
+        Options.text(spec, "N", "Only these ranks, such as 3 or 0-7,12; default all.", "--rank");
+        Options.text(spec, "LINES", "Only the last lines of each rank.", "--tail");
+        Options.text(
+                spec,
+                "TIME",
+                "Only what was printed since then: 10m ago, or a time such as 2026-12-24T08:00:00Z.",
+                "--since");
+        Options.text(
+                spec,
+                "PATTERN",
+                "Only lines with this regular expression in their first 4,096 characters. They are searched where they lie.",
+                "--grep");
+        Options.flag(spec, "Show when each line was printed.", "-t", "--times");
+        Options.text(spec, "N", "An earlier attempt; default the newest.", "--attempt");
+        Options.text(
+                spec, "FORMAT", "table for text, or json for one object a line.", "-o", "--output");
+        Options.server(spec);
+    }
+
+    @Override
+    public int run(Arguments arguments, Session session) throws IOException {
+        String id = arguments.only("job id");
+        ServerClient client = Servers.client(arguments, session);
+        LineChoice choice = choice(arguments);
+        if (arguments.has("-f")) {
+            if (arguments.has("--attempt")) {
+                throw CliFailure.usage("-f follows the newest attempt; leave out --attempt");
+            }
+            int code = new LogFollower(client, session).follow(id, choice);
+            return code == ExitCode.UNSCHEDULABLE ? code : ExitCode.OK;
+        }
+        long attempt = arguments.whole("--attempt", 1, 1_000_000).orElse(0L);
+        LinePages pages = new LinePages(client, session, id, attempt, choice);
+        pages.printPast();
+        pages.finishLine();
+        if (!pages.known()) {
+            String why = pages.missing();
+            throw new CliFailure(
+                    ExitCode.NOT_FOUND,
+                    "job %s has no log%s".formatted(id, why.isEmpty() ? " yet" : ": " + why));
+        }
+        return ExitCode.OK;
+    }
+
+    private static LineChoice choice(Arguments arguments) {
+        LineChoice.Form form = LineChoice.Form.TEXT;
+        if (Listing.format(arguments) == OutputFormat.JSON) {
+            form = LineChoice.Form.JSON;
+        } else if (arguments.has("-t")) {
+            form = LineChoice.Form.TIMED;
+        }
+        return new LineChoice(
+                arguments.text("--rank").filter(text -> !text.equals("all")).orElse(""),
+                arguments.whole("--tail", 1, 10_000).orElse(0L),
+                arguments.text("--since").orElse(""),
+                arguments.text("--grep").orElse(""),
+                form);
+    }
+}

@@ -1,0 +1,101 @@
+package io.stoker.cli.verb.job;
+
+import io.stoker.cli.core.Arguments;
+import io.stoker.cli.core.CliFailure;
+import io.stoker.cli.core.ExitCode;
+import io.stoker.cli.core.Options;
+import io.stoker.cli.core.OutputFormat;
+import io.stoker.cli.core.Session;
+import io.stoker.cli.core.Verb;
+import io.stoker.cli.output.Listing;
+import io.stoker.cli.verb.Columns;
+import io.stoker.cli.verb.Servers;
+import io.stoker.cli.wire.ServerClient;
+import io.stoker.spec.json.Json;
+import java.util.List;
+import java.util.Map;
+import picocli.CommandLine.Model.CommandSpec;
+
+/// `stoker scale`: chooses how many workers an elastic job has.
+public final class ScaleVerb implements Verb {
+    @Override
+    public String name() {
+        return "scale";
+    }
+
+    @Override
+    public String summary() {
+        return "Change how many workers an elastic job has while it runs.";
+    }
+
+    @Override
+    public List<String> examples() {
+        return List.of("stoker scale 12 8", "stoker scale 12 auto");
+    }
+
+    @Override
+    public Group group() {
+        return Group.JOBS;
+    }
+
+    @Override
+    public void declare(CommandSpec spec) {
+        Options.words(
+                spec,
+                "JOB WORKERS",
+                "A job's id; how many workers, or auto to leave that to the scheduler.");
+        Options.output(spec);
+        Options.server(spec);
+    }
+
+    @Override
+    public int run(Arguments arguments, Session session) {
+        List<String> words = arguments.positionals();
+        if (words.size() != 2) {
+            throw CliFailure.usage(
+                    "expected a job and how many workers it is to have, such as `stoker scale 12 8`,"
+                            + " found %d words".formatted(words.size()));
+        }
+        String job = words.getFirst();
+        String id = job.startsWith("job/") ? job.substring(4) : job;
+        Json changed =
+                Servers.client(arguments, session)
+                        .post(
+                                "/api/v1/jobs/%s/scale".formatted(ServerClient.encode(id)),
+                                new Json.Obj(Map.of("workers", Json.of(workers(words.getLast())))));
+        OutputFormat format = Listing.format(arguments);
+        if (format.forPeople()) {
+            session.out().println("job " + id + " " + told(changed));
+        } else {
+            new Columns(session).jobs().print(session, format, changed);
+        }
+        return ExitCode.OK;
+    }
+
+    private static long workers(String word) {
+        if (word.equals("auto")) {
+            return 0;
+        }
+        if (!word.matches("[1-9][0-9]{0,8}")) {
+            throw CliFailure.usage(
+                    "WORKERS: expected a number of 1 or more, or auto, found '" + word + "'");
+        }
+        return Long.parseLong(word);
+    }
+
+    private static String told(Json job) {
+        String name = "(" + job.at("metadata.name").text() + ")";
+        Json wanted = job.at("spec.elastic.wanted");
+        long now = job.at("status.size").whole();
+        if (wanted.absent()) {
+            return name + ": the scheduler chooses its size again";
+        }
+        if (now == 0) {
+            return "%s starts with at most %s workers".formatted(name, wanted.text());
+        }
+        return now >= wanted.whole()
+                ? "%s has %s workers".formatted(name, wanted.text())
+                : "%s has %d workers and grows to %s when GPUs are idle that no waiting job could use"
+                        .formatted(name, now, wanted.text());
+    }
+}

@@ -1,0 +1,66 @@
+package io.stoker.cli.verb.job;
+
+import io.stoker.cli.core.CliFailure;
+import io.stoker.cli.core.ExitCode;
+import io.stoker.cli.core.Session;
+import io.stoker.spec.json.JsonReader;
+import io.stoker.spec.json.YamlWriter;
+import io.stoker.spec.sbatch.Fate;
+import io.stoker.spec.sbatch.Note;
+import io.stoker.spec.sbatch.SlurmScript;
+import java.io.PrintStream;
+import java.util.List;
+
+/// Says what became of the options of a batch script.
+public final class ScriptNotes {
+    private ScriptNotes() {}
+
+    /// Prints the job file that a script becomes, with a list for each [Fate] as comments.
+    ///
+    /// @return the exit code
+    static int explain(JobRequest request, Session session) {
+        SlurmScript.Job script =
+                request.script()
+                        .orElseThrow(() ->
+                                CliFailure.usage(
+                                        "--explain: expected a script that begins with #!, found a job file or a command"
+                                                + "\n  `--dry-run` checks those."));
+        lists(script.notes(), List.of(Fate.values()), session.out());
+        session.out().print(YamlWriter.write(JsonReader.read(request.body())));
+        return ExitCode.OK;
+    }
+
+    /// Prints the notes with these fates, each kind below its heading, as comments.
+    static void lists(List<Note> notes, List<Fate> fates, PrintStream out) {
+        int origins = notes.stream().mapToInt(note -> note.origin().length()).max().orElse(0);
+        int options = notes.stream().mapToInt(note -> note.what().length()).max().orElse(0);
+        String line =
+                "#   %-" + Math.max(1, origins) + "s  %-" + Math.clamp(options, 1, 60) + "s  %s%n";
+        for (Fate fate : fates) {
+            List<Note> some = notes.stream().filter(note -> note.fate() == fate).toList();
+            if (!some.isEmpty()) {
+                out.printf("# %s:%n", fate == Fate.REFUSED ? "left out" : fate.word());
+                some.forEach(note -> out.printf(line, note.origin(), note.what(), note.becomes()));
+            }
+        }
+    }
+
+    /// Tells who submits a script that not all is as it asks.
+    public static void tell(SlurmScript.Job script, String name, Session session) {
+        if (script.manner().quiet()) {
+            return;
+        }
+        for (Note note : script.notes()) {
+            if (note.fate() == Fate.REFUSED) {
+                session.say(
+                        "%s %s: left out %s: %s"
+                                .formatted(
+                                        session.errInk().yellow("warning:"),
+                                        note.origin(),
+                                        note.what(),
+                                        note.becomes()));
+            }
+        }
+        script.differences(name).ifPresent(text -> session.say("note: " + text));
+    }
+}

@@ -1,0 +1,134 @@
+package io.stoker.cli.verb.job;
+
+import io.stoker.cli.core.CliFailure;
+import io.stoker.cli.core.ExitCode;
+import io.stoker.cli.core.Session;
+import io.stoker.spec.document.MalformedException;
+import io.stoker.spec.document.Suggestions;
+import io.stoker.spec.document.Trees;
+import io.stoker.spec.json.Json;
+import io.stoker.spec.json.TreeJson;
+import io.stoker.spec.sbatch.SlurmScript;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.CharacterCodingException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.ZoneId;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+
+/// A file that a user hands in: a job file, or a script.
+///
+/// @param name as the user gave it; `-` is standard input
+public record SubmittedFile(String name, String text) {
+    private static final int MAX_BYTES = 1 << 20;
+    private static final String SCRIPT_NAMES = ".*\\.(sh|bash|zsh|ksh|py|pl|R|jl|slurm|sbatch)";
+
+    public static SubmittedFile read(String name, Session session) {
+        return new SubmittedFile(
+                name, name.equals("-") ? standardInput(session) : read(session.path(name), name));
+    }
+
+    /// {@return its YAML or JSON document; `null` for an empty file}
+    Json json() {
+        try {
+            return Trees.yaml(name, text).map(TreeJson::of).orElse(Json.NULL);
+        } catch (MalformedException malformed) {
+            throw CliFailure.usage(malformed.problem().located());
+        }
+    }
+
+    /// {@return whether it is a script, or was meant to be one}
+    boolean isScript() {
+        return text.startsWith("#!")
+                || name.matches(SCRIPT_NAMES)
+                || text.lines().anyMatch(line -> line.startsWith("#SBATCH"))
+                || !text.isBlank() && text.indexOf(':') < 0; // No job file is without fields.
+    }
+
+    /// {@return the job that it is as a batch script}
+    ///
+    /// @param arguments of the script
+    /// @param options of `sbatch`
+    /// @param output the file for its output when it names none, empty for none
+    /// @param environment of whoever submits
+    /// @param lenient whether what is not known or not supported is left out
+    public SlurmScript.Job script(
+            List<String> arguments,
+            List<String> options,
+            String output,
+            Map<String, String> environment,
+            Path directory,
+            boolean lenient) {
+        Path file = Path.of(name).getFileName();
+        SlurmScript.Result result =
+                SlurmScript.read(
+                        new SlurmScript.Submission(
+                                text,
+                                name.equals("-") || file == null ? "sbatch" : file.toString(),
+                                arguments,
+                                options,
+                                output,
+                                environment,
+                                directory.toString(),
+                                System.currentTimeMillis(),
+                                ZoneId.systemDefault(),
+                                lenient));
+        return switch (result) {
+            case SlurmScript.Job job -> job;
+            case SlurmScript.Refused refused ->
+                    throw CliFailure.usage(
+                            name + ": " + String.join("\n  " + name + ": ", refused.problems()));
+        };
+    }
+
+    private static String standardInput(Session session) {
+        try {
+            byte[] bytes = session.in().readNBytes(MAX_BYTES + 1);
+            return decoded(bytes, "standard input");
+        } catch (IOException broken) {
+            throw new CliFailure(ExitCode.FAILURE, "standard input: " + broken);
+        }
+    }
+
+    private static String read(Path path, String name) {
+        try {
+            if (!Files.exists(path)) {
+                throw new CliFailure(ExitCode.NOT_FOUND, "there is no file " + name + nearby(path));
+            }
+            if (!Files.isRegularFile(path) || Files.size(path) > MAX_BYTES) {
+                throw CliFailure.usage(name + ": expected a job file of at most 1 MiB");
+            }
+            return decoded(Files.readAllBytes(path), name);
+        } catch (IOException broken) {
+            throw new CliFailure(ExitCode.NOT_FOUND, name + ": cannot be read: " + broken);
+        }
+    }
+
+    private static String nearby(Path path) throws IOException {
+        Path folder = path.toAbsolutePath().getParent();
+        Path file = path.getFileName();
+        if (folder == null || file == null || !Files.isDirectory(folder)) {
+            return "";
+        }
+        List<String> names = new ArrayList<>();
+        try (var files = Files.list(folder)) {
+            files.forEach(found -> names.add(String.valueOf(found.getFileName())));
+        }
+        return Suggestions.hint(file.toString(), names);
+    }
+
+    private static String decoded(byte[] bytes, String name) {
+        if (bytes.length > MAX_BYTES) {
+            throw CliFailure.usage(name + ": expected a job file of at most 1 MiB");
+        }
+        try {
+            return StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes)).toString();
+        } catch (CharacterCodingException binary) {
+            throw CliFailure.usage(name + ": expected UTF-8 text");
+        }
+    }
+}

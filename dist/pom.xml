@@ -1,0 +1,16 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0">
+  <modelVersion>4.0.0</modelVersion>
+  <parent><groupId>io.stoker</groupId><artifactId>stoker-parent</artifactId><version>0.1.0-SNAPSHOT</version></parent>
+  <artifactId>stoker-dist</artifactId>
+  <dependencies>
+    <dependency><groupId>io.stoker</groupId><artifactId>stoker-cli</artifactId></dependency>
+    <dependency><groupId>io.stoker</groupId><artifactId>stoker-server</artifactId></dependency>
+    <dependency><groupId>io.stoker</groupId><artifactId>stoker-agent</artifactId></dependency>
+    <dependency><groupId>io.stoker</groupId><artifactId>stoker-simulator</artifactId></dependency>
+    <dependency><groupId>io.stoker</groupId><artifactId>stoker-chaos</artifactId></dependency>
+    <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId></dependency>
+    <dependency><groupId>org.slf4j</groupId><artifactId>jul-to-slf4j</artifactId></dependency>
+    <dependency><groupId>com.microsoft.playwright</groupId><artifactId>playwright</artifactId><scope>test</scope></dependency>
+  </dependencies>
+</project>

@@ -1,0 +1,121 @@
+package io.stoker.dist;
+
+import io.stoker.cli.core.Verb;
+import io.stoker.cli.verb.ListVerb;
+import io.stoker.cli.verb.access.DashboardVerb;
+import io.stoker.cli.verb.access.TokenVerb;
+import io.stoker.cli.verb.cluster.ControllersVerb;
+import io.stoker.cli.verb.cluster.EventsVerb;
+import io.stoker.cli.verb.cluster.FaultVerb;
+import io.stoker.cli.verb.cluster.MarkLostVerb;
+import io.stoker.cli.verb.cluster.NodeAction;
+import io.stoker.cli.verb.cluster.PolicyVerb;
+import io.stoker.cli.verb.cluster.PowerVerb;
+import io.stoker.cli.verb.cluster.QueueVerb;
+import io.stoker.cli.verb.cluster.ReservationVerb;
+import io.stoker.cli.verb.cluster.SimVerb;
+import io.stoker.cli.verb.cluster.StatusVerb;
+import io.stoker.cli.verb.job.CheckpointVerb;
+import io.stoker.cli.verb.job.DecisionVerb;
+import io.stoker.cli.verb.job.DependVerb;
+import io.stoker.cli.verb.job.EffVerb;
+import io.stoker.cli.verb.job.EstimateVerb;
+import io.stoker.cli.verb.job.ImportVerb;
+import io.stoker.cli.verb.job.JobAction;
+import io.stoker.cli.verb.job.JobVerb;
+import io.stoker.cli.verb.job.JobsVerb;
+import io.stoker.cli.verb.job.LogsVerb;
+import io.stoker.cli.verb.job.RunVerb;
+import io.stoker.cli.verb.job.ScaleVerb;
+import io.stoker.cli.verb.job.ScheduleVerb;
+import io.stoker.cli.verb.job.SubmitVerb;
+import io.stoker.cli.verb.job.WhyVerb;
+import io.stoker.cli.verb.tool.CompletionVerb;
+import io.stoker.cli.verb.tool.ConfigVerb;
+import io.stoker.cli.verb.tool.VersionVerb;
+import io.stoker.dist.verb.admin.AgentVerb;
+import io.stoker.dist.verb.admin.AuditVerb;
+import io.stoker.dist.verb.admin.BackupVerb;
+import io.stoker.dist.verb.admin.CertsVerb;
+import io.stoker.dist.verb.admin.ReplayVerb;
+import io.stoker.dist.verb.admin.RestoreVerb;
+import io.stoker.dist.verb.admin.UpVerb;
+import io.stoker.dist.verb.simulate.ChaosVerb;
+import io.stoker.dist.verb.simulate.CompareVerb;
+import io.stoker.dist.verb.simulate.SimulateVerb;
+import io.stoker.dist.verb.simulate.TraceVerb;
+import io.stoker.dist.verb.simulate.WhatIfVerb;
+import io.stoker.dist.verb.slurm.CompatVerb;
+import io.stoker.dist.verb.tool.BenchVerb;
+import io.stoker.dist.verb.tool.DoctorVerb;
+import io.stoker.dist.verb.tool.LauncherVerb;
+import io.stoker.dist.verb.tool.TrainVerb;
+import java.util.List;
+
+/// All verbs, in the order of the overview. A new verb is one class and one line here.
+public final class Verbs {
+    private Verbs() {}
+
+    /// {@return all verbs}
+    public static List<Verb> all() {
+        return List.of(
+                new UpVerb(UpVerb.Kind.UP),
+                new UpVerb(UpVerb.Kind.DEMO),
+                new UpVerb(UpVerb.Kind.CONTROLLER),
+                new AgentVerb(),
+                new ControllersVerb(),
+                new DashboardVerb(),
+                new TokenVerb(),
+                new CertsVerb(),
+                new BackupVerb(),
+                new RestoreVerb(),
+                new AuditVerb(),
+                new SubmitVerb(),
+                new RunVerb(),
+                new ImportVerb(),
+                new JobsVerb(),
+                new JobVerb(),
+                new WhyVerb(),
+                new EstimateVerb(),
+                new DecisionVerb(),
+                new LogsVerb(),
+                new EffVerb(),
+                new JobAction(JobAction.Kind.CANCEL),
+                new JobAction(JobAction.Kind.HOLD),
+                new JobAction(JobAction.Kind.RELEASE),
+                new JobAction(JobAction.Kind.REQUEUE),
+                new CheckpointVerb(),
+                new ScaleVerb(),
+                new DependVerb(),
+                new ScheduleVerb(),
+                new StatusVerb(),
+                new ListVerb(ListVerb.Kind.NODES, "nodes"),
+                new ListVerb(ListVerb.Kind.GPUS, "gpus"),
+                new ListVerb(ListVerb.Kind.QUEUES, "queues"),
+                new PolicyVerb(),
+                new QueueVerb(),
+                new PowerVerb(),
+                new ReservationVerb(),
+                new NodeAction(true),
+                new NodeAction(false),
+                new MarkLostVerb(),
+                new EventsVerb(),
+                new FaultVerb(),
+                new SimVerb(),
+                new SimulateVerb(),
+                new CompareVerb(),
+                new WhatIfVerb(),
+                new ChaosVerb(),
+                new TraceVerb(),
+                new ReplayVerb(),
+                new CompatVerb(),
+                new ConfigVerb(),
+                new DoctorVerb(),
+                LauncherVerb.PACKAGE,
+                LauncherVerb.OPTIMIZE,
+                new BenchVerb(),
+                new CompletionVerb(Verbs::all),
+                new VersionVerb(),
+                new TrainVerb(Verbs::all));
+    }
+}

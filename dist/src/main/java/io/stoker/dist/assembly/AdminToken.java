@@ -1,0 +1,113 @@
+package io.stoker.dist.assembly;
+
+import io.stoker.cli.config.SecretFile;
+import io.stoker.control.Outcome;
+import io.stoker.model.AccessRole;
+import io.stoker.model.AccessToken;
+import io.stoker.model.Command;
+import io.stoker.model.SigningKey;
+import io.stoker.server.access.TokenText;
+import io.stoker.server.shell.LiveShell;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.LongFunction;
+
+/// The token that opens a new cluster to the user who started it: in a file that only he can read.
+final class AdminToken {
+    private static final long PATIENCE_SECONDS = 30;
+
+    private AdminToken() {}
+
+    /// {@return where the token of a data directory lies}
+    static Path file(Path data) {
+        return data.resolve("token");
+    }
+
+    /// Keeps the token by which this controller was let into its cluster, unless there is one.
+    static void bring(Path data, Optional<String> token) throws IOException {
+        if (token.isPresent() && SecretFile.read(file(data)).isEmpty()) {
+            SecretFile.write(file(data), token.get());
+        }
+    }
+
+    /// Makes the cluster's signing key where there is none yet: now if this controller leads, else
+    /// when it does.
+    static void ensureKey(LiveShell shell) throws IOException {
+        byte[] key = new byte[32];
+        new SecureRandom().nextBytes(key);
+        LongFunction<Command> set = at -> new Command.SetSigningKey(at, new SigningKey(hex(key)));
+        shell.tellOfLead(leads -> {
+            if (leads && shell.views().access().signingKey().isEmpty()) {
+                shell.propose(set);
+            }
+        });
+        if (shell.views().access().signingKey().isEmpty()) {
+            ask(shell, set);
+        }
+    }
+
+    /// Makes the token where there is none yet. A file whose token opens nothing, because it was
+    /// revoked, is over, or is another journal's, gets a new one. Only a controller that leads can
+    /// do so; others leave things as they are.
+    static void ensure(Path data, LiveShell shell) throws IOException {
+        if (SecretFile.read(file(data)).filter(text -> known(text, shell)).isPresent()) {
+            return;
+        }
+        TokenText made = TokenText.made(new SecureRandom());
+        String user = System.getProperty("user.name", "admin");
+        Outcome outcome =
+                ask(
+                        shell,
+                        at ->
+                                new Command.CreateToken(
+                                        at,
+                                        new AccessToken(
+                                                made.id(),
+                                                made.hash(),
+                                                user,
+                                                AccessRole.ADMIN,
+                                                List.of(),
+                                                "of " + data,
+                                                at,
+                                                0),
+                                        "first start"));
+        if (outcome instanceof Outcome.Done) {
+            SecretFile.write(file(data), made.text());
+        }
+    }
+
+    private static boolean known(String text, LiveShell shell) {
+        try {
+            TokenText token = TokenText.parse(text);
+            Optional<AccessToken> kept = shell.views().access().token(token.id());
+            return kept.filter(one -> one.hash().equals(token.hash()))
+                    .filter(one -> !one.expired(shell.now()))
+                    .isPresent();
+        } catch (IllegalArgumentException notAToken) {
+            return false;
+        }
+    }
+
+    private static Outcome ask(LiveShell shell, LongFunction<Command> commandAt)
+            throws IOException {
+        try {
+            return shell.propose(commandAt).get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+        } catch (ExecutionException | TimeoutException refused) {
+            throw new IOException("the first key or token cannot be made: " + refused, refused);
+        } catch (InterruptedException stopped) {
+            Thread.currentThread().interrupt();
+            throw new IOException("interrupted", stopped);
+        }
+    }
+
+    private static String hex(byte[] bytes) {
+        return HexFormat.of().formatHex(bytes);
+    }
+}

@@ -1,0 +1,48 @@
+package io.stoker.dist.assembly;
+
+import io.stoker.cli.config.Settings;
+import java.nio.file.Path;
+import java.util.Optional;
+
+/// What one process shall hold.
+///
+/// @param settings addresses, times and directories
+/// @param data where everything of this process lies
+/// @param localAgent whether this machine is a node
+/// @param demo the simulated fleet, when there is one
+/// @param join a cluster that its controller comes into; empty when it begins one, or goes on
+public record ClusterPlan(
+        Settings settings,
+        Path data,
+        boolean localAgent,
+        Optional<DemoPlan> demo,
+        Optional<Newcomer> join) {
+
+    /// A process that joins nobody.
+    public ClusterPlan(Settings settings, Path data, boolean localAgent, Optional<DemoPlan> demo) {
+        this(settings, data, localAgent, demo, Optional.empty());
+    }
+
+    /// A simulated fleet and its job generator.
+    ///
+    /// @param nodes how many nodes
+    /// @param gpusPerNode GPUs of each
+    /// @param milliJobsPerMinute rate of the generator in thousandths of a job a minute
+    /// @param seed seed of every draw
+    /// @param real whether small real jobs run beside it, and real processes are killed
+    public record DemoPlan(
+            int nodes, int gpusPerNode, int milliJobsPerMinute, long seed, boolean real) {
+        /// Eight nodes of eight GPUs, two jobs a minute.
+        public static final DemoPlan OCTET = new DemoPlan(8, 8, 2_000, 1, false);
+
+        /// {@return the same, with real work beside it or not}
+        public DemoPlan withReal(boolean value) {
+            return new DemoPlan(nodes, gpusPerNode, milliJobsPerMinute, seed, value);
+        }
+    }
+
+    /// Refuses settings that would let other machines in unguarded.
+    public void requireGuarded() {
+        PortGuard.require(settings);
+    }
+}

@@ -1,0 +1,277 @@
+package io.stoker.dist.assembly;
+
+import io.grpc.inprocess.InProcessChannelBuilder;
+import io.stoker.cli.config.Address;
+import io.stoker.cli.config.Setting;
+import io.stoker.cli.config.Settings;
+import io.stoker.cli.core.CliFailure;
+import io.stoker.cli.core.ExitCode;
+import io.stoker.cli.core.Version;
+import io.stoker.control.BrainConfig;
+import io.stoker.dist.recovery.RealWork;
+import io.stoker.model.Command;
+import io.stoker.model.GeneratorSpec;
+import io.stoker.model.PolicySpec;
+import io.stoker.raft.JournalConfig;
+import io.stoker.raft.JournalException;
+import io.stoker.raft.JournalMember;
+import io.stoker.scheduler.state.Policies;
+import io.stoker.server.ControllerProcess;
+import io.stoker.server.access.AccessConfig;
+import io.stoker.server.http.FaultInjector;
+import io.stoker.server.http.HttpConfig;
+import io.stoker.server.http.HttpFaces;
+import io.stoker.server.metrics.Metrics;
+import io.stoker.server.shell.LiveShell;
+import io.stoker.server.shell.ShellConfig;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.URI;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
+import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
+
+/// A running controller with its faces, and where the plan asks for them this machine's agent and a
+/// simulated fleet. Parts are closed in the reverse order of their start.
+public final class ClusterProcess implements AutoCloseable {
+    private static final long REGISTRATION_MILLIS = 5_000;
+    private static final int MOST_TRIES = 3;
+    private final Parts parts;
+    private final ClusterPlan plan;
+    private final LiveShell shell;
+    private final Address http;
+    private final HttpFaces faces;
+    private final int agentsPort;
+
+    private ClusterProcess(ClusterPlan plan, Parts parts) throws JournalException, IOException {
+        this.plan = plan;
+        this.parts = parts;
+        Settings settings = plan.settings();
+        Address raft = Ports.chosen(settings.address(Setting.RAFT));
+        Address wanted = Ports.chosen(settings.address(Setting.HTTP));
+        Address agents = Ports.chosen(settings.address(Setting.AGENTS));
+        PortGuard guard =
+                parts.keep(PortGuard.open(settings, plan.data(), LocalNode.name(settings)));
+        ControllerProcess controller =
+                parts.keep(controller(guard, member(raft, wanted, agents), agents));
+        this.shell = controller.shell();
+        this.agentsPort = controller.agentsPort();
+        Optional<DemoFleet> fleet =
+                plan.demo().map(demo -> parts.keep(DemoFleet.attach(shell, demo)));
+        choosePolicies(settings);
+        Metrics metrics = parts.keep(Metrics.of(shell, Version.NUMBER));
+        controller.endpoint().register(metrics.registry());
+        Optional<FaultInjector> injector = fleet.map(FaultInjector.class::cast);
+        AdminToken.ensureKey(shell);
+        boolean open = settings.truth(Setting.INSECURE_LOOPBACK);
+        if (!open) {
+            if (plan.join().isPresent()) {
+                AdminToken.bring(plan.data(), plan.join().get().token());
+            }
+            AdminToken.ensure(plan.data(), shell);
+        }
+        AccessConfig access =
+                AccessConfig.TOKENS
+                        .withOpen(open)
+                        .withRequestsPerSecond(settings.requestRate())
+                        .withIssuer(DaemonSettings.issuer(settings))
+                        .withAudit(plan.data().resolve("audit"));
+        HttpConfig config =
+                new HttpConfig(wanted.host(), wanted.port(), access, Version.NUMBER)
+                        .withTls(guard.tls(Setting.HTTP))
+                        .callingOthers(guard.toOthers())
+                        .withPublicUrl(settings.publicUrl());
+        this.faces = parts.keep(HttpFaces.start(config, shell, injector, metrics));
+        this.http = PortGuard.advertised(settings, new Address(wanted.host(), faces.port()));
+        guard.tell(agentsPort, http.port());
+        if (plan.localAgent()) {
+            LocalNode node =
+                    parts.keep(
+                            LocalNode.start(
+                                    settings,
+                                    plan.data().resolve("agent"),
+                                    url(),
+                                    ControllerChannels.beside(
+                                            PortGuard.advertised(settings, agents),
+                                            InProcessChannelBuilder.forName(
+                                                            controller.inProcessName())
+                                                    .directExecutor()
+                                                    .build(),
+                                            guard.credentials(Setting.AGENTS)),
+                                    new LocalNode.Place(
+                                            PortGuard.bindable(settings, agents).host(),
+                                            guard.credentials(Setting.AGENTS)),
+                                    plan.demo().isPresent()));
+            node.awaitRegistered(REGISTRATION_MILLIS);
+        }
+        fleet.ifPresent(DemoFleet::start);
+        plan.demo().ifPresent(this::generateJobs);
+        if (plan.demo().filter(ClusterPlan.DemoPlan::real).isPresent()) {
+            RandomGenerator random = new SplittableRandom(shell.now());
+            parts.keep(RealWork.start(shell, plan.data(), agents.toString(), url(), random));
+        }
+    }
+
+    /// Starts everything in the plan; when this returns, jobs are taken.
+    ///
+    /// @throws CliFailure when a part cannot start; the message says what to do
+    public static ClusterProcess start(ClusterPlan plan) {
+        plan.requireGuarded();
+        requirePriorities(plan.settings());
+        DataDirectory.require(plan.data());
+        Parts parts = new Parts();
+        try {
+            return new ClusterProcess(plan, parts);
+        } catch (JournalException | IOException | UncheckedIOException refused) {
+            parts.close();
+            throw new CliFailure(ExitCode.FAILURE, DataDirectory.message(refused));
+        } catch (RuntimeException bug) {
+            parts.close();
+            throw bug;
+        }
+    }
+
+    /// {@return the API's address}
+    public String url() {
+        return (PortGuard.guards(plan.settings(), Setting.HTTP) ? "https://" : "http://") + http;
+    }
+
+    /// {@return how an agent gets to this controller, as people type it}
+    public String agentsLine() {
+        return PortGuard.guards(plan.settings(), Setting.AGENTS)
+                ? "`stoker certs join` prints the line for a new machine"
+                : "stoker agent --agents 127.0.0.1:" + agentsPort;
+    }
+
+    /// {@return whether this controller leads its cluster; others make no links}
+    public boolean leads() {
+        return shell.views().ready();
+    }
+
+    /// {@return the dashboard's address for who started this: where a token is needed, a link that
+    /// signs him in, once and within five minutes}
+    public String dashboard() {
+        return plan.settings().publicUrl().map(URI::toString).orElse(url())
+                + (token().isPresent() ? faces.signInPath() : "/");
+    }
+
+    /// {@return where the API listens}
+    public Address http() {
+        return http;
+    }
+
+    /// {@return the file with the token that opens the API, empty when it is open to everybody}
+    public Optional<Path> token() {
+        return plan.settings().truth(Setting.INSECURE_LOOPBACK)
+                ? Optional.empty()
+                : Optional.of(AdminToken.file(plan.data()));
+    }
+
+    /// {@return the port that agents of other processes connect to}
+    public int agentsPort() {
+        return agentsPort;
+    }
+
+    /// {@return completes with the reason when the controller cannot go on}
+    public CompletableFuture<Throwable> broken() {
+        return shell.broken();
+    }
+
+    /// {@return how many nodes there are now}
+    public int nodes() {
+        return shell.views().nodes().size();
+    }
+
+    /// Starts the controller; one that comes into a cluster is in it when this returns.
+    private ControllerProcess controller(PortGuard guard, JournalMember self, Address agents)
+            throws JournalException, IOException {
+        Settings settings = plan.settings();
+        JournalConfig own =
+                JournalConfig.of(plan.data().resolve("journal"), self)
+                        .withCredentials(guard.credentials(Setting.RAFT));
+        for (int tried = 1; ; tried++) {
+            JournalConfig journal = plan.join().isPresent() ? plan.join().get().join(own) : own;
+            ControllerProcess controller =
+                    ControllerProcess.start(
+                            new ControllerProcess.Config(
+                                    journal,
+                                    agents.socketAddress(),
+                                    ShellConfig.DEFAULT.withBrain(brain(settings)),
+                                    settings.millis(Setting.HEARTBEAT),
+                                    Integer.parseInt(settings.text(Setting.AGGREGATE_FROM)),
+                                    guard.door(Setting.AGENTS),
+                                    guard.refusals()));
+            if (journal.admission().isEmpty() || Newcomer.isIn(controller.journal())) {
+                return controller;
+            }
+            controller.close();
+            if (tried == MOST_TRIES) {
+                throw new IOException(
+                        "--join: the cluster let this controller in, and did not hear of it in time; can its controllers reach %s?"
+                                .formatted(self.raft()));
+            }
+        }
+    }
+
+    private JournalMember member(Address raft, Address http, Address agents) throws IOException {
+        String name = LocalNode.name(plan.settings());
+        try {
+            return new JournalMember(
+                    name,
+                    PortGuard.bindable(plan.settings(), raft).toString(),
+                    PortGuard.advertised(plan.settings(), http).toString(),
+                    PortGuard.advertised(plan.settings(), agents).toString());
+        } catch (IllegalArgumentException refused) {
+            throw CliFailure.usage("--name: " + refused.getMessage());
+        }
+    }
+
+    private static BrainConfig brain(Settings settings) {
+        return BrainConfig.DEFAULT.withSuspectAfterMillis(settings.millis(Setting.SUSPECT));
+    }
+
+    /// The controller would refuse this policy, and the cluster would run on the built-in one.
+    private static void requirePriorities(Settings settings) {
+        String order = settings.text(Setting.POLICY_ORDER);
+        if (settings.text(Setting.POLICY_PREEMPTION).equals("priority")
+                && !Policies.knowsPriorities(order)) {
+            throw CliFailure.usage(
+                    "policy.preemption (%s): expected off or order, because the order %s has no priorities, found priority"
+                            .formatted(settings.value(Setting.POLICY_PREEMPTION).origin(), order));
+        }
+    }
+
+    /// A new cluster takes the policies of the settings; later they are changed over the API.
+    private void choosePolicies(Settings settings) {
+        boolean asked =
+                !Stream.of(
+                                Setting.POLICY_ORDER,
+                                Setting.POLICY_PLACE,
+                                Setting.POLICY_BACKFILL,
+                                Setting.POLICY_PREEMPTION)
+                        .allMatch(settings::builtIn);
+        if (!asked || plan.join().isPresent() || shell.journalStats().appliedIndex() > 0) {
+            return;
+        }
+        PolicySpec policy =
+                PolicySpec.DEFAULT
+                        .withOrder(settings.text(Setting.POLICY_ORDER))
+                        .withPlace(settings.text(Setting.POLICY_PLACE))
+                        .withBackfill(settings.text(Setting.POLICY_BACKFILL))
+                        .withPreemption(settings.text(Setting.POLICY_PREEMPTION));
+        shell.propose(at -> new Command.SetPolicy(at, policy, "settings"));
+    }
+
+    private void generateJobs(ClusterPlan.DemoPlan demo) {
+        GeneratorSpec generator = new GeneratorSpec(demo.milliJobsPerMinute(), demo.seed());
+        shell.propose(at -> new Command.SetGenerator(at, generator, "demo"));
+    }
+
+    @Override
+    public void close() {
+        parts.close();
+    }
+}

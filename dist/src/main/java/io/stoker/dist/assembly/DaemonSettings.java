@@ -1,0 +1,66 @@
+package io.stoker.dist.assembly;
+
+import io.stoker.agent.logs.LogSpace;
+import io.stoker.agent.sandbox.Confinement;
+import io.stoker.agent.workdir.OutputSpace;
+import io.stoker.cli.config.Setting;
+import io.stoker.cli.config.Settings;
+import io.stoker.cli.core.CliFailure;
+import io.stoker.server.access.IssuerConfig;
+import io.stoker.spec.document.Quantities;
+import java.net.URI;
+import java.util.Optional;
+
+/// Settings in the types of the agent and the server, which the module `cli` does not know.
+final class DaemonSettings {
+    private DaemonSettings() {}
+
+    /// {@return where jobs leave outputs on this node, and what is kept of them}
+    static OutputSpace nodeOutputs(Settings settings) {
+        return new OutputSpace(
+                settings.text(Setting.NODE_OUTPUTS),
+                settings.millis(Setting.NODE_OUTPUT_KEEP),
+                Quantities.memoryMib(settings.text(Setting.NODE_OUTPUT_LIMIT)).orElse(0) << 20);
+    }
+
+    /// {@return what this node keeps of what its workers print}
+    static LogSpace nodeLogs(Settings settings) {
+        return new LogSpace(
+                Math.max(
+                        LogSpace.LEAST_BYTES,
+                        Quantities.memoryMib(settings.text(Setting.NODE_LOG_LIMIT)).orElse(0)
+                                << 20),
+                settings.millis(Setting.NODE_LOG_KEEP),
+                Quantities.memoryMib(settings.text(Setting.NODE_LOGS)).orElse(0) << 20);
+    }
+
+    /// {@return how far workers on this node are confined}
+    static Confinement confinement(Settings settings) {
+        String processes = settings.text(Setting.NODE_PROCESSES);
+        return new Confinement(
+                processes.isEmpty() ? 0 : Integer.parseInt(processes),
+                settings.truth(Setting.NEW_PRIVILEGES),
+                settings.text(Setting.NODE_IMAGES),
+                settings.text(Setting.JOB_USER),
+                settings.truth(Setting.PRIVATE_TMP),
+                Quantities.memoryMib(settings.text(Setting.NODE_DISK_RATE)).orElse(0));
+    }
+
+    /// {@return the issuer whose users are let in, when there is one}
+    static Optional<IssuerConfig> issuer(Settings settings) {
+        if (settings.text(Setting.OIDC_ISSUER).isEmpty()) {
+            return Optional.empty();
+        }
+        try {
+            return Optional.of(
+                    new IssuerConfig(
+                            URI.create(settings.text(Setting.OIDC_ISSUER)),
+                            settings.text(Setting.OIDC_AUDIENCE),
+                            settings.text(Setting.OIDC_USER_CLAIM),
+                            settings.text(Setting.OIDC_GROUPS_CLAIM),
+                            IssuerConfig.grants(settings.text(Setting.OIDC_GRANTS))));
+        } catch (IllegalArgumentException wrong) {
+            throw CliFailure.usage(String.valueOf(wrong.getMessage()));
+        }
+    }
+}

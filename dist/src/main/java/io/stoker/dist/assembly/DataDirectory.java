@@ -1,0 +1,90 @@
+package io.stoker.dist.assembly;
+
+import io.stoker.cli.core.CliFailure;
+import io.stoker.cli.core.ExitCode;
+import java.io.IOException;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.FileSystemException;
+import java.nio.file.FileVisitResult;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.SimpleFileVisitor;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.util.Objects;
+import java.util.Optional;
+
+/// A process's directory.
+public final class DataDirectory {
+    /// One block: a full disk still takes an empty file.
+    private static final int PROBE_BYTES = 4_096;
+
+    private DataDirectory() {}
+
+    /// Makes the directory and looks whether it can be written.
+    public static void require(Path directory) {
+        try {
+            Files.createDirectories(directory);
+            Path probe = Files.createTempFile(directory, "probe", "");
+            try {
+                Files.write(probe, new byte[PROBE_BYTES]);
+            } finally {
+                Files.delete(probe);
+            }
+        } catch (IOException refused) {
+            throw new CliFailure(
+                    ExitCode.FAILURE,
+                    ("data directory %s cannot be written (%s).%n"
+                                    + "  Free space on its disk, make it writable for user %s,"
+                                    + " or choose another with --data-dir DIR or STOKER_DATA_DIR.")
+                            .formatted(
+                                    directory, reason(refused), System.getProperty("user.name")));
+        }
+    }
+
+    private static String reason(IOException refused) {
+        return switch (refused) {
+            case AccessDeniedException _ -> "Permission denied";
+            case FileAlreadyExistsException _ -> "Not a directory";
+            case FileSystemException other ->
+                    Objects.requireNonNullElse(other.getReason(), other.getClass().getSimpleName());
+            default -> message(refused);
+        };
+    }
+
+    /// Deletes a directory with all that lies in it; what cannot be deleted stays.
+    static void deleteAll(Path directory) {
+        try {
+            Files.walkFileTree(directory, new Deletion());
+        } catch (IOException stays) {
+            // it lies in the temporary directory, where the system clears up
+        }
+    }
+
+    private static final class Deletion extends SimpleFileVisitor<Path> {
+        @Override
+        public FileVisitResult visitFile(Path file, BasicFileAttributes attributes)
+                throws IOException {
+            Files.deleteIfExists(file);
+            return FileVisitResult.CONTINUE;
+        }
+
+        @Override
+        public FileVisitResult postVisitDirectory(
+                Path directory, @org.jspecify.annotations.Nullable IOException failed)
+                throws IOException {
+            Files.deleteIfExists(directory);
+            return FileVisitResult.CONTINUE;
+        }
+
+        @Override
+        public FileVisitResult visitFileFailed(Path file, IOException gone) {
+            return FileVisitResult.CONTINUE;
+        }
+    }
+
+    /// {@return the first message in a chain of causes}
+    static String message(Throwable thrown) {
+        return Optional.ofNullable(thrown.getMessage()).orElse(thrown.toString());
+    }
+}

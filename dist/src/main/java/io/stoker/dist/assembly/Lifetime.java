@@ -1,0 +1,81 @@
+package io.stoker.dist.assembly;
+
+import io.stoker.cli.core.ExitCode;
+import io.stoker.cli.core.Session;
+import io.stoker.dist.logging.Logging;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+
+/// Keeps a process alive until somebody stops it (Ctrl-C, TERM) or a part of it breaks.
+public final class Lifetime {
+
+    /// Time that a broken process gets to close. Its journal may wait for a brain that is no more;
+    /// whoever starts it again waits for its end.
+    private static final Duration PATIENCE = Duration.ofSeconds(10);
+
+    private Lifetime() {}
+
+    /// Waits, then closes.
+    ///
+    /// @param broken completes with the reason when the process cannot go on
+    /// @param process what to close
+    /// @param farewell said when a person stopped it
+    /// @return the exit code when it broke; a stop ends the process with 0
+    public static int last(
+            CompletableFuture<Throwable> broken,
+            AutoCloseable process,
+            String farewell,
+            Session session) {
+        return last(broken, process, farewell, session, PATIENCE);
+    }
+
+    static int last(
+            CompletableFuture<Throwable> broken,
+            AutoCloseable process,
+            String farewell,
+            Session session,
+            Duration patience) {
+        AtomicBoolean closed = new AtomicBoolean();
+        Thread stop =
+                new Thread(
+                        () -> {
+                            if (closed.compareAndSet(false, true)) {
+                                session.say("stopping...");
+                                close(process, session);
+                                session.say(farewell);
+                                Logging.stop();
+                                session.err().flush();
+                                Runtime.getRuntime().halt(ExitCode.OK);
+                            }
+                        },
+                        "stop");
+        Runtime.getRuntime().addShutdownHook(stop);
+        Throwable why = broken.join();
+        if (closed.compareAndSet(false, true)) {
+            session.say(
+                    session.errInk().red("error: ")
+                            + "the controller cannot go on: "
+                            + why.getMessage());
+            Thread closing =
+                    Thread.ofPlatform().daemon().name("close").start(() -> close(process, session));
+            try {
+                if (!closing.join(patience)) {
+                    session.say("it did not stop cleanly within " + patience.toSeconds() + " s");
+                }
+            } catch (InterruptedException hurry) {
+                Thread.currentThread().interrupt();
+            }
+            Logging.stop();
+        }
+        return ExitCode.FAILURE;
+    }
+
+    private static void close(AutoCloseable process, Session session) {
+        try {
+            process.close();
+        } catch (Exception stuck) {
+            session.say("it did not stop cleanly: " + stuck);
+        }
+    }
+}

@@ -1,0 +1,146 @@
+package io.stoker.dist.assembly;
+
+import io.stoker.agent.Agent;
+import io.stoker.agent.AgentConfig;
+import io.stoker.cli.config.Setting;
+import io.stoker.cli.config.Settings;
+import io.stoker.cli.core.CliFailure;
+import io.stoker.cli.core.Version;
+import io.stoker.protocol.trust.Credentials;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.ServiceConfigurationError;
+import java.util.concurrent.TimeUnit;
+
+/// This machine as a node: its agent and the channel it speaks over.
+final class LocalNode implements AutoCloseable {
+    private static final long STOP_GRACE_MILLIS = 2_000;
+    private static final long LOOK_EVERY_MILLIS = 5;
+    private final Agent agent;
+    private final ControllerChannels controllers;
+    private final boolean stopsWorkers;
+
+    private LocalNode(Agent agent, ControllerChannels controllers, boolean stopsWorkers) {
+        this.agent = agent;
+        this.controllers = controllers;
+        this.stopsWorkers = stopsWorkers;
+    }
+
+    /// Where a node is, and what it shows to others.
+    ///
+    /// @param address at which other nodes reach it, unless a setting says otherwise
+    /// @param credentials absent in a cluster of one machine
+    record Place(String address, Optional<Credentials> credentials) {}
+
+    /// Starts the agent.
+    ///
+    /// @param data the agent's own directory
+    /// @param api the controller's API as workers reach it
+    /// @param controllers how to reach them; closed with the node
+    /// @param stopsWorkers whether closing stops workers too, instead of leaving them to the next
+    ///   agent
+    static LocalNode start(
+            Settings settings,
+            Path data,
+            String api,
+            ControllerChannels controllers,
+            Place place,
+            boolean stopsWorkers) {
+        String address = settings.text(Setting.NODE_ADDRESS);
+        AgentConfig config =
+                withExecutors(name(settings), data)
+                        .withAddress(address.isEmpty() ? place.address() : address)
+                        .withCredentials(place.credentials())
+                        .withVirtualGpus(
+                                settings.gpus().orElse(Runtime.getRuntime().availableProcessors()))
+                        .withHeartbeat(
+                                settings.millis(Setting.HEARTBEAT), settings.millis(Setting.LEASE))
+                        .withCheckpointBytes(settings.nodeCheckpointsBytes())
+                        .withOutputs(DaemonSettings.nodeOutputs(settings))
+                        .withLogs(DaemonSettings.nodeLogs(settings))
+                        .withIo(settings.nodeBandwidthMbps(), settings.nodeScratchMib())
+                        .withConfinement(DaemonSettings.confinement(settings))
+                        .withGpuSharing(settings.gpuSharing())
+                        .withPlace(
+                                settings.text(Setting.NODE_BLOCK), settings.text(Setting.NODE_RACK))
+                        .withRow(settings.text(Setting.NODE_ROW))
+                        .withIslands(settings.text(Setting.NODE_ISLANDS))
+                        .withApi(api)
+                        .withVersion(Version.NUMBER);
+        return new LocalNode(Agent.start(config, controllers), controllers, stopsWorkers);
+    }
+
+    private static AgentConfig withExecutors(String name, Path data) {
+        try {
+            return AgentConfig.of(name, data);
+        } catch (ServiceConfigurationError | LinkageError broken) {
+            throw CliFailure.usage(
+                    "a plug-in cannot be loaded (%s).%n  Build it against this version of Stoker, or remove its jar from the plug-in folder."
+                            .formatted(broken));
+        }
+    }
+
+    /// {@return what this machine is called, as a node and as a controller}
+    static String name(Settings settings) {
+        return settings.nodeName().orElseGet(LocalNode::hostName);
+    }
+
+    private static String hostName() {
+        try {
+            String name = InetAddress.getLocalHost().getHostName();
+            int dot = name.indexOf('.');
+            return dot > 0 ? name.substring(0, dot) : name;
+        } catch (IOException unnamed) {
+            return "local";
+        }
+    }
+
+    /// Waits until the controller knows this node, so that the first job finds it; not for ever.
+    void awaitRegistered(long mostMillis) {
+        long until = System.nanoTime() + mostMillis * 1_000_000;
+        while (!agent.registered() && System.nanoTime() < until) {
+            try {
+                Thread.sleep(LOOK_EVERY_MILLIS);
+            } catch (InterruptedException hurry) {
+                Thread.currentThread().interrupt();
+                return;
+            }
+        }
+    }
+
+    /// {@return whether systemd is shutting the machine down}
+    private static boolean machineStops() {
+        if (!Files.isDirectory(Path.of("/run/systemd/system"))) {
+            return false;
+        }
+        try {
+            Process asked = new ProcessBuilder("systemctl", "is-system-running").start();
+            return asked.waitFor(1, TimeUnit.SECONDS)
+                    && "stopping".equals(asked.inputReader().readLine());
+        } catch (IOException noSystemctl) {
+            return false;
+        } catch (InterruptedException hurry) {
+            Thread.currentThread().interrupt();
+            return false;
+        }
+    }
+
+    /// {@return the running agent}
+    Agent agent() {
+        return agent;
+    }
+
+    @Override
+    public void close() {
+        if (stopsWorkers) {
+            agent.closeAndStopWorkers(STOP_GRACE_MILLIS);
+        } else {
+            agent.prepareStop(machineStops());
+            agent.close();
+        }
+        controllers.close();
+    }
+}

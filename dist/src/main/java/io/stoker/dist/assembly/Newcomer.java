@@ -1,0 +1,135 @@
+package io.stoker.dist.assembly;
+
+import io.stoker.cli.core.CliFailure;
+import io.stoker.cli.core.ExitCode;
+import io.stoker.cli.wire.ServerClient;
+import io.stoker.raft.Admission;
+import io.stoker.raft.JournalConfig;
+import io.stoker.raft.JournalException;
+import io.stoker.raft.JournalMember;
+import io.stoker.raft.JournalStatus;
+import io.stoker.raft.Membership;
+import io.stoker.server.shell.JournalLink;
+import io.stoker.spec.json.Json;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.UUID;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// How a controller comes into a cluster that runs: it asks any controller there, and the leader
+/// tells it with whom it will be.
+public final class Newcomer {
+    private static final Logger LOG = LoggerFactory.getLogger(Newcomer.class);
+
+    private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(32);
+    private static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
+
+    private static final long ASKING_NANOS = TimeUnit.SECONDS.toNanos(60);
+    private static final long AGAIN_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
+
+    /// A controller of this machine answers a moment before it says where its token lies.
+    private static final int MOST_DENIALS = 12;
+
+    private final Supplier<ServerClient> clients;
+    private ServerClient cluster;
+
+    /// @param clients looks for the token anew each time: the cluster may be starting too
+    public Newcomer(Supplier<ServerClient> clients) {
+        this.clients = clients;
+        this.cluster = clients.get();
+    }
+
+    /// {@return the token by which it was let in}
+    Optional<String> token() {
+        return cluster.token();
+    }
+
+    /// {@return the journal with what the leader said. When nobody answers, a controller that was
+    /// in the cluster before goes on by itself, and a new one keeps asking for a while}
+    JournalConfig join(JournalConfig journal) throws JournalException {
+        Optional<String> seat = Membership.seatOf(journal.directory());
+        long until = System.nanoTime() + ASKING_NANOS;
+        int denials = 0;
+        for (boolean first = true; ; first = false) {
+            try {
+                return journal.admitted(ask(journal.self(), seat));
+            } catch (CliFailure refused) {
+                if (seat.isPresent() && refused.exitCode() == ExitCode.UNREACHABLE) {
+                    LOG.warn(
+                            "--join: {}; going on with the controllers known here",
+                            refused.words());
+                    return journal;
+                }
+                boolean mayPass =
+                        switch (refused.exitCode()) {
+                            case ExitCode.UNREACHABLE -> true;
+                            case ExitCode.NOT_ALLOWED -> ++denials < MOST_DENIALS;
+                            default -> refused.words().contains(Membership.ONE_AT_A_TIME);
+                        };
+                if (!mayPass || System.nanoTime() > until) {
+                    throw refused;
+                }
+                if (first) {
+                    LOG.warn(
+                            "--join: {}; asking again for a while",
+                            refused.words().lines().findFirst().orElse(""));
+                }
+            }
+            LockSupport.parkNanos(AGAIN_NANOS);
+            cluster = clients.get();
+        }
+    }
+
+    /// {@return whether the controller is one of the cluster's now. Waits as long as the others
+    /// wait for it}
+    static boolean isIn(JournalLink journal) {
+        long until = System.nanoTime() + PATIENCE_NANOS;
+        while (!known(journal)) {
+            if (System.nanoTime() > until) {
+                return false;
+            }
+            LockSupport.parkNanos(LOOK_NANOS);
+        }
+        return true;
+    }
+
+    private static boolean known(JournalLink journal) {
+        JournalStatus now = journal.members().status();
+        return now.leader().isPresent()
+                && now.members().stream().anyMatch(one -> one.member().name().equals(now.self()));
+    }
+
+    private Admission ask(JournalMember self, Optional<String> seat) {
+        Map<String, Json> body = new LinkedHashMap<>();
+        body.put("name", Json.of(self.name()));
+        body.put("raft", Json.of(self.raft()));
+        body.put("http", Json.of(self.http()));
+        body.put("agents", Json.of(self.agents()));
+        seat.ifPresent(former -> body.put("seat", Json.of(former)));
+        // Not in the body, where an older leader would refuse it as unknown.
+        Json answer =
+                cluster.post(
+                        "/api/v1/controllers?clock=" + System.currentTimeMillis(),
+                        new Json.Obj(body));
+        SortedMap<String, JournalMember> members = new TreeMap<>();
+        answer.at("members")
+                .fields()
+                .forEach((id, one) ->
+                        members.put(
+                                id,
+                                new JournalMember(
+                                        one.at("name").text(),
+                                        one.at("raft").text(),
+                                        one.at("http").text(),
+                                        one.at("agents").text())));
+        return new Admission(
+                UUID.fromString(answer.at("cluster").text()), answer.at("seat").text(), members);
+    }
+}

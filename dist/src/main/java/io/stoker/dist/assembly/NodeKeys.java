@@ -1,0 +1,195 @@
+package io.stoker.dist.assembly;
+
+import io.grpc.Channel;
+import io.stoker.agent.trust.Joining;
+import io.stoker.cli.config.Address;
+import io.stoker.cli.config.SecretFile;
+import io.stoker.cli.config.Setting;
+import io.stoker.cli.config.Settings;
+import io.stoker.cli.config.SettingsLoader;
+import io.stoker.cli.core.CliFailure;
+import io.stoker.cli.core.ExitCode;
+import io.stoker.protocol.trust.Authority;
+import io.stoker.protocol.trust.Credentials;
+import io.stoker.protocol.trust.Holder;
+import io.stoker.protocol.trust.JoinToken;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.MessageDigest;
+import java.security.cert.X509Certificate;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// What this machine's agent proves who it is with. It has a new certificate made before the old
+/// one ends.
+final class NodeKeys implements AutoCloseable {
+
+    private static final Logger LOG = LoggerFactory.getLogger(NodeKeys.class);
+
+    private static final String JOINED = "joined";
+
+    private final Path directory;
+    private final Credentials credentials;
+    private final Faces faces;
+    private final ScheduledExecutorService timer =
+            Executors.newSingleThreadScheduledExecutor(
+                    Thread.ofPlatform().daemon().name("certificate-renewal").factory());
+
+    private NodeKeys(Path directory) throws IOException {
+        this.directory = directory;
+        this.credentials =
+                Credentials.open(
+                        directory,
+                        directory,
+                        InstantSource.system(),
+                        stranger -> LOG.warn("not believed: {}", stranger.getMessage()));
+        this.faces = Faces.read(directory).orElse(Faces.NONE);
+    }
+
+    /// {@return what an agent has since it joined; empty when it never did}
+    static Optional<NodeKeys> in(Path data) throws IOException {
+        Path directory = directory(data);
+        return Credentials.areIn(directory)
+                ? Optional.of(new NodeKeys(directory))
+                : Optional.empty();
+    }
+
+    private static Path directory(Path data) {
+        return data.resolve("keys").resolve("node");
+    }
+
+    /// Joins a cluster, unless this token was used here before: a service starts again with the
+    /// same command line.
+    ///
+    /// @param word the token as it was typed
+    /// @param name that this node wants to have
+    /// @throws CliFailure that says why it was refused
+    static void join(Path data, String word, String name) {
+        JoinToken token;
+        try {
+            token = JoinToken.parse(word);
+        } catch (IllegalArgumentException wrong) {
+            throw CliFailure.usage("--join: " + wrong.getMessage());
+        }
+        if (token.kind() != Holder.Kind.NODE) {
+            throw CliFailure.usage(
+                    "--join: the token is for a controller: use `stoker controller --join`, or make one with `stoker certs join`");
+        }
+        Path directory = directory(data);
+        Path used = directory.resolve("joined-with");
+        try {
+            if (Credentials.areIn(directory)
+                    && SecretFile.read(used).equals(Optional.of(token.word()))) {
+                return;
+            }
+            Joining.join(token, name, List.of(), new Joining.Places(directory, directory));
+            new Faces(token.agents(), token.api(), false).write(directory);
+            SecretFile.write(used, token.word());
+        } catch (IOException refused) {
+            // Version 0.1.0 kept no record of the token.
+            if (Files.exists(used) || !isMember(directory, token)) {
+                throw new CliFailure(
+                        ExitCode.NOT_ALLOWED, "--join: " + DataDirectory.message(refused));
+            }
+            LOG.warn("--join: {}; this node keeps the certificate it has", refused.getMessage());
+        }
+    }
+
+    private static boolean isMember(Path directory, JoinToken token) {
+        try {
+            Credentials own =
+                    Credentials.open(directory, directory, InstantSource.system(), _ -> {});
+            for (X509Certificate authority : own.trust().authorities()) {
+                if (MessageDigest.isEqual(Authority.fingerprint(authority), token.authority())) {
+                    return true;
+                }
+            }
+            return false;
+        } catch (IOException | GeneralSecurityException noCertificate) {
+            return false;
+        }
+    }
+
+    /// {@return what ports and channels are opened with}
+    ///
+    /// @throws CliFailure when the certificate ended while this machine was off
+    Credentials credentials() {
+        Instant end = credentials.certificate().getNotAfter().toInstant();
+        if (Instant.now().isAfter(end)) {
+            throw new CliFailure(
+                    ExitCode.NOT_ALLOWED,
+                    ("this machine was off for too long: its certificate ended at %s.%n"
+                                    + "  Let it join anew: `stoker certs join --name %s` on a controller prints how.")
+                            .formatted(end, credentials.holder().name()));
+        }
+        return credentials;
+    }
+
+    /// {@return the settings as they follow from joining: the name that the certificate was made
+    /// for, and where the cluster was, unless somebody says that it moved}
+    Settings settings(Settings given) {
+        String name = credentials.holder().name();
+        if (given.nodeName().filter(other -> !other.equals(name)).isPresent()) {
+            throw CliFailure.usage(
+                    ("name (%s): this machine joined as %s, and its certificate is for that name.%n"
+                                    + "  Leave the name out, or join anew: `stoker certs join` on a controller.")
+                            .formatted(given.value(Setting.NODE_NAME).origin(), name));
+        }
+        Settings settings = given.with(Setting.NODE_NAME, name, JOINED);
+        if (given.builtIn(Setting.AGENTS) && !faces.agents().isEmpty()) {
+            settings = settings.with(Setting.AGENTS, faces.agents(), JOINED);
+        }
+        boolean elsewhere = !given.value(Setting.SERVER).origin().equals(SettingsLoader.BUILT_IN);
+        return elsewhere ? settings : settings.with(Setting.SERVER, faces.api(), JOINED);
+    }
+
+    /// {@return whether the way to the controller speaks TLS} A node that has joined uses its
+    /// certificate, unless `tls: off` names a plain port on this machine.
+    boolean guards(Settings settings) {
+        return !settings.text(Setting.TLS).equals("off")
+                || settings.value(Setting.AGENTS).origin().equals(JOINED)
+                || !settings.addresses(Setting.AGENTS).stream().allMatch(Address::loopback);
+    }
+
+    /// Looks every hour whether a new certificate is due.
+    ///
+    /// @param controller a channel to one that answers
+    /// @param firstMinutes until the first look
+    void renewOver(Supplier<Channel> controller, long firstMinutes) {
+        timer.scheduleWithFixedDelay(
+                () -> {
+                    try {
+                        if (credentials.renewalDue()) {
+                            Joining.renew(
+                                    controller.get(),
+                                    credentials,
+                                    new Joining.Places(directory, directory));
+                            LOG.info("this node has a new certificate");
+                        }
+                    } catch (IOException | RuntimeException later) {
+                        LOG.error(
+                                "this node's certificate was not renewed, and ends at {}: {}",
+                                credentials.certificate().getNotAfter().toInstant(),
+                                later.getMessage());
+                    }
+                },
+                firstMinutes,
+                60,
+                TimeUnit.MINUTES);
+    }
+
+    @Override
+    public void close() {
+        timer.shutdownNow();
+    }
+}

@@ -1,0 +1,113 @@
+package io.stoker.dist.doctor;
+
+import io.stoker.agent.cgroup.Isolation;
+import io.stoker.agent.cgroup.Isolation.Held;
+import io.stoker.agent.container.Engine;
+import io.stoker.cli.core.Session;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/// Says what this machine keeps jobs from doing to it and to each other, and what it cannot.
+final class IsolationChecks {
+    private final Session session;
+
+    IsolationChecks(Session session) {
+        this.session = session;
+    }
+
+    List<Check> all() {
+        Isolation isolation = Isolation.probe();
+        List<Check> checks = new ArrayList<>();
+        if (isolation.held().isEmpty()) {
+            checks.add(
+                    Check.note(
+                            "cgroups",
+                            isolation.note(),
+                            "until then one job can take all CPU and memory of this machine"));
+        } else {
+            checks.add(
+                    Check.ok(
+                            "cgroups",
+                            "%s holds jobs to their limits of: %s"
+                                    .formatted(isolation.driver(), isolation.words())));
+            for (Held held : Held.values()) {
+                if (!isolation.held().contains(held)) {
+                    checks.add(missing(held));
+                }
+            }
+        }
+        if (System.getProperty("user.name", "").equals("root")) {
+            checks.add(
+                    Check.note(
+                            "jobs' user",
+                            "jobs run as root when the agent does, and can change everything here",
+                            "name another user with --job-user, or run the agent as one"));
+        }
+        checks.add(containers());
+        lockedMemory(Path.of("/proc/self/limits")).ifPresent(checks::add);
+        return checks;
+    }
+
+    /// Workers inherit the agent's limit, and RDMA registers its buffers as locked memory.
+    static Optional<Check> lockedMemory(Path limits) {
+        String row = "Max locked memory";
+        try {
+            return Files.readAllLines(limits).stream()
+                    .filter(line -> line.startsWith(row))
+                    .map(line -> line.substring(row.length()).strip().split(" +")[0])
+                    .findFirst()
+                    .map(soft ->
+                            soft.equals("unlimited")
+                                    ? Check.ok("memlock", "locked memory is unlimited")
+                                    : Check.note(
+                                            "memlock",
+                                            "jobs of an agent started here may lock %d KiB; NCCL over InfiniBand needs more"
+                                                    .formatted(Long.parseLong(soft) / 1_024),
+                                            "run `ulimit -l unlimited` first; the unit stoker-agent.service sets LimitMEMLOCK=infinity"));
+        } catch (IOException notLinux) {
+            return Optional.empty();
+        }
+    }
+
+    private static Check missing(Held held) {
+        String subject = "jobs' " + held.word();
+        return switch (held) {
+            case MEMORY ->
+                    Check.note(
+                            subject,
+                            "not limited: a job that takes too much memory endangers the others",
+                            "boot with cgroup_enable=memory, or ask for whole nodes");
+            case CPU ->
+                    Check.note(
+                            subject,
+                            "not limited: jobs take CPU time from each other",
+                            "mount the cpu controller, or ask for whole nodes");
+            case PROCESSES ->
+                    Check.note(
+                            subject,
+                            "not limited: a job that starts processes without end stops the node",
+                            "mount the pids controller; or run the agent as an ordinary user, whose own limit then holds");
+            case IO ->
+                    Check.note(
+                            subject,
+                            "not limited: jobs that read and write much slow down the controller's journal",
+                            "keep the data directory on a disk of its own, or mount the io (version 1: blkio) controller and set nodeDiskRate");
+            case DEVICES ->
+                    Check.note(
+                            subject,
+                            "not limited: a job that ignores CUDA_VISIBLE_DEVICES can open other jobs' GPUs",
+                            "run such jobs in a container: `image` in the job file");
+        };
+    }
+
+    private Check containers() {
+        Engine engine = Engine.find(session.environment().getOrDefault("PATH", ""));
+        return engine.works()
+                ? Check.ok("containers", engine.program().orElseThrow() + " runs jobs with `image`")
+                : Check.note("containers", "jobs with `image` cannot run here", engine.missing());
+    }
+}

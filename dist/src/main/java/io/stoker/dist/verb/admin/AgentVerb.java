@@ -1,0 +1,118 @@
+package io.stoker.dist.verb.admin;
+
+import io.stoker.cli.config.Setting;
+import io.stoker.cli.config.Settings;
+import io.stoker.cli.config.SettingsLoader;
+import io.stoker.cli.core.Arguments;
+import io.stoker.cli.core.CliFailure;
+import io.stoker.cli.core.ExitCode;
+import io.stoker.cli.core.Options;
+import io.stoker.cli.core.Session;
+import io.stoker.cli.core.Verb;
+import io.stoker.dist.assembly.AgentProcess;
+import io.stoker.dist.assembly.Lifetime;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import picocli.CommandLine.Model.CommandSpec;
+
+/// `stoker agent`: this machine as a node of a controller elsewhere.
+public final class AgentVerb implements Verb {
+    @Override
+    public String name() {
+        return "agent";
+    }
+
+    @Override
+    public String summary() {
+        return "Make this machine a node of a running controller.";
+    }
+
+    @Override
+    public List<String> examples() {
+        return List.of(
+                "stoker agent --agents 127.0.0.1:8002",
+                "stoker agent --join TOKEN",
+                "stoker agent --node-name n02 --gpus 4 --data-dir /var/lib/stoker-n02");
+    }
+
+    @Override
+    public Group group() {
+        return Group.CLUSTER;
+    }
+
+    @Override
+    public void declare(CommandSpec spec) {
+        Options.text(
+                spec,
+                "TOKEN",
+                "Join a cluster first, with what `stoker certs join` printed on a controller. Once is enough.",
+                "--join");
+        Options.flag(
+                spec, "Exit after joining, so that a service can run the agent.", "--join-only");
+        SettingsLoader.declare(
+                spec,
+                Setting.AGENTS,
+                Setting.TLS,
+                Setting.NODE_ADDRESS,
+                Setting.SERVER,
+                Setting.DATA_DIR,
+                Setting.GPUS,
+                Setting.NODE_NAME,
+                Setting.NODE_BANDWIDTH,
+                Setting.NODE_SCRATCH,
+                Setting.NODE_CHECKPOINTS,
+                Setting.NODE_OUTPUTS,
+                Setting.NODE_OUTPUT_KEEP,
+                Setting.NODE_OUTPUT_LIMIT,
+                Setting.NODE_LOG_LIMIT,
+                Setting.NODE_LOG_KEEP,
+                Setting.NODE_LOGS,
+                Setting.NODE_IMAGES,
+                Setting.NODE_PROCESSES,
+                Setting.NODE_DISK_RATE,
+                Setting.NEW_PRIVILEGES,
+                Setting.JOB_USER,
+                Setting.PRIVATE_TMP,
+                Setting.GPU_SHARING,
+                Setting.NODE_RACK,
+                Setting.NODE_BLOCK,
+                Setting.NODE_ROW,
+                Setting.NODE_ISLANDS,
+                Setting.PROFILE,
+                Setting.HEARTBEAT,
+                Setting.SUSPECT,
+                Setting.LEASE,
+                Setting.LOG_LEVEL,
+                Setting.LOG_FORMAT,
+                Setting.LOG_FILE);
+    }
+
+    private static int joinOnly(Settings settings, Arguments arguments, Session session) {
+        String token =
+                arguments
+                        .text("--join")
+                        .orElseThrow(() ->
+                                CliFailure.usage("--join-only: expected --join TOKEN beside it"));
+        AgentProcess.join(settings, token);
+        session.out().println("joined; the certificate is in " + settings.dataDirectory());
+        return ExitCode.OK;
+    }
+
+    @Override
+    public int run(Arguments arguments, Session session) {
+        Settings settings = SettingsLoader.load(arguments, session);
+        ProcessLog.start(settings, "agent", session);
+        if (arguments.has("--join-only")) {
+            return joinOnly(settings, arguments, session);
+        }
+        AgentProcess agent = AgentProcess.start(settings, arguments.text("--join"));
+        session.out().println(agent.offers());
+        session.out().println("  controller  " + agent.controller());
+        session.out().println("  data        " + settings.dataDirectory().resolve("agent"));
+        session.out()
+                .println(
+                        "  stop        Ctrl-C; workers go on for 15 minutes, and the next agent adopts them");
+        session.out().flush();
+        return Lifetime.last(new CompletableFuture<>(), agent, "stopped", session);
+    }
+}

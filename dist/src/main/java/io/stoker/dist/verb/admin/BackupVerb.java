@@ -1,0 +1,146 @@
+package io.stoker.dist.verb.admin;
+
+import io.stoker.cli.core.Arguments;
+import io.stoker.cli.core.CliFailure;
+import io.stoker.cli.core.ExitCode;
+import io.stoker.cli.core.Options;
+import io.stoker.cli.core.Session;
+import io.stoker.cli.core.Verb;
+import io.stoker.cli.output.Spans;
+import io.stoker.cli.verb.Servers;
+import io.stoker.model.StateImage;
+import io.stoker.model.edge.AtomicFile;
+import io.stoker.raft.Backup;
+import io.stoker.raft.JournalException;
+import io.stoker.raft.JournalReplay;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.time.ZoneId;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
+import picocli.CommandLine.Model.CommandSpec;
+
+/// `stoker backup`: the state of a cluster, running or stopped, in one file.
+public final class BackupVerb implements Verb {
+
+    @Override
+    public String name() {
+        return "backup";
+    }
+
+    @Override
+    public String summary() {
+        return "Save the state of the cluster into a file, while it runs or from a stopped controller.";
+    }
+
+    @Override
+    public List<String> examples() {
+        return List.of(
+                "stoker backup cluster.backup",
+                "stoker backup cluster.backup --data-dir ~/.local/share/stoker   # of a stopped controller");
+    }
+
+    @Override
+    public Group group() {
+        return Group.CLUSTER;
+    }
+
+    @Override
+    public void declare(CommandSpec spec) {
+        Options.words(spec, "FILE", "File to write; only its owner can read it.");
+        Options.text(
+                spec,
+                "DIR",
+                "Data directory of a stopped controller, instead of a running one.",
+                "--data-dir");
+        Options.server(spec);
+    }
+
+    @Override
+    public int run(Arguments arguments, Session session) throws IOException {
+        Path file = session.path(arguments.only("file"));
+        if (Files.exists(file)) {
+            throw CliFailure.usage(
+                    "%s: there is such a file already; choose another name or remove it"
+                            .formatted(file));
+        }
+        Path folder = file.toAbsolutePath().getParent();
+        if (folder == null || !Files.isDirectory(folder)) {
+            throw CliFailure.usage("%s: there is no such directory".formatted(folder));
+        }
+        Optional<String> data = arguments.text("--data-dir");
+        AtomicReference<StateImage> checked = new AtomicReference<>();
+        try {
+            // Secret, because a backup holds hashes of tokens.
+            AtomicFile.secret(file)
+                    .writeDurably(unfinished -> {
+                        if (data.isPresent()) {
+                            fromJournal(session.path(data.get()), unfinished);
+                        } else {
+                            Servers.client(arguments, session)
+                                    .get("/api/v1/backup", body -> fill(unfinished, body));
+                        }
+                        checked.set(Backup.read(unfinished));
+                    });
+            StateImage image = Objects.requireNonNull(checked.get());
+            session.out()
+                    .printf(
+                            "Saved %d jobs, %d nodes and %d queues, as of %s, in %s.%n",
+                            image.jobs().size(),
+                            image.nodes().size(),
+                            image.queues().size(),
+                            time(image),
+                            file);
+            return ExitCode.OK;
+        } catch (JournalException refused) {
+            throw new CliFailure(ExitCode.FAILURE, String.valueOf(refused.getMessage()));
+        }
+    }
+
+    static String time(StateImage image) {
+        return Spans.time(
+                Instant.ofEpochMilli(image.lastAt()), Instant.now(), ZoneId.systemDefault());
+    }
+
+    private static void fromJournal(Path data, Path file) throws IOException, JournalException {
+        JournalReplay replay = JournalReplay.of(data, (_, _, _) -> {});
+        if (!replay.same()) {
+            throw new CliFailure(
+                    ExitCode.FAILURE,
+                    "the journal in %s does not lead to the states that it notes; `stoker replay %s` says where"
+                            .formatted(data, data));
+        }
+        try (OutputStream out = Files.newOutputStream(file)) {
+            Backup.write(replay.state().image(), out);
+        }
+    }
+
+    /// Keeps the file that is there: another would be readable by everybody.
+    private static long fill(Path file, InputStream content) throws IOException {
+        long bytes = 0;
+        byte[] piece = new byte[1 << 16];
+        try (OutputStream out = Files.newOutputStream(file)) {
+            for (int count = content.read(piece); count >= 0; count = content.read(piece)) {
+                write(out, piece, count);
+                bytes += count;
+            }
+        }
+        return bytes;
+    }
+
+    /// A full disk here must not look like a server that cannot be reached.
+    private static void write(OutputStream out, byte[] piece, int count) {
+        try {
+            out.write(piece, 0, count);
+        } catch (IOException full) {
+            throw new CliFailure(
+                    ExitCode.FAILURE, "the backup cannot be written: " + full.getMessage());
+        }
+    }
+}

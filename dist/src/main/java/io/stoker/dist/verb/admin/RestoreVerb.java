@@ -1,0 +1,98 @@
+package io.stoker.dist.verb.admin;
+
+import io.stoker.cli.core.Arguments;
+import io.stoker.cli.core.CliFailure;
+import io.stoker.cli.core.ExitCode;
+import io.stoker.cli.core.Options;
+import io.stoker.cli.core.Session;
+import io.stoker.cli.core.Verb;
+import io.stoker.dist.logging.Logging;
+import io.stoker.model.StateImage;
+import io.stoker.raft.Backup;
+import io.stoker.raft.JournalException;
+import java.io.IOException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import picocli.CommandLine.Model.CommandSpec;
+
+/// `stoker restore`: makes the data directory of a new cluster that begins with a backup.
+public final class RestoreVerb implements Verb {
+
+    @Override
+    public String name() {
+        return "restore";
+    }
+
+    @Override
+    public String summary() {
+        return "Make a data directory from a backup, for the first controller of a new cluster.";
+    }
+
+    @Override
+    public List<String> examples() {
+        return List.of("stoker restore cluster.backup --data-dir /var/lib/stoker");
+    }
+
+    @Override
+    public Group group() {
+        return Group.CLUSTER;
+    }
+
+    @Override
+    public void declare(CommandSpec spec) {
+        Options.words(spec, "FILE", "A file of `stoker backup`.");
+        Options.text(spec, "DIR", "An empty data directory; made when missing.", "--data-dir");
+    }
+
+    @Override
+    public int run(Arguments arguments, Session session) throws IOException {
+        Path file = session.path(arguments.only("file"));
+        if (!Files.isRegularFile(file)) {
+            throw CliFailure.usage("%s: there is no such file".formatted(file));
+        }
+        Path data =
+                session.path(
+                        arguments
+                                .text("--data-dir")
+                                .orElseThrow(() ->
+                                        CliFailure.usage(
+                                                "--data-dir: expected an empty directory for the new cluster, found none")));
+        requireEmpty(data);
+        Logging.quiet();
+        try {
+            StateImage image = Backup.read(file);
+            Backup.restore(image, data.resolve("journal"), System.currentTimeMillis());
+            session.out()
+                    .printf(
+                            "Restored %d jobs, %d nodes and %d queues, as of %s.%n"
+                                    + "Stop what is left of the old cluster, then start the first controller:%n"
+                                    + "  stoker controller --data-dir %s%n",
+                            image.jobs().size(),
+                            image.nodes().size(),
+                            image.queues().size(),
+                            BackupVerb.time(image),
+                            data);
+            return ExitCode.OK;
+        } catch (JournalException refused) {
+            throw new CliFailure(ExitCode.FAILURE, String.valueOf(refused.getMessage()));
+        }
+    }
+
+    private static void requireEmpty(Path data) throws IOException {
+        if (!Files.exists(data)) {
+            return;
+        }
+        if (!Files.isDirectory(data)) {
+            throw CliFailure.usage("--data-dir: %s is not a directory".formatted(data));
+        }
+        try (DirectoryStream<Path> content = Files.newDirectoryStream(data)) {
+            if (content.iterator().hasNext()) {
+                throw CliFailure.usage(
+                        "--data-dir: expected an empty directory, found files in %s; nothing was changed"
+                                .formatted(data));
+            }
+        }
+    }
+}

@@ -1,0 +1,259 @@
+package io.stoker.dist.verb.admin;
+
+import io.stoker.cli.config.Setting;
+import io.stoker.cli.config.Settings;
+import io.stoker.cli.config.SettingsLoader;
+import io.stoker.cli.config.TokenFiles;
+import io.stoker.cli.core.Arguments;
+import io.stoker.cli.core.CliFailure;
+import io.stoker.cli.core.ExitCode;
+import io.stoker.cli.core.Options;
+import io.stoker.cli.core.Session;
+import io.stoker.cli.core.Verb;
+import io.stoker.cli.verb.Servers;
+import io.stoker.dist.assembly.ClusterPlan;
+import io.stoker.dist.assembly.ClusterProcess;
+import io.stoker.dist.assembly.ControllerKeys;
+import io.stoker.dist.assembly.Demo;
+import io.stoker.dist.assembly.Lifetime;
+import io.stoker.dist.assembly.Newcomer;
+import io.stoker.dist.logging.Logging;
+import io.stoker.dist.recovery.RealWork;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import picocli.CommandLine.Model.CommandSpec;
+
+/// Verbs that start a cluster in one process: `up`, `demo` and `controller`.
+///
+/// @param kind which of them
+public record UpVerb(Kind kind) implements Verb {
+
+    /// What the process holds.
+    public enum Kind {
+        UP(
+                "Run a whole cluster in one process, with this machine as a node.",
+                List.of(
+                        "stoker up",
+                        "stoker up --gpus 8",
+                        "stoker up --http 127.0.0.1:9000 --data-dir /var/lib/stoker")),
+        DEMO(
+                "Watch a cluster at work: 8 simulated nodes that fail, and jobs that keep coming.",
+                List.of("stoker demo", "stoker demo --real", "stoker demo --http 127.0.0.1:9000")),
+        CONTROLLER(
+                "Run a controller, the first or one more; agents connect to it.",
+                List.of(
+                        "stoker controller",
+                        "stoker controller --listen 10.0.0.1 --data-dir /var/lib/stoker",
+                        "stoker controller --join TOKEN"));
+
+        private final String summary;
+        private final List<String> examples;
+
+        Kind(String summary, List<String> examples) {
+            this.summary = summary;
+            this.examples = examples;
+        }
+    }
+
+    @Override
+    public String name() {
+        return kind.name().toLowerCase(Locale.ROOT);
+    }
+
+    @Override
+    public String summary() {
+        return kind.summary;
+    }
+
+    @Override
+    public List<String> examples() {
+        return kind.examples;
+    }
+
+    @Override
+    public Group group() {
+        return Group.CLUSTER;
+    }
+
+    @Override
+    public void declare(CommandSpec spec) {
+        SettingsLoader.declare(
+                spec,
+                Setting.LISTEN,
+                Setting.ADVERTISE,
+                Setting.CERTIFICATE_NAMES,
+                Setting.PUBLIC_URL,
+                Setting.HTTP,
+                Setting.RAFT,
+                Setting.AGENTS,
+                Setting.TLS,
+                Setting.NODE_ADDRESS,
+                Setting.GPUS,
+                Setting.NODE_NAME,
+                Setting.NODE_BANDWIDTH,
+                Setting.NODE_SCRATCH,
+                Setting.NODE_CHECKPOINTS,
+                Setting.NODE_OUTPUTS,
+                Setting.NODE_OUTPUT_KEEP,
+                Setting.NODE_OUTPUT_LIMIT,
+                Setting.NODE_LOG_LIMIT,
+                Setting.NODE_LOG_KEEP,
+                Setting.NODE_LOGS,
+                Setting.NODE_IMAGES,
+                Setting.NODE_PROCESSES,
+                Setting.NODE_DISK_RATE,
+                Setting.NEW_PRIVILEGES,
+                Setting.JOB_USER,
+                Setting.PRIVATE_TMP,
+                Setting.GPU_SHARING,
+                Setting.NODE_RACK,
+                Setting.NODE_BLOCK,
+                Setting.NODE_ROW,
+                Setting.NODE_ISLANDS,
+                Setting.INSECURE_LOOPBACK,
+                Setting.REQUEST_RATE,
+                Setting.OIDC_ISSUER,
+                Setting.OIDC_AUDIENCE,
+                Setting.OIDC_USER_CLAIM,
+                Setting.OIDC_GROUPS_CLAIM,
+                Setting.OIDC_GRANTS,
+                Setting.PROFILE,
+                Setting.HEARTBEAT,
+                Setting.SUSPECT,
+                Setting.LEASE,
+                Setting.AGGREGATE_FROM,
+                Setting.POLICY_ORDER,
+                Setting.POLICY_PLACE,
+                Setting.POLICY_BACKFILL,
+                Setting.POLICY_PREEMPTION,
+                Setting.LOG_LEVEL,
+                Setting.LOG_FORMAT,
+                Setting.LOG_FILE);
+        if (kind == Kind.DEMO) {
+            Options.flag(
+                    spec,
+                    "Run small real jobs too, and kill their processes at random, to watch them recover.",
+                    "--real");
+        } else {
+            SettingsLoader.declare(spec, Setting.DATA_DIR);
+            Options.text(
+                    spec,
+                    "URL",
+                    "Come into the cluster of the controller at URL, instead of beginning one. On another machine, give what `stoker certs join --controller` printed.",
+                    "--join");
+        }
+    }
+
+    @Override
+    public int run(Arguments arguments, Session session) throws IOException {
+        Settings settings = SettingsLoader.load(arguments, session);
+        boolean demo = kind == Kind.DEMO;
+        Path data = demo ? Files.createTempDirectory("stoker-demo-") : settings.dataDirectory();
+        Optional<String> join = arguments.text("--join");
+        Settings own = demo ? forDemo(settings, data) : ControllerKeys.placed(settings, join);
+        // Before anything is asked for, and before a log is begun.
+        new ClusterPlan(own, data, true, Optional.empty()).requireGuarded();
+        Path log = ProcessLog.start(own, name(), session);
+        ClusterPlan plan;
+        ClusterProcess process;
+        try {
+            plan = plan(own, data, arguments, join, session);
+            process = ClusterProcess.start(plan);
+        } catch (CliFailure refused) {
+            Logging.stop();
+            throw refused;
+        }
+        AutoCloseable running = noted(process, session);
+        greet(process, plan, log, session);
+        AutoCloseable whole = demo ? Demo.deleting(running, data) : running;
+        String farewell =
+                demo
+                        ? "stopped; its data is deleted"
+                        : "stopped; `stoker " + name() + "` goes on where it was";
+        int code = Lifetime.last(process.broken(), whole, farewell, session);
+        return code == ExitCode.OK ? code : ExitCode.FAILURE;
+    }
+
+    private ClusterPlan plan(
+            Settings own, Path data, Arguments arguments, Optional<String> join, Session session) {
+        Optional<ClusterPlan.DemoPlan> demo =
+                kind == Kind.DEMO
+                        ? Optional.of(ClusterPlan.DemoPlan.OCTET.withReal(arguments.has("--real")))
+                        : Optional.empty();
+        return new ClusterPlan(
+                own,
+                data,
+                kind != Kind.CONTROLLER,
+                demo,
+                join.map(word -> ControllerKeys.entered(own, word))
+                        .map(url ->
+                                new Newcomer(() -> Servers.client("--join", url, own, session))));
+    }
+
+    /// Nothing in a demo is worth a token, unless somebody wants one.
+    private static Settings forDemo(Settings settings, Path data) {
+        Settings own = settings.with(Setting.DATA_DIR, data.toString(), "demo");
+        return own.builtIn(Setting.INSECURE_LOOPBACK)
+                ? own.with(Setting.INSECURE_LOOPBACK, "true", "demo")
+                : own;
+    }
+
+    /// {@return what is closed with the process: the note that leads this user's command lines to
+    /// its token}
+    private static AutoCloseable noted(ClusterProcess process, Session session) throws IOException {
+        Optional<Path> token = process.token();
+        if (token.isEmpty()) {
+            return process;
+        }
+        Path note = TokenFiles.note(session, process.http(), token.get());
+        return () -> {
+            Files.deleteIfExists(note);
+            process.close();
+        };
+    }
+
+    private void greet(ClusterProcess process, ClusterPlan plan, Path log, Session session) {
+        PrintStream out = session.out();
+        String address = process.url();
+        boolean usual = address.equals("http://127.0.0.1:8000");
+        String server = usual ? "" : " --server " + address;
+        out.println("Stoker is up at " + address);
+        // What is not a terminal may be a log, where others read the link.
+        boolean link =
+                process.token().isEmpty() || session.terminal().outInteractive() && process.leads();
+        out.println("  dashboard  " + (link ? process.dashboard() : "stoker dashboard" + server));
+        out.println(
+                "  data       "
+                        + plan.data()
+                        + (plan.demo().isPresent() ? "  (deleted at the end)" : ""));
+        out.println("  log        " + log);
+        plan.demo()
+                .ifPresent(demo ->
+                        out.println(
+                                "  simulated  %d nodes with %d GPUs each, %.0f jobs a minute"
+                                        .formatted(
+                                                demo.nodes(),
+                                                demo.gpusPerNode(),
+                                                demo.milliJobsPerMinute() / 1_000.0)));
+        if (plan.demo().filter(ClusterPlan.DemoPlan::real).isPresent()) {
+            out.println("  real       " + RealWork.description());
+        }
+        if (kind == Kind.CONTROLLER) {
+            out.println("  agents     " + process.agentsLine());
+            out.println(
+                    "  one more   "
+                            + (address.startsWith("https")
+                                    ? "`stoker certs join --controller` prints the line for it"
+                                    : "stoker controller --name NAME --join " + address));
+        }
+        out.println("  submit     stoker run --gpus 1" + server + " -- echo hello");
+        out.println("  look       stoker jobs" + server);
+        out.println("  stop       Ctrl-C");
+        out.flush();
+    }
+}

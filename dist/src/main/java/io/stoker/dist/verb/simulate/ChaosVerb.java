@@ -1,0 +1,180 @@
+package io.stoker.dist.verb.simulate;
+
+import io.stoker.chaos.Happening;
+import io.stoker.chaos.Shrinking;
+import io.stoker.chaos.Trial;
+import io.stoker.chaos.Verdict;
+import io.stoker.chaos.World;
+import io.stoker.chaos.edge.BugBank;
+import io.stoker.chaos.edge.Campaign;
+import io.stoker.chaos.edge.PlantedBug;
+import io.stoker.chaos.edge.Tally;
+import io.stoker.cli.core.Arguments;
+import io.stoker.cli.core.CliFailure;
+import io.stoker.cli.core.ExitCode;
+import io.stoker.cli.core.Options;
+import io.stoker.cli.core.OutputFormat;
+import io.stoker.cli.core.Session;
+import io.stoker.cli.core.Verb;
+import io.stoker.cli.output.Listing;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import picocli.CommandLine.Model.CommandSpec;
+
+/// `stoker chaos`: the shipped brain and agent in a simulated world that goes wrong.
+public final class ChaosVerb implements Verb {
+    private static final Pattern RANGE = Pattern.compile("(\\d{1,18})\\.\\.(\\d{1,18})");
+    private static final int LAST_LINES = 40;
+
+    @Override
+    public String name() {
+        return "chaos";
+    }
+
+    @Override
+    public String summary() {
+        return "Run the cluster's own code through seeded faults, and check what it promises.";
+    }
+
+    @Override
+    public List<String> examples() {
+        return List.of(
+                "stoker chaos --seeds 1..100",
+                "stoker chaos --seed 17",
+                "stoker chaos --bug-bank",
+                "stoker chaos --seeds 1..1000 -o json");
+    }
+
+    @Override
+    public Group group() {
+        return Group.WHAT_IF;
+    }
+
+    @Override
+    public void declare(CommandSpec spec) {
+        Options.text(spec, "A..B", "Which trials; 1..100 if nothing is said.", "--seeds");
+        Options.text(spec, "N", "One trial again, with what happened last in it.", "--seed");
+        Options.text(
+                spec, "N", "Trials at a time; all processors if nothing is said.", "--threads");
+        Options.flag(
+                spec,
+                "Plant known bugs, one after the other, and see whether trials find them.",
+                "--bug-bank");
+        Options.output(spec);
+        Options.flag(spec, "No progress.", "-q", "--quiet");
+    }
+
+    @Override
+    public int run(Arguments arguments, Session session) {
+        if (arguments.has("--seed") && (arguments.has("--seeds") || arguments.has("--bug-bank"))) {
+            throw CliFailure.usage("--seed: expected neither --seeds nor --bug-bank beside it");
+        }
+        if (arguments.has("--seed")) {
+            return replay(arguments.whole("--seed", 0, Long.MAX_VALUE).orElseThrow(), session);
+        }
+        Matcher range = RANGE.matcher(arguments.text("--seeds").orElse("1..100"));
+        if (!range.matches() || Long.parseLong(range.group(1)) > Long.parseLong(range.group(2))) {
+            throw CliFailure.usage(
+                    "--seeds: expected A..B with A not above B, such as 1..100, found "
+                            + arguments.text("--seeds").orElse(""));
+        }
+        int processors = Runtime.getRuntime().availableProcessors();
+        int threads = arguments.whole("--threads", 1, 1_024).orElse((long) processors).intValue();
+        OutputFormat format = Listing.format(arguments);
+        boolean shows = session.terminal().errInteractive() && !arguments.has("-q");
+        try (Interruption interruption = new Interruption()) {
+            long first = Long.parseLong(range.group(1));
+            long last = Long.parseLong(range.group(2));
+            List<BugBank.Found> bank = List.of();
+            if (arguments.has("--bug-bank")) {
+                bank =
+                        BugBank.run(
+                                List.of(PlantedBug.values()),
+                                BugBank.MOST_SEEDS,
+                                threads,
+                                interruption::asked);
+                // Who asks for the bank alone does not wait for other trials.
+                last = arguments.has("--seeds") ? last : first - 1;
+            }
+            var watch = new Watch(last - first + 1, shows, interruption, session);
+            Tally tally = Campaign.run(first, last, threads, watch);
+            if (shows) {
+                session.err().print("\r\u001b[K");
+            }
+            new ChaosReport(tally, bank).print(format, session);
+            session.out().flush();
+            if (interruption.asked()) {
+                session.say("interrupted: this is what was done until then");
+                return ExitCode.INTERRUPTED;
+            }
+            boolean good =
+                    tally.violations().isEmpty() && bank.stream().allMatch(BugBank.Found::found);
+            return good ? ExitCode.OK : ExitCode.FAILURE;
+        }
+    }
+
+    /// Shows how far it is.
+    private record Watch(
+            long all, boolean shows, Interruption interruption, Session session, AtomicLong done)
+            implements Campaign.Listener {
+
+        Watch(long all, boolean shows, Interruption interruption, Session session) {
+            this(all, shows, interruption, session, new AtomicLong());
+        }
+
+        @Override
+        public void ended(long seed, Verdict verdict) {
+            long count = done.incrementAndGet();
+            if (shows) {
+                session.err().print("\r\u001b[K%d of %d trials".formatted(count, all));
+            }
+        }
+
+        @Override
+        public boolean endsNow() {
+            return interruption.asked();
+        }
+    }
+
+    private static int replay(long seed, Session session) {
+        Trial trial = Trial.of(seed);
+        Verdict verdict = World.run(trial);
+        if (verdict.violation().isEmpty()) {
+            session.out()
+                    .printf(
+                            "trial %d: %d controllers, %d nodes, %d journal entries, no violation; state %s%n",
+                            seed,
+                            trial.controllers(),
+                            trial.nodes(),
+                            verdict.entries(),
+                            verdict.digest());
+            return ExitCode.OK;
+        }
+        session.say("trial %d breaks a promise; looking for the least that does".formatted(seed));
+        Trial least = Shrinking.of(trial, verdict);
+        ArrayDeque<String> lines = new ArrayDeque<>();
+        Verdict again =
+                World.run(
+                        least,
+                        line -> {
+                            lines.add(line);
+                            if (lines.size() > LAST_LINES) {
+                                lines.removeFirst();
+                            }
+                        });
+        session.out()
+                .printf(
+                        "%d controllers, %d nodes. It takes:%n",
+                        trial.controllers(), trial.nodes());
+        for (Happening happening : least.happenings()) {
+            session.out().println(happening.told());
+        }
+        session.out().println("What happened last:");
+        lines.forEach(session.out()::println);
+        session.out().println(session.ink().red(again.violation().orElse("")));
+        return ExitCode.FAILURE;
+    }
+}

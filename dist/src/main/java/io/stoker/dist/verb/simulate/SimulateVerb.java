@@ -1,0 +1,265 @@
+package io.stoker.dist.verb.simulate;
+
+import io.stoker.cli.core.Arguments;
+import io.stoker.cli.core.CliFailure;
+import io.stoker.cli.core.ExitCode;
+import io.stoker.cli.core.Options;
+import io.stoker.cli.core.OutputFormat;
+import io.stoker.cli.core.Session;
+import io.stoker.cli.core.Verb;
+import io.stoker.cli.output.Listing;
+import io.stoker.cli.output.Spans;
+import io.stoker.simulator.edge.experiment.Experiment;
+import io.stoker.simulator.edge.experiment.ExperimentException;
+import io.stoker.simulator.edge.experiment.Experiments;
+import io.stoker.simulator.edge.experiment.Keeping;
+import io.stoker.simulator.edge.experiment.Progress;
+import io.stoker.simulator.edge.experiment.ProgressListener;
+import io.stoker.simulator.edge.experiment.Result;
+import io.stoker.simulator.edge.experiment.ResultFiles;
+import io.stoker.simulator.edge.experiment.Simulation;
+import io.stoker.simulator.edge.trace.TraceException;
+import io.stoker.simulator.edge.trace.TraceFolder;
+import io.stoker.spec.json.JsonReader;
+import io.stoker.spec.json.YamlWriter;
+import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalDouble;
+import picocli.CommandLine.Model.CommandSpec;
+
+/// `stoker simulate`: the same brain over virtual time.
+public final class SimulateVerb implements Verb {
+    private static final int BAR_CELLS = 24;
+    private static final List<String> SHOWN =
+            List.of(
+                    "jobsSubmitted",
+                    "jobsCompleted",
+                    "jobsUnplaced",
+                    "placements",
+                    "makespanSeconds",
+                    "waitSeconds.mean",
+                    "waitSeconds.p90",
+                    "jctSeconds.mean",
+                    "jctSeconds.p90",
+                    "gpuAllocatedRatio",
+                    "gpuFragmentedRatio",
+                    "nodeLoadVariance",
+                    "goodputRatio",
+                    "jainIndex",
+                    "deadlineMissRatio",
+                    "restarts",
+                    "preemptions",
+                    "migrations",
+                    "nodeDownRatio",
+                    "energyKwh",
+                    "costDollars",
+                    "carbonKg",
+                    "eventsPerSecond",
+                    "wallSeconds",
+                    "invariantViolations");
+
+    @Override
+    public String name() {
+        return "simulate";
+    }
+
+    @Override
+    public String summary() {
+        return "Run an experiment over virtual time: same file and seed, same result.";
+    }
+
+    @Override
+    public List<String> examples() {
+        return List.of(
+                "stoker simulate experiment.yaml",
+                "stoker simulate experiment.yaml --set place=spread --seed 7",
+                "stoker simulate experiment.yaml --out results -o json");
+    }
+
+    @Override
+    public Group group() {
+        return Group.WHAT_IF;
+    }
+
+    @Override
+    public void declare(CommandSpec spec) {
+        Options.words(spec, "FILE", "The experiment (YAML).");
+        Options.texts(spec, "KEY=VALUE", "Change one key, such as workload.inflate=1.3.", "--set");
+        Options.text(spec, "N", "Another seed.", "--seed");
+        Options.text(
+                spec,
+                "DIR",
+                "Write report.html there, and the numbers behind it: JSON, CSV, all events.",
+                "--out");
+        Options.text(
+                spec,
+                "TIME",
+                "Keep the run itself in --out so often (wall clock), such as 5m.",
+                "--checkpoint-every");
+        Options.flag(spec, "Go on with the run in --out that was interrupted.", "--resume");
+        Options.output(spec);
+        Options.flag(spec, "No progress bar.", "-q", "--quiet");
+    }
+
+    @Override
+    public int run(Arguments arguments, Session session) {
+        String file = arguments.only("experiment file");
+        Map<String, String> overrides = pairs(arguments.texts("--set"), "--set");
+        arguments
+                .whole("--seed", Long.MIN_VALUE, Long.MAX_VALUE)
+                .ifPresent(seed -> overrides.put("seed", Long.toString(seed)));
+        try (Interruption interruption = new Interruption()) {
+            Experiment experiment =
+                    new Experiments(traces(session)).load(session.path(file), overrides);
+            boolean bar = session.terminal().errInteractive() && !arguments.has("-q");
+            ProgressListener listener = watching(bar, interruption, session);
+            Optional<Path> out = arguments.text("--out").map(session::path);
+            Keeping keeping = keeping(arguments);
+            Result result =
+                    out.map(folder -> Simulation.record(experiment, listener, folder, keeping))
+                            .orElseGet(() -> Simulation.run(experiment, listener));
+            if (bar) {
+                session.err().print("\r\u001b[K");
+            }
+            print(result, Listing.format(arguments), session);
+            out.ifPresent(folder -> session.say("report: " + folder.resolve("report.html")));
+            session.out().flush();
+            if (result.interrupted()) {
+                return ExitCode.INTERRUPTED;
+            }
+            return result.measures().violations().isEmpty() ? ExitCode.OK : ExitCode.FAILURE;
+        } catch (ExperimentException | TraceException wrong) {
+            throw CliFailure.usage(String.valueOf(wrong.getMessage()));
+        }
+    }
+
+    private static Keeping keeping(Arguments arguments) {
+        Optional<String> every = arguments.text("--checkpoint-every");
+        if ((every.isPresent() || arguments.has("--resume")) && !arguments.has("--out")) {
+            throw CliFailure.usage(
+                    "--checkpoint-every and --resume keep a run in a folder: say --out DIR too");
+        }
+        try {
+            long millis = every.map(Spans::millis).orElse(0L);
+            if (every.isPresent() && millis < 1) {
+                throw CliFailure.usage(
+                        "--checkpoint-every: expected more than 0, found " + every.get());
+            }
+            return new Keeping(millis, arguments.has("--resume"));
+        } catch (IllegalArgumentException notATime) {
+            throw CliFailure.usage("--checkpoint-every: " + notATime.getMessage());
+        }
+    }
+
+    static TraceFolder traces(Session session) {
+        Optional<String> named =
+                Optional.ofNullable(session.environment().get(TraceFolder.VARIABLE))
+                        .filter(name -> !name.isEmpty());
+        return new TraceFolder(named, session.workingDirectory());
+    }
+
+    static Map<String, String> pairs(List<String> words, String option) {
+        Map<String, String> pairs = new LinkedHashMap<>();
+        for (String word : words) {
+            int equals = word.indexOf('=');
+            if (equals < 1) {
+                throw CliFailure.usage("%s: expected KEY=VALUE, found %s".formatted(option, word));
+            }
+            pairs.put(word.substring(0, equals), word.substring(equals + 1));
+        }
+        return pairs;
+    }
+
+    private static ProgressListener watching(
+            boolean bar, Interruption interruption, Session session) {
+        return new ProgressListener() {
+            @Override
+            public void progressed(Progress progress) {
+                if (bar) {
+                    session.err().print("\r\u001b[K" + line(progress));
+                }
+            }
+
+            @Override
+            public boolean endsNow() {
+                return interruption.asked();
+            }
+        };
+    }
+
+    /// {@return a bar and a percentage}
+    static String bar(double doneRatio) {
+        int full = (int) Math.round(BAR_CELLS * Math.clamp(doneRatio, 0, 1));
+        return "[%s%s] %3.0f%%"
+                .formatted("#".repeat(full), "-".repeat(BAR_CELLS - full), doneRatio * 100);
+    }
+
+    /// {@return the time left as people read it}
+    static String left(OptionalDouble seconds) {
+        return seconds.isPresent() ? Spans.age((long) Math.ceil(seconds.getAsDouble())) : "-";
+    }
+
+    /// {@return a line with bar, simulated time, speed and time left}
+    static String line(Progress progress) {
+        return "%s  %s simulated, %.0fx, %d of %d jobs, ETA %s"
+                .formatted(
+                        bar(progress.doneRatio()),
+                        Spans.clock((long) progress.simulatedSeconds()),
+                        progress.speed(),
+                        progress.jobsArrived(),
+                        progress.jobsTotal(),
+                        left(progress.etaSeconds()));
+    }
+
+    private static void print(Result result, OutputFormat format, Session session) {
+        switch (format) {
+            case JSON -> session.out().println(ResultFiles.json(result));
+            case YAML ->
+                    session.out()
+                            .print(YamlWriter.write(JsonReader.read(ResultFiles.json(result))));
+            case JSONL ->
+                    session.out()
+                            .println(
+                                    io.stoker.spec.json.JsonWriter.line(
+                                            JsonReader.read(ResultFiles.json(result))));
+            case TABLE, WIDE, NAME, CSV -> table(result, format == OutputFormat.WIDE, session);
+        }
+    }
+
+    private static void table(Result result, boolean all, Session session) {
+        session.out()
+                .println(
+                        session.ink().bold(result.experiment())
+                                + "  seed "
+                                + result.seed()
+                                + "  state "
+                                + result.stateHash().substring(0, 12));
+        result.numbers()
+                .forEach((name, value) -> {
+                    if (value.isPresent() && (all || SHOWN.contains(name))) {
+                        session.out().printf("  %-22s %s%n", name, number(value.getAsDouble()));
+                    }
+                });
+        if (result.horizonReached()) {
+            session.say("note: the horizon ended the run with work left");
+        }
+        result.notices().forEach(notice -> session.say("note: " + notice));
+        for (String violation : result.measures().violations()) {
+            session.say(session.errInk().red("violation: ") + violation);
+        }
+    }
+
+    /// {@return a number as people read it: whole, or with four significant digits}
+    static String number(double value) {
+        if (value == Math.rint(value) && Math.abs(value) < 1e15) {
+            return Long.toString((long) value);
+        }
+        return Math.abs(value) >= 1_000
+                ? String.format(Locale.ROOT, "%.0f", value)
+                : String.format(Locale.ROOT, "%.4g", value);
+    }
+}

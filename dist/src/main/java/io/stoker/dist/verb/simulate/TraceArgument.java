@@ -1,0 +1,132 @@
+package io.stoker.dist.verb.simulate;
+
+import io.stoker.cli.core.Arguments;
+import io.stoker.cli.core.CliFailure;
+import io.stoker.cli.core.ExitCode;
+import io.stoker.cli.core.Options;
+import io.stoker.cli.core.Session;
+import io.stoker.model.GpuRequest;
+import io.stoker.raft.JournalException;
+import io.stoker.simulator.edge.trace.GavelTrace;
+import io.stoker.simulator.edge.trace.TraceException;
+import io.stoker.simulator.edge.trace.TraceFormat;
+import io.stoker.simulator.edge.trace.TraceRead;
+import io.stoker.simulator.edge.trace.TraceSource;
+import io.stoker.simulator.workload.PlainRow;
+import io.stoker.spec.document.Suggestions;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Optional;
+import picocli.CommandLine.Model.CommandSpec;
+
+/// The trace that a command line names, and how it is to be read.
+///
+/// @param name as it was typed
+/// @param gpusPerNode most GPUs of a worker, where the trace does not say how they were spread
+/// @param gpuType whose run times the jobs get, where the trace has them by type
+record TraceArgument(String name, TraceSource source, int gpusPerNode, String gpuType) {
+
+    private static final long USUAL_GPUS_PER_NODE = 8;
+
+    static void declare(CommandSpec spec) {
+        Options.words(
+                spec,
+                "FILE",
+                "A file with jobs, a stopped controller's data directory, or a published trace such as itp-cluster02.");
+        Options.text(
+                spec,
+                "FORMAT",
+                "What the file is, where its first line does not tell: "
+                        + String.join(", ", TraceFormat.words())
+                        + ".",
+                "--from");
+        Options.text(
+                spec,
+                "N",
+                "GPUs of a node, for traces that count GPUs alone (default 8).",
+                "--gpus-per-node");
+        Options.text(
+                spec,
+                "TYPE",
+                "Whose run times to take, for traces that have them by GPU type (default V100).",
+                "--gpu-type");
+    }
+
+    /// {@return what the command line names}
+    ///
+    /// @throws CliFailure when there is no such trace, or it is of no known format
+    static TraceArgument of(Arguments arguments, Session session) {
+        String name = arguments.only("trace");
+        Optional<TraceFormat> from =
+                arguments
+                        .text("--from")
+                        .map(word ->
+                                TraceFormat.named(word)
+                                        .orElseThrow(() ->
+                                                CliFailure.usage(
+                                                        "--from: expected one of %s, found %s%s"
+                                                                .formatted(
+                                                                        String.join(
+                                                                                ", ",
+                                                                                TraceFormat
+                                                                                        .words()),
+                                                                        word,
+                                                                        Suggestions.hint(
+                                                                                word,
+                                                                                TraceFormat
+                                                                                        .words())))));
+        Path file = session.path(name);
+        TraceSource source;
+        try {
+            if (Files.isDirectory(file)) {
+                source = new TraceSource(file, TraceFormat.JOURNAL);
+            } else if (Files.exists(file)) {
+                source = new TraceSource(file, from.orElseGet(() -> TraceFormat.of(file)));
+            } else {
+                source =
+                        TraceSource.preset(name, SimulateVerb.traces(session))
+                                .orElseThrow(() ->
+                                        new CliFailure(
+                                                ExitCode.NOT_FOUND,
+                                                "there is no file and no published trace " + name));
+            }
+        } catch (TraceException wrong) {
+            throw CliFailure.usage(String.valueOf(wrong.getMessage()));
+        }
+        return new TraceArgument(
+                name,
+                source,
+                (int)
+                        arguments
+                                .whole("--gpus-per-node", 1, GpuRequest.MAX_PER_NODE)
+                                .orElse(USUAL_GPUS_PER_NODE)
+                                .longValue(),
+                arguments.text("--gpu-type").orElse(GavelTrace.V100));
+    }
+
+    /// {@return its jobs}
+    ///
+    /// @throws CliFailure when there is none
+    TraceRead<PlainRow> read() {
+        try {
+            return source.format() == TraceFormat.JOURNAL
+                    ? JournalJobs.read(source.file())
+                    : source.rows(gpusPerNode, gpuType);
+        } catch (TraceException | JournalException wrong) {
+            throw CliFailure.usage(String.valueOf(wrong.getMessage()));
+        }
+    }
+
+    /// Writes a text where `--out` says, else to standard output.
+    static void write(Arguments arguments, Session session, String text) throws IOException {
+        Optional<Path> out = arguments.text("--out").map(session::path);
+        if (out.isEmpty()) {
+            session.out().print(text);
+            return;
+        }
+        Files.write(out.get(), text.getBytes(StandardCharsets.UTF_8));
+        session.say("wrote " + out.get());
+    }
+}

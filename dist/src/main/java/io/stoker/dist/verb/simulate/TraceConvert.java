@@ -1,0 +1,63 @@
+package io.stoker.dist.verb.simulate;
+
+import io.stoker.cli.core.Arguments;
+import io.stoker.cli.core.ExitCode;
+import io.stoker.cli.core.Options;
+import io.stoker.cli.core.Session;
+import io.stoker.cli.core.Verb;
+import io.stoker.simulator.edge.trace.PlainTrace;
+import io.stoker.simulator.edge.trace.TraceRead;
+import io.stoker.simulator.workload.PlainRow;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import picocli.CommandLine.Model.CommandSpec;
+
+/// `stoker trace convert`: any known format as the plain one.
+final class TraceConvert implements Verb {
+
+    @Override
+    public String name() {
+        return "convert";
+    }
+
+    @Override
+    public String summary() {
+        return "Write the jobs of any known format as a plain CSV trace.";
+    }
+
+    @Override
+    public List<String> examples() {
+        return List.of(
+                "stoker trace convert slurm.txt --out jobs.csv",
+                "stoker trace convert log.swf.gz --gpus-per-node 4 > jobs.csv");
+    }
+
+    @Override
+    public Group group() {
+        return Group.WHAT_IF;
+    }
+
+    @Override
+    public void declare(CommandSpec spec) {
+        TraceArgument.declare(spec);
+        Options.text(spec, "FILE", "Write it there instead of printing it.", "--out");
+    }
+
+    @Override
+    public int run(Arguments arguments, Session session) throws IOException {
+        TraceArgument trace = TraceArgument.of(arguments, session);
+        TraceRead<PlainRow> read = trace.read();
+        List<String> about = new ArrayList<>();
+        about.add("%d jobs of %s".formatted(read.rows().size(), read.source()));
+        if (read.originAt() != 0) {
+            about.add("submit_s 0 is " + Instant.ofEpochMilli(read.originAt()));
+        }
+        StringBuilder text = new StringBuilder();
+        PlainTrace.write(read.rows(), about, text);
+        TraceArgument.write(arguments, session, text.toString());
+        read.notices().forEach(notice -> session.say("note: " + notice));
+        return ExitCode.OK;
+    }
+}

@@ -1,0 +1,123 @@
+package io.stoker.dist.verb.simulate;
+
+import io.stoker.cli.core.Arguments;
+import io.stoker.cli.core.CliFailure;
+import io.stoker.cli.core.ExitCode;
+import io.stoker.cli.core.Options;
+import io.stoker.cli.core.OutputFormat;
+import io.stoker.cli.core.Session;
+import io.stoker.cli.core.Verb;
+import io.stoker.cli.output.Listing;
+import io.stoker.simulator.edge.page.TracePage;
+import io.stoker.simulator.edge.trace.RequestTrace;
+import io.stoker.simulator.edge.trace.TraceException;
+import io.stoker.simulator.edge.trace.TraceRead;
+import io.stoker.simulator.profile.TraceProfile;
+import io.stoker.simulator.workload.PlainRow;
+import io.stoker.spec.json.Json;
+import io.stoker.spec.json.JsonWriter;
+import io.stoker.spec.json.YamlWriter;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+import picocli.CommandLine.Model.CommandSpec;
+
+/// `stoker trace inspect`: what recorded jobs are like.
+final class TraceInspect implements Verb {
+
+    @Override
+    public String name() {
+        return "inspect";
+    }
+
+    @Override
+    public String summary() {
+        return "Sum up a trace: sizes, run times, rates, offered load, users, rows that cannot be used.";
+    }
+
+    @Override
+    public List<String> examples() {
+        return List.of(
+                "stoker trace inspect slurm.txt",
+                "stoker trace inspect itp-cluster02 --html trace.html",
+                "stoker trace inspect jobs.csv.gz -o json");
+    }
+
+    @Override
+    public Group group() {
+        return Group.WHAT_IF;
+    }
+
+    @Override
+    public void declare(CommandSpec spec) {
+        TraceArgument.declare(spec);
+        Options.text(spec, "FILE", "Write a page with charts there, too.", "--html");
+        Options.output(spec);
+    }
+
+    @Override
+    public int run(Arguments arguments, Session session) throws IOException {
+        TraceArgument trace = TraceArgument.of(arguments, session);
+        Optional<Path> html = arguments.text("--html").map(session::path);
+        if (trace.source().format().ofRequests()) {
+            RequestTrace requests = requests(trace);
+            List<String> facts = TraceText.facts(requests);
+            print(
+                    arguments,
+                    session,
+                    () -> TraceJson.of(requests),
+                    () -> TraceText.print(trace.name(), requests, session));
+            page(html, session, () -> TracePage.html(trace.name(), facts, requests));
+            return ExitCode.OK;
+        }
+        TraceRead<PlainRow> read = trace.read();
+        TraceProfile profile = TraceProfile.of(read.rows(), read.originAt());
+        String format = trace.source().format().word();
+        print(
+                arguments,
+                session,
+                () -> TraceJson.of(format, profile, read.broken()),
+                () -> new TraceText(session).print(trace.name(), format, profile, read.broken()));
+        page(
+                html,
+                session,
+                () ->
+                        TracePage.html(
+                                trace.name(),
+                                List.of(format, TraceText.dates(profile)),
+                                read.rows(),
+                                profile,
+                                read.broken()));
+        return ExitCode.OK;
+    }
+
+    private static RequestTrace requests(TraceArgument trace) {
+        try {
+            return RequestTrace.read(trace.source());
+        } catch (TraceException wrong) {
+            throw CliFailure.usage(String.valueOf(wrong.getMessage()));
+        }
+    }
+
+    private static void print(
+            Arguments arguments, Session session, Supplier<Json> json, Runnable text) {
+        OutputFormat format = Listing.format(arguments);
+        switch (format) {
+            case JSON -> session.out().println(JsonWriter.pretty(json.get()));
+            case JSONL -> session.out().println(JsonWriter.line(json.get()));
+            case YAML -> session.out().print(YamlWriter.write(json.get()));
+            case TABLE, WIDE, NAME, CSV -> text.run();
+        }
+    }
+
+    private static void page(Optional<Path> file, Session session, Supplier<String> page)
+            throws IOException {
+        if (file.isPresent()) {
+            Files.writeString(file.get(), page.get());
+            session.say("wrote " + file.get());
+        }
+    }
+}

@@ -1,0 +1,203 @@
+package io.stoker.dist.verb.simulate;
+
+import io.stoker.cli.core.Arguments;
+import io.stoker.cli.core.CliFailure;
+import io.stoker.cli.core.ExitCode;
+import io.stoker.cli.core.Options;
+import io.stoker.cli.core.Session;
+import io.stoker.cli.core.Verb;
+import io.stoker.cli.output.Listing;
+import io.stoker.simulator.edge.experiment.ExperimentException;
+import io.stoker.simulator.edge.trace.TraceException;
+import io.stoker.simulator.whatif.Change;
+import io.stoker.simulator.whatif.Outlook;
+import io.stoker.simulator.whatif.WhatIf;
+import java.math.BigDecimal;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import picocli.CommandLine.Model.CommandSpec;
+
+/// `stoker whatif`: runs a copy of a cluster ahead, as it is and with something changed.
+public final class WhatIfVerb implements Verb {
+
+    private static final long MOST_GPUS = 1_000_000_000;
+
+    @Override
+    public String name() {
+        return "whatif";
+    }
+
+    @Override
+    public String summary() {
+        return "Run a copy of the cluster ahead, as it is and with something changed; compare.";
+    }
+
+    @Override
+    public List<String> examples() {
+        return List.of(
+                "stoker whatif --set order=fair --set backfill=easy",
+                "stoker whatif --add-nodes 16 --gpus 8 --type H100 --load forecast --job 12",
+                "stoker whatif --lose-node rack:r7 --quota research=64 --together",
+                "stoker whatif --failures llama3 --failure-factor 2 --checkpoint 30m",
+                "stoker whatif --data-dir backup --since 24h --set place=fgd");
+    }
+
+    @Override
+    public Group group() {
+        return Group.WHAT_IF;
+    }
+
+    @Override
+    public void declare(CommandSpec spec) {
+        Options.texts(
+                spec,
+                "KEY=VALUE,...",
+                "Other policies, as `stoker policy` has them; with commas they change together.",
+                "--set");
+        Options.text(spec, "N", "So many nodes more.", "--add-nodes");
+        Options.text(
+                spec, "N", "GPUs of each new node (default: like one that is there).", "--gpus");
+        Options.text(spec, "NAME", "Their type, such as H100.", "--type");
+        Options.texts(
+                spec,
+                "NODE",
+                "A node is lost for good; also rack:NAME, block:NAME, row:NAME.",
+                "--lose-node");
+        Options.texts(spec, "QUEUE=GPUS", "Another quota.", "--quota");
+        Options.texts(spec, "TYPE=DOLLARS", "Another price of a GPU-hour.", "--price");
+        Options.text(
+                spec, "N", "Nodes fail N times as often (with --failures).", "--failure-factor");
+        Options.text(spec, "TIME", "All jobs save their work so often.", "--checkpoint");
+        Options.flag(spec, "All of it changes in one column.", "--together");
+        Options.texts(spec, "ID", "Show when this waiting job starts.", "--job");
+        Options.text(
+                spec,
+                "LOAD",
+                "Jobs that come: none (default), forecast (like those of the last day), or journal:DIR.",
+                "--load");
+        Options.text(
+                spec,
+                "TIME",
+                "How long they come (default: as long as the history, 24h at most).",
+                "--for");
+        Options.text(
+                spec,
+                "PROFILE",
+                "How nodes fail, in every column: none (default), own (as they did), optimistic, llama3, meta100k, octet.",
+                "--failures");
+        Options.texts(
+                spec,
+                "KEY=VALUE",
+                "How machines behave in every column, with the keys of experiments, such as startup=20s.",
+                "--world");
+        Options.text(
+                spec, "DIR", "Ask a stopped controller's data directory, or a copy.", "--data-dir");
+        Options.text(
+                spec,
+                "TIME",
+                "Begin so long before the journal's end, with the jobs that really came.",
+                "--since");
+        Options.output(spec);
+        Options.server(spec);
+    }
+
+    @Override
+    public int run(Arguments arguments, Session session) {
+        try {
+            List<Change> changes = changes(arguments);
+            List<List<Change>> columns =
+                    arguments.has("--together") && !changes.isEmpty()
+                            ? List.of(changes)
+                            : changes.stream().map(List::of).toList();
+            List<Long> jobs = arguments.texts("--job").stream().map(WhatIfVerb::job).toList();
+            Map<String, String> machines = machines(arguments);
+            WhatIfSource source = WhatIfSource.of(arguments, session).among(machines, session);
+            WhatIf whatIf = new WhatIf(source.outset(), jobs);
+            Outlook asItIs = whatIf.asItIs();
+            List<Outlook> changed =
+                    columns.parallelStream().map(each -> whatIf.with(each, asItIs.runs())).toList();
+            new WhatIfTable(source, jobs, asItIs, changed)
+                    .print(session, Listing.format(arguments));
+            return ExitCode.OK;
+        } catch (ExperimentException | TraceException wrong) {
+            throw CliFailure.usage(String.valueOf(wrong.getMessage()));
+        } catch (IllegalArgumentException wrong) {
+            Throwable root = wrong;
+            while (root.getCause() != null) {
+                root = root.getCause();
+            }
+            throw CliFailure.usage(String.valueOf(root.getMessage()));
+        }
+    }
+
+    private static Map<String, String> machines(Arguments arguments) {
+        Map<String, String> values = SimulateVerb.pairs(arguments.texts("--world"), "--world");
+        arguments.text("--failures").ifPresent(profile -> values.put("failures", profile));
+        return values;
+    }
+
+    private static List<Change> changes(Arguments arguments) {
+        List<Change> changes = new ArrayList<>();
+        TreeMap<String, String> together = new TreeMap<>();
+        for (String set : arguments.texts("--set")) {
+            Map<String, String> values = SimulateVerb.pairs(List.of(set.split(",")), "--set");
+            together.putAll(values);
+            if (!arguments.has("--together")) {
+                changes.add(new Change.Policy(new TreeMap<>(values)));
+            }
+        }
+        if (arguments.has("--together") && !together.isEmpty()) {
+            changes.add(new Change.Policy(together));
+        }
+        Optional<Integer> gpus = arguments.whole("--gpus", 1, 64).map(Long::intValue);
+        Optional<Long> nodes = arguments.whole("--add-nodes", 1, Change.MOST_NODES);
+        if (nodes.isEmpty() && (gpus.isPresent() || arguments.has("--type"))) {
+            throw CliFailure.usage("--gpus and --type describe new nodes: say --add-nodes N too");
+        }
+        nodes.ifPresent(number ->
+                changes.add(
+                        new Change.AddNodes(number.intValue(), gpus, arguments.text("--type"))));
+        arguments.texts("--lose-node").forEach(name -> changes.add(new Change.LoseNode(name)));
+        SimulateVerb.pairs(arguments.texts("--quota"), "--quota")
+                .forEach((queue, value) ->
+                        changes.add(
+                                new Change.Quota(
+                                        queue,
+                                        number("--quota", value).movePointRight(3).longValue())));
+        SimulateVerb.pairs(arguments.texts("--price"), "--price")
+                .forEach((type, value) ->
+                        changes.add(
+                                new Change.Price(type, number("--price", value).doubleValue())));
+        arguments
+                .text("--failure-factor")
+                .map(text -> number("--failure-factor", text).movePointRight(3).longValue())
+                .ifPresent(timesMilli -> changes.add(new Change.FailureFactor(timesMilli)));
+        WhatIfSource.span(arguments, "--checkpoint")
+                .ifPresent(every -> changes.add(new Change.Checkpoint(every)));
+        return changes;
+    }
+
+    private static BigDecimal number(String option, String text) {
+        try {
+            BigDecimal number = new BigDecimal(text);
+            if (number.signum() >= 0 && number.compareTo(BigDecimal.valueOf(MOST_GPUS)) <= 0) {
+                return number;
+            }
+        } catch (NumberFormatException notANumber) {
+            // Answered below.
+        }
+        throw CliFailure.usage(
+                "%s: expected a number of 0 or more, found %s".formatted(option, text));
+    }
+
+    private static long job(String text) {
+        try {
+            return Long.parseLong(text);
+        } catch (NumberFormatException notANumber) {
+            throw CliFailure.usage("--job: expected a job's number, found " + text);
+        }
+    }
+}

@@ -1,0 +1,173 @@
+package io.stoker.dist.verb.slurm;
+
+import io.stoker.agent.slurm.CommandLine;
+import io.stoker.agent.slurm.SlurmOptions;
+import io.stoker.cli.core.Arguments;
+import io.stoker.cli.core.CliFailure;
+import io.stoker.cli.core.ExitCode;
+import io.stoker.cli.core.OutputFormat;
+import io.stoker.cli.core.Session;
+import io.stoker.cli.core.Version;
+import io.stoker.cli.verb.Servers;
+import io.stoker.cli.verb.job.EstimateVerb;
+import io.stoker.cli.verb.job.JobRequest;
+import io.stoker.cli.verb.job.JobWatch;
+import io.stoker.cli.verb.job.RunVerb;
+import io.stoker.cli.verb.job.ScriptNotes;
+import io.stoker.cli.verb.job.SubmitVerb;
+import io.stoker.cli.verb.job.SubmittedFile;
+import io.stoker.cli.wire.ServerClient;
+import io.stoker.spec.document.Suggestions;
+import io.stoker.spec.foreign.ShellText;
+import io.stoker.spec.json.Json;
+import io.stoker.spec.sbatch.Manner;
+import io.stoker.spec.sbatch.Misuse;
+import io.stoker.spec.sbatch.SbatchOption;
+import io.stoker.spec.sbatch.SbatchOptions;
+import io.stoker.spec.sbatch.SlurmScript;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/// Slurm's commands for users outside a job. They print, and end, as Slurm's own do.
+final class SlurmProgram {
+    static final List<String> NAMES =
+            List.of("sbatch", "srun", "squeue", "scancel", "sinfo", "sacct", "scontrol");
+
+    /// Options that mean the step and not its job: the `srun` inside the job minds them.
+    private static final Set<String> OF_STEP =
+            Set.of("output", "error", "export", "chdir", "open-mode", "distribution", "wait");
+
+    private final Arguments arguments;
+    private final Session session;
+
+    SlurmProgram(Arguments arguments, Session session) {
+        this.arguments = arguments;
+        this.session = session;
+    }
+
+    /// Runs a command line.
+    ///
+    /// @param words the command's name and what stands behind it
+    int run(List<String> words) throws IOException {
+        String name = words.getFirst();
+        List<String> rest = words.subList(1, words.size());
+        if (!NAMES.contains(name)) {
+            throw CliFailure.usage(
+                    "expected one of %s, found %s%s"
+                            .formatted(
+                                    String.join(", ", NAMES), name, Suggestions.hint(name, NAMES)));
+        }
+        if (rest.equals(List.of("--version")) || rest.equals(List.of("-V"))) {
+            session.out().println(Version.line());
+            return ExitCode.OK;
+        }
+        try {
+            return switch (name) {
+                case "sbatch" -> sbatch(rest);
+                case "srun" -> srun(rest);
+                default -> ask(name, rest);
+            };
+        } catch (Misuse misuse) {
+            return refused(name, misuse.words());
+        } catch (CommandLine.Misuse misuse) {
+            return refused(name, String.valueOf(misuse.getMessage()));
+        } catch (CliFailure failure) {
+            return refused(name, failure.words());
+        }
+    }
+
+    private int refused(String name, String why) {
+        session.say(name + ": error: " + why);
+        return ExitCode.FAILURE;
+    }
+
+    private int ask(String name, List<String> words) throws CommandLine.Misuse {
+        CommandLine line = SlurmOptions.parse(name, words);
+        if (name.equals("scontrol") && line.rest().isEmpty()) {
+            return refused(name, "expected a command such as show job, requeue or hold");
+        }
+        Map<String, Json> options = new LinkedHashMap<>();
+        line.options().forEach((option, value) -> options.put(option, Json.of(value)));
+        Map<String, Json> body = new LinkedHashMap<>();
+        body.put("options", new Json.Obj(options));
+        body.put("words", new Json.Arr(line.rest().stream().map(Json::of).toList()));
+        Json answer =
+                Servers.client(arguments, session)
+                        .post(
+                                "/api/v1/slurm/%s?user=%s"
+                                        .formatted(name, ServerClient.encode(session.user())),
+                                new Json.Obj(body));
+        session.out().print(answer.at("output").text());
+        session.out().flush();
+        session.err().print(answer.at("errors").text());
+        return (int) answer.at("code").whole();
+    }
+
+    private int sbatch(List<String> words) throws Misuse, IOException {
+        List<String> behind = SlurmScript.behindOptions(words);
+        List<String> options = words.subList(0, words.size() - behind.size());
+        SubmittedFile file =
+                SlurmScript.wraps(words)
+                        ? new SubmittedFile("wrap", "")
+                        : SubmittedFile.read(behind.isEmpty() ? "-" : behind.getFirst(), session);
+        List<String> own = behind.isEmpty() ? behind : behind.subList(1, behind.size());
+        SlurmScript.Job script =
+                file.script(
+                        own,
+                        options,
+                        SlurmScript.USUAL_OUTPUT,
+                        session.environment(),
+                        session.workingDirectory(),
+                        false);
+        ScriptNotes.tell(script, file.name(), session);
+        Manner manner = script.manner();
+        JobRequest request = JobRequest.ofScript(script, "");
+        ServerClient client = Servers.client(arguments, session);
+        if (manner.testOnly()) {
+            return EstimateVerb.estimate(client, request, OutputFormat.TABLE, session);
+        }
+        ServerClient.Reply reply =
+                SubmitVerb.send(client, request, false, ServerClient.newKey(), session);
+        String id = reply.body().at("metadata.id").text();
+        if (manner.parsable()) {
+            session.out().println(id);
+        } else if (!manner.quiet()) {
+            session.out().println("Submitted batch job " + id);
+        }
+        session.out().flush();
+        return manner.waits() ? new JobWatch(client, session).waitFor(id) : ExitCode.OK;
+    }
+
+    /// Outside a job, `srun` is a batch job of one step: what it asks for is the job's size too.
+    private int srun(List<String> words) throws CommandLine.Misuse, IOException {
+        CommandLine line = SlurmOptions.parse("srun", words);
+        if (line.rest().isEmpty()) {
+            return refused("srun", "No command given to execute.");
+        }
+        List<String> options = new ArrayList<>();
+        for (SbatchOption known : SbatchOptions.all()) {
+            String value = line.options().get(known.name());
+            if (value != null && !OF_STEP.contains(known.name())) {
+                options.add("--" + known.name() + (value.isEmpty() ? "" : "=" + value));
+            }
+        }
+        Path program = Path.of(line.rest().getFirst()).getFileName();
+        String text = "#!/bin/sh\nexec srun " + ShellText.line(words) + "\n";
+        SlurmScript.Job script =
+                new SubmittedFile(program == null ? "srun" : program.toString(), text)
+                        .script(
+                                List.of(),
+                                options,
+                                "",
+                                session.environment(),
+                                session.workingDirectory(),
+                                false);
+        ServerClient client = Servers.client(arguments, session);
+        return RunVerb.watch(client, JobRequest.ofScript(script, ""), true, true, session);
+    }
+}

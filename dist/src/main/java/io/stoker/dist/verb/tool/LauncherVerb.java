@@ -1,0 +1,49 @@
+package io.stoker.dist.verb.tool;
+
+import io.stoker.cli.core.Arguments;
+import io.stoker.cli.core.CliFailure;
+import io.stoker.cli.core.Session;
+import io.stoker.cli.core.Verb;
+import java.util.List;
+import picocli.CommandLine.Model.CommandSpec;
+
+/// A verb of the launcher, as help and completion show it. It runs only where the launcher could
+/// not carry it out.
+///
+/// @param needs what is missing then
+public record LauncherVerb(String name, String summary, String needs) implements Verb {
+
+    /// `stoker package`.
+    public static final Verb PACKAGE =
+            new LauncherVerb(
+                    "package",
+                    "Build the archive and the Debian package of a checkout, in target/dist.",
+                    "a checkout; run ./stoker package there");
+
+    /// `stoker optimize`.
+    public static final Verb OPTIMIZE =
+            new LauncherVerb(
+                    "optimize",
+                    "Make this installation start faster; run it once after unpacking an archive.",
+                    "the launcher; run bin/stoker optimize");
+
+    @Override
+    public List<String> examples() {
+        return List.of("stoker " + name);
+    }
+
+    @Override
+    public Group group() {
+        return Group.TOOLS;
+    }
+
+    @Override
+    public void declare(CommandSpec spec) {
+        // no options
+    }
+
+    @Override
+    public int run(Arguments arguments, Session session) {
+        throw CliFailure.usage("stoker %s needs %s".formatted(name, needs));
+    }
+}

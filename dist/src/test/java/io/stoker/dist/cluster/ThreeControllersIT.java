@@ -1,0 +1,329 @@
+package io.stoker.dist.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.stoker.cli.config.Setting;
+import io.stoker.cli.config.SettingsLoader;
+import io.stoker.cli.core.CliFailure;
+import io.stoker.cli.core.Session;
+import io.stoker.cli.core.Terminal;
+import io.stoker.cli.wire.EventStream;
+import io.stoker.cli.wire.ServerClient;
+import io.stoker.dist.Shell;
+import io.stoker.dist.assembly.AgentProcess;
+import io.stoker.model.FeatureLevel;
+import io.stoker.raft.Backup;
+import io.stoker.raft.JournalException;
+import io.stoker.spec.json.Json;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.io.PrintStream;
+import java.io.UncheckedIOException;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Three controllers as processes and a node, while the controller that leads is killed and the
+/// next one is frozen.
+@Timeout(value = 240, unit = TimeUnit.SECONDS)
+class ThreeControllersIT {
+
+    private static final long PATIENCE_NANOS = 60_000_000_000L;
+
+    @TempDir private Path folder;
+
+    private final List<LiveProcess> controllers = new ArrayList<>();
+    private final List<String> acknowledged = new CopyOnWriteArrayList<>();
+    private volatile String refused = "";
+    private Optional<AgentProcess> node = Optional.empty();
+    private Optional<RealHistory> history = Optional.empty();
+
+    @AfterEach
+    void stop() {
+        node.ifPresent(AgentProcess::close);
+        controllers.forEach(LiveProcess::close);
+        history.ifPresent(RealHistory::close);
+    }
+
+    @Test
+    void loseNothingAndDisturbNobodyWhenTheirLeaderDiesOrFreezes() throws Exception {
+        start("c1");
+        // The node hears of the others when they come.
+        node = Optional.of(startNode());
+        start("c2", "--join", controllers.getFirst().url());
+        start("c3", "--join", controllers.getFirst().url());
+        ServerClient client = client();
+        String job =
+                run(
+                        "long",
+                        // It ends with this test's folder, whatever becomes of its node.
+                        "echo $$ >> %1$s/starts; while [ -e %1$s/starts ]; do sleep 0.5; done"
+                                .formatted(folder));
+        await(() -> client.get("/api/v1/jobs/" + job).at("status.state").text().equals("RUNNING"));
+        Json before = client.get("/api/v1/jobs/" + job);
+
+        history =
+                Optional.of(
+                        new RealHistory(
+                                controllers.stream().map(one -> client(List.of(one))).toList()));
+        Thread load = Thread.ofVirtual().start(this::submitUntilInterrupted);
+        await(history.get().watcher()::hasResumed);
+        LiveProcess killed = leader();
+        killed.kill();
+        submitted(20);
+        LiveProcess next = leader();
+        assertThat(next).isNotSameAs(killed);
+        killed.restart();
+        await(() -> caughtUp(client));
+
+        assertWatcherKeepsUp();
+        try (EventStream passedOn = client(List.of(killed)).stream("/api/v1/stream")) {
+            next.signal("STOP");
+            // Few, for every third waits 8 s at the frozen one.
+            submitted(6);
+            // It must end, or its reader never looks for the new leader.
+            while (passedOn.next().isPresent()) {
+                Thread.onSpinWait();
+            }
+        }
+        next.signal("CONT");
+        submitted(20);
+        assertWatcherKeepsUp();
+        load.interrupt();
+        load.join();
+        history.get().close();
+
+        await(() -> leaders().size() == 1 && leaders().getFirst() != next);
+        history.get().check(client(List.of(leader())));
+        Json after = client.get("/api/v1/jobs/" + job);
+        assertThat(after.at("status.attempt").whole()).as("it ran on").isEqualTo(1);
+        assertThat(after.at("status.startedAt")).isEqualTo(before.at("status.startedAt"));
+        List<String> starts = Files.readAllLines(folder.resolve("starts"));
+        assertThat(starts).hasSize(1);
+        assertThat(ProcessHandle.of(Long.parseLong(starts.getFirst())))
+                .as("its process")
+                .isPresent();
+        assertThat(client.list("/api/v1/jobs?q=load-", 100_000).items())
+                .extracting(one -> one.at("metadata.name").text())
+                .as("each once")
+                .doesNotHaveDuplicates()
+                .containsAll(acknowledged);
+        client.post("/api/v1/jobs/" + job + "/cancel", new Json.Obj(Map.of()));
+        assertChargedOnce(job);
+        assertNewestFeatureLevel();
+        assertFollowerSaysItsAgeAndCanBeRemoved();
+    }
+
+    private void assertNewestFeatureLevel() throws JournalException {
+        Path file = folder.resolve("state.backup");
+        Shell.Ran ran = shell(leader()).run("backup", file.toString());
+        assertThat(ran.code()).as(ran.err()).isZero();
+        assertThat(Backup.read(file).featureLevel()).isEqualTo(FeatureLevel.NEWEST);
+    }
+
+    private Shell shell(LiveProcess asked) {
+        return new Shell(folder)
+                .set("STOKER_SERVER", asked.url())
+                .set("STOKER_TOKEN", client().token().orElseThrow());
+    }
+
+    private void assertWatcherKeepsUp() {
+        long newest = client().get("/api/v1/events?limit=1").at("metadata.lastSequence").whole();
+        await(
+                () -> history.orElseThrow().watcher().last() >= newest,
+                () -> "the watcher is shown event " + newest);
+    }
+
+    /// Three leaders have counted for it.
+    private void assertChargedOnce(String job) {
+        for (LiveProcess one : controllers) {
+            ServerClient own = client(List.of(one));
+            String held = "status.gpuSeconds.held";
+            await(() -> timeOf(own, job, "AllocationReleased") > 0);
+            long millis = timeOf(own, job, "AllocationReleased") - timeOf(own, job, "GangPlaced");
+            await(
+                    () ->
+                            Math.abs(
+                                            own.get("/api/v1/jobs/" + job).at(held).number()
+                                                    - millis / 1e3)
+                                    < 0.002,
+                    () -> "%d ms in %s".formatted(millis, own.get("/api/v1/jobs/" + job)));
+        }
+    }
+
+    private static long timeOf(ServerClient client, String job, String type) {
+        return client
+                .get("/api/v1/events?job=%s&type=%s".formatted(job, type))
+                .at("items")
+                .items()
+                .stream()
+                .mapToLong(event -> Instant.parse(event.at("time").text()).toEpochMilli())
+                .sum();
+    }
+
+    private void assertFollowerSaysItsAgeAndCanBeRemoved() throws IOException {
+        LiveProcess leader = leader();
+        int place = (controllers.indexOf(leader) + 1) % controllers.size();
+        String token = client().token().orElseThrow();
+        var read =
+                URI.create(controllers.get(place).url() + "/api/v1/queues")
+                        .toURL()
+                        .openConnection();
+        read.setRequestProperty("Authorization", "Bearer " + token);
+        assertThat(read.getHeaderField("Stoker-Age-Millis")).containsOnlyDigits();
+
+        Shell shell = shell(leader);
+        String name = "c" + (place + 1);
+        assertThat(shell.run("controllers").out()).contains(name, "leader", "follower");
+        Shell.Ran removed = shell.run("controllers", "remove", name);
+        assertThat(removed.code()).as(removed.err()).isZero();
+        assertThat(shell.run("controllers").out()).doesNotContain(name);
+    }
+
+    private void start(String name, String... more) throws Exception {
+        Path own = Files.createDirectories(folder.resolve(name));
+        List<String> words = new ArrayList<>(List.of("--name", name, "--data-dir", own.toString()));
+        words.addAll(List.of(more));
+        // One user's home: there a newcomer finds the token of the first.
+        controllers.add(LiveProcess.start("controller", folder, words.toArray(String[]::new)));
+    }
+
+    private AgentProcess startNode() {
+        PrintStream nowhere = new PrintStream(OutputStream.nullOutputStream());
+        Session session =
+                new Session(
+                        InputStream.nullInputStream(),
+                        nowhere,
+                        nowhere,
+                        Terminal.NONE,
+                        Map.of("HOME", folder.toString()),
+                        Map.of(),
+                        folder);
+        Json first = client().get("/api/v1/controllers").at("items").items().getFirst();
+        return AgentProcess.start(
+                SettingsLoader.builtIn(session)
+                        .with(Setting.AGENTS, first.at("spec.agents").text(), "test")
+                        .with(Setting.SERVER, controllers.getFirst().url(), "test")
+                        .with(Setting.DATA_DIR, folder.resolve("n1").toString(), "test")
+                        .with(Setting.GPUS, "1", "test")
+                        // On a busy machine an election may outlast the usual lease.
+                        .with(Setting.LEASE, "60s", "test")
+                        .with(Setting.NODE_NAME, "n1", "test"),
+                Optional.empty());
+    }
+
+    private ServerClient client() {
+        return client(controllers);
+    }
+
+    /// {@return who asks these controllers, in this order, with the token of the first}
+    private ServerClient client(List<LiveProcess> asked) {
+        try {
+            String token = Files.readString(folder.resolve("c1/token")).strip();
+            Map<URI, Optional<String>> tokens = new LinkedHashMap<>();
+            asked.forEach(one -> tokens.put(URI.create(one.url()), Optional.of(token)));
+            return new ServerClient(tokens, Optional.empty());
+        } catch (IOException none) {
+            throw new UncheckedIOException(none);
+        }
+    }
+
+    private String run(String name, String script) {
+        Json job =
+                new Json.Obj(
+                        Map.of("name", Json.of(name), "run", Json.of(script), "gpus", Json.of(1)));
+        return client().post("/api/v1/jobs", job).at("metadata.id").text();
+    }
+
+    /// Submissions go to each controller in turn; each is repeated until somebody takes it.
+    private void submitUntilInterrupted() {
+        for (int i = 0; !Thread.currentThread().isInterrupted(); i++) {
+            // Slowly enough for controllers to remember every event.
+            LockSupport.parkNanos(50_000_000);
+            String name = "load-" + i;
+            List<LiveProcess> order = new ArrayList<>(controllers);
+            Collections.rotate(order, i);
+            Json job =
+                    new Json.Obj(
+                            Map.of(
+                                    "name",
+                                    Json.of(name),
+                                    "run",
+                                    Json.of("true"),
+                                    "held",
+                                    Json.of(true)));
+            try {
+                client(order).post("/api/v1/jobs", job);
+                acknowledged.add(name);
+            } catch (CliFailure noAnswer) {
+                // It was not acknowledged, and may be there or not.
+                refused = noAnswer.words();
+            }
+        }
+    }
+
+    private void submitted(int more) {
+        int before = acknowledged.size();
+        await(
+                () -> acknowledged.size() >= before + more,
+                () -> "submissions are taken: " + refused);
+    }
+
+    private LiveProcess leader() {
+        await(() -> leaders().size() == 1);
+        return leaders().getFirst();
+    }
+
+    /// {@return those that say of themselves that they lead}
+    private List<LiveProcess> leaders() {
+        return controllers.stream().filter(ThreeControllersIT::leads).toList();
+    }
+
+    private static boolean leads(LiveProcess one) {
+        try {
+            return new ServerClient(URI.create(one.url()), Optional.empty())
+                    .get("/readyz")
+                    .at("role")
+                    .text()
+                    .equals("leader");
+        } catch (CliFailure dead) {
+            return false;
+        }
+    }
+
+    private static boolean caughtUp(ServerClient client) {
+        return client.get("/api/v1/controllers").at("items").items().stream()
+                .allMatch(one -> one.at("status.silentSeconds").number() < 1);
+    }
+
+    private static void await(BooleanSupplier wanted) {
+        await(wanted, () -> "");
+    }
+
+    private static void await(BooleanSupplier wanted, Supplier<String> what) {
+        long until = System.nanoTime() + PATIENCE_NANOS;
+        while (!wanted.getAsBoolean()) {
+            assertThat(System.nanoTime())
+                    .as(() -> "it never came true: " + what.get())
+                    .isLessThan(until);
+            LockSupport.parkNanos(20_000_000);
+        }
+    }
+}

@@ -1,0 +1,116 @@
+package io.stoker.dist.cluster;
+
+import io.stoker.cli.config.Setting;
+import io.stoker.cli.config.Settings;
+import io.stoker.cli.config.SettingsLoader;
+import io.stoker.cli.core.Session;
+import io.stoker.cli.core.Terminal;
+import io.stoker.dist.assembly.AgentProcess;
+import io.stoker.dist.assembly.ClusterPlan;
+import io.stoker.dist.assembly.ClusterProcess;
+import io.stoker.protocol.net.FreePorts;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.io.PrintStream;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.locks.LockSupport;
+
+/// A real controller and two real agents in this process: nodes `n1` and `n2` with two GPU slots
+/// each.
+final class TwoNodes implements AutoCloseable {
+    private static final long PATIENCE_NANOS = 30_000_000_000L;
+
+    private final ClusterProcess first;
+    private final AgentProcess second;
+
+    private TwoNodes(ClusterProcess first, AgentProcess second) {
+        this.first = first;
+        this.second = second;
+    }
+
+    static TwoNodes start(Path folder) {
+        return start(folder, 2, SettingsLoader.builtIn(session(folder)));
+    }
+
+    /// Starts the same with another number of GPU slots of `n1`.
+    static TwoNodes start(Path folder, int firstGpus) {
+        return start(folder, firstGpus, SettingsLoader.builtIn(session(folder)));
+    }
+
+    /// Starts the same with nodes that are given up after two seconds of silence.
+    ///
+    /// @param firstGpus GPU slots of `n1`
+    static TwoNodes impatient(Path folder, int firstGpus) {
+        return start(
+                folder,
+                firstGpus,
+                SettingsLoader.builtIn(session(folder))
+                        .with(Setting.HEARTBEAT, "200ms", "test")
+                        .with(Setting.SUSPECT, "1s", "test")
+                        .with(Setting.LEASE, "2s", "test"));
+    }
+
+    private static TwoNodes start(Path folder, int firstGpus, Settings settings) {
+        Settings common =
+                settings.with(Setting.HTTP, FreePorts.nextAddress(), "test")
+                        .with(Setting.RAFT, FreePorts.nextAddress(), "test")
+                        .with(Setting.AGENTS, FreePorts.nextAddress(), "test")
+                        .with(Setting.INSECURE_LOOPBACK, "true", "test")
+                        .with(Setting.GPUS, "2", "test");
+        Path data = folder.resolve("n1");
+        ClusterProcess first =
+                ClusterProcess.start(
+                        new ClusterPlan(
+                                common.with(Setting.DATA_DIR, data.toString(), "test")
+                                        .with(Setting.GPUS, Integer.toString(firstGpus), "test")
+                                        .with(Setting.NODE_NAME, "n1", "test"),
+                                data,
+                                true,
+                                Optional.empty()));
+        AgentProcess second =
+                AgentProcess.start(
+                        common.with(Setting.AGENTS, "127.0.0.1:" + first.agentsPort(), "test")
+                                .with(Setting.SERVER, first.url(), "test")
+                                .with(Setting.DATA_DIR, folder.resolve("n2").toString(), "test")
+                                .with(Setting.NODE_NAME, "n2", "test"),
+                        Optional.empty());
+        long until = System.nanoTime() + PATIENCE_NANOS;
+        while (first.nodes() < 2) {
+            if (System.nanoTime() > until) {
+                throw new AssertionError("the second node does not register");
+            }
+            LockSupport.parkNanos(10_000_000);
+        }
+        return new TwoNodes(first, second);
+    }
+
+    /// {@return a session that prints nowhere}
+    static Session session(Path folder) {
+        PrintStream nowhere = new PrintStream(OutputStream.nullOutputStream());
+        return new Session(
+                InputStream.nullInputStream(),
+                nowhere,
+                nowhere,
+                Terminal.NONE,
+                Map.of("HOME", folder.toString()),
+                Map.of(),
+                folder);
+    }
+
+    /// Ends the agent of `n2`; its workers live on.
+    void loseSecond() {
+        second.close();
+    }
+
+    String url() {
+        return first.url();
+    }
+
+    @Override
+    public void close() {
+        second.close();
+        first.close();
+    }
+}

@@ -1,0 +1,106 @@
+package io.stoker.dist.dashboard;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import com.microsoft.playwright.BrowserType;
+import com.microsoft.playwright.Page;
+import com.microsoft.playwright.Playwright;
+import com.microsoft.playwright.options.Cookie;
+import com.microsoft.playwright.options.SameSiteAttribute;
+import io.stoker.cli.config.Setting;
+import io.stoker.cli.config.Settings;
+import io.stoker.cli.config.SettingsLoader;
+import io.stoker.cli.core.Session;
+import io.stoker.cli.core.Terminal;
+import io.stoker.dist.assembly.ClusterPlan;
+import io.stoker.dist.assembly.ClusterProcess;
+import io.stoker.protocol.net.FreePorts;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.io.PrintStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Signing in to the dashboard of a controller that wants tokens, in headless Chromium.
+@Timeout(120)
+class SignInBrowserIT {
+    private static final Path CHROMIUM = Path.of("/usr/bin/chromium");
+
+    /// Changes a queue as the dashboard would, but for the word that it was told.
+    private static final String FORGED =
+            "async (word) => (await fetch('/api/v1/queues/default', {method: 'PUT', body: '{}',"
+                    + " headers: {'Content-Type': 'application/json', 'X-Stoker-Csrf': word}})).status";
+
+    @TempDir private Path folder;
+
+    private ClusterProcess controller() {
+        PrintStream nowhere = new PrintStream(OutputStream.nullOutputStream());
+        Session session =
+                new Session(
+                        InputStream.nullInputStream(),
+                        nowhere,
+                        nowhere,
+                        Terminal.NONE,
+                        Map.of("HOME", folder.toString()),
+                        Map.of(),
+                        folder);
+        Settings settings = SettingsLoader.builtIn(session);
+        for (Setting port : List.of(Setting.HTTP, Setting.RAFT, Setting.AGENTS)) {
+            settings = settings.with(port, FreePorts.nextAddress(), "test");
+        }
+        return ClusterProcess.start(
+                new ClusterPlan(settings, folder.resolve("data"), false, Optional.empty()));
+    }
+
+    @Test
+    void aLinkSignsInOnceAndATokenAlways() throws Exception {
+        assumeTrue(
+                Files.isExecutable(CHROMIUM),
+                "skipped: no browser at " + CHROMIUM + " (Debian: chromium)");
+        try (ClusterProcess controller = controller();
+                Playwright playwright =
+                        Playwright.create(
+                                new Playwright.CreateOptions()
+                                        .setEnv(Map.of("PLAYWRIGHT_SKIP_BROWSER_DOWNLOAD", "1")))) {
+            Page page =
+                    playwright
+                            .chromium()
+                            .launch(
+                                    new BrowserType.LaunchOptions()
+                                            .setExecutablePath(CHROMIUM)
+                                            .setArgs(List.of("--headless", "--no-sandbox")))
+                            .newPage();
+            String link = controller.dashboard();
+
+            page.navigate(link);
+            page.waitForSelector("top-bar [data-state=live]");
+            assertThat(page.url()).endsWith("#/overview");
+            Cookie cookie = page.context().cookies().getFirst();
+            assertThat(cookie.httpOnly).isTrue();
+            assertThat(cookie.sameSite).isEqualTo(SameSiteAttribute.STRICT);
+            assertThat(page.evaluate(FORGED, "guessed")).isEqualTo(403);
+            String word = (String) page.evaluate("localStorage.getItem('stoker-csrf')");
+            assertThat(page.evaluate(FORGED, word)).isEqualTo(200);
+
+            page.click("top-bar [title^='Sign out']");
+            page.waitForSelector("sign-in form");
+            page.navigate(controller.url() + "/docs");
+            page.navigate(link);
+            page.waitForSelector("sign-in [role=alert]");
+            assertThat(page.textContent("sign-in [role=alert]")).contains("was used");
+
+            String token = Files.readString(controller.token().orElseThrow()).strip();
+            page.fill("sign-in input", token);
+            page.click("sign-in button");
+            page.waitForSelector("top-bar [data-state=live]");
+            assertThat(page.content()).doesNotContain(token);
+        }
+    }
+}

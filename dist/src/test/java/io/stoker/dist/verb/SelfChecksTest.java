@@ -1,0 +1,44 @@
+package io.stoker.dist.verb;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.stoker.dist.Shell;
+import io.stoker.dist.cluster.LiveProcess;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// The verbs that need no cluster to say how things stand.
+class SelfChecksTest {
+
+    @TempDir Path folder;
+
+    @Test
+    void doctorSaysWhatThisHostIsolates() {
+        Shell.Ran ran = new Shell(folder).run("doctor");
+
+        assertThat(ran.out()).as(ran.err()).contains("cgroups", "containers");
+    }
+
+    @Test
+    void aTrialIsReplayedByItsSeedAndHasOneDigestInTwoJvms() throws Exception {
+        Process other =
+                new ProcessBuilder(LiveProcess.java(List.of("chaos", "--seed", "3")))
+                        .redirectError(ProcessBuilder.Redirect.DISCARD)
+                        .start();
+        Shell.Ran ran = new Shell(folder).run("chaos", "--seed", "3");
+
+        assertThat(ran.code()).isZero();
+        assertThat(ran.out()).contains("trial 3", "no violation; state ");
+        assertThat(other.getInputStream()).hasContent(ran.out());
+    }
+
+    @Test
+    void seedsInTheWrongOrderAreRefused() {
+        Shell.Ran ran = new Shell(folder).run("chaos", "--seeds", "9..1");
+
+        assertThat(ran.code()).isEqualTo(2);
+        assertThat(ran.err()).contains("--seeds", "9..1", "1..100");
+    }
+}

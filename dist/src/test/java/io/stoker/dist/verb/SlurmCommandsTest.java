@@ -1,0 +1,148 @@
+package io.stoker.dist.verb;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.stoker.cli.core.ExitCode;
+import io.stoker.dist.Jobs;
+import io.stoker.dist.Shell;
+import io.stoker.dist.StubServer;
+import io.stoker.spec.json.Json;
+import io.stoker.spec.json.JsonReader;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Slurm's commands as a user types them outside a job.
+class SlurmCommandsTest {
+    private static final String POST = "POST /api/v1/jobs?user=ana";
+    @TempDir private Path folder;
+    private StubServer server;
+    private Shell shell;
+
+    @BeforeEach
+    void start() throws IOException {
+        server = new StubServer();
+        shell = new Shell(folder).asking(server);
+    }
+
+    @AfterEach
+    void stop() {
+        server.close();
+    }
+
+    private Shell.Ran type(String... words) {
+        List<String> all = new ArrayList<>(List.of("compat", "slurm", "--"));
+        all.addAll(List.of(words));
+        return shell.run(all.toArray(String[]::new));
+    }
+
+    private Json sent() {
+        return JsonReader.read(server.last().body());
+    }
+
+    @Test
+    void squeuePrintsWhatTheControllerAnswers() {
+        server.on(
+                "POST /api/v1/slurm/squeue?user=ana",
+                "{\"code\":0,\"output\":\"12 R\\n\",\"errors\":\"\"}");
+
+        Shell.Ran ran = type("squeue", "-h", "-o", "%i %t", "--me");
+
+        assertThat(ran.out()).isEqualTo("12 R\n");
+        assertThat(sent().at("options").fields())
+                .isEqualTo(
+                        Map.of(
+                                "noheader",
+                                Json.of(""),
+                                "format",
+                                Json.of("%i %t"),
+                                "me",
+                                Json.of("")));
+    }
+
+    @Test
+    void errorsAreTheCommandsOwn() {
+        server.on(
+                "POST /api/v1/slurm/scancel?user=ana",
+                "{\"code\":1,\"output\":\"\",\"errors\":\"scancel: error: Invalid job id specified: 9\\n\"}");
+
+        assertThat(type("scancel", "9"))
+                .isEqualTo(new Shell.Ran(1, "", "scancel: error: Invalid job id specified: 9\n"));
+        assertThat(type("squeue", "--nonsense"))
+                .isEqualTo(
+                        new Shell.Ran(1, "", "squeue: error: unrecognized option '--nonsense'\n"));
+        assertThat(type("sqeue").err()).contains("found sqeue; did you mean squeue?");
+    }
+
+    @Test
+    void sbatchSubmitsAndSaysTheId() throws IOException {
+        Files.writeString(folder.resolve("a.sh"), "#!/bin/bash\n#SBATCH -p gpu -t 5\nsrun x\n");
+        server.on(POST, 201, Jobs.running(12));
+
+        Shell.Ran plain = type("sbatch", "-t", "10", "a.sh", "-n", "7");
+        Json job = sent();
+
+        assertThat(plain).isEqualTo(new Shell.Ran(0, "Submitted batch job 12\n", ""));
+        assertThat(job.at("queue").text()).isEqualTo("gpu");
+        assertThat(job.at("time.limit").text()).isEqualTo("10m");
+        assertThat(job.at("args").items()).extracting(Json::text).containsExactly("-n", "7");
+        assertThat(type("sbatch", "--parsable", "--wrap", "echo hi").out()).isEqualTo("12\n");
+        assertThat(sent().at("run").text()).isEqualTo("#!/bin/sh\necho hi\n");
+        assertThat(type("sbatch", "-w", "n1", "a.sh").err())
+                .startsWith("sbatch: error: a.sh: command line: --nodelist: not supported");
+    }
+
+    @Test
+    void srunIsAJobOfOneStep() throws IOException {
+        server.on(POST, 201, Jobs.running(12))
+                .on("GET /api/v1/jobs/12", Jobs.ended(12, "FAILED", 3, "USER_ERROR"))
+                .on(
+                        "GET /api/v1/jobs/12/lines?attempt=1&rank=0",
+                        "{\"items\":[],\"ranks\":1,\"missing\":[],\"cursor\":\"\",\"more\":false}");
+
+        Shell.Ran ran =
+                type("srun", "-N2", "-n", "4", "-lW9", "--gpus-per-node=2", "sh", "-c", "exit 3");
+
+        assertThat(ran.code()).as(ran.err()).isEqualTo(3);
+        Json job =
+                JsonReader.read(
+                        server.asked().stream()
+                                .filter(one -> one.method().equals("POST"))
+                                .findFirst()
+                                .orElseThrow()
+                                .body());
+        assertThat(job.at("run").text())
+                .isEqualTo("#!/bin/sh\nexec srun -N2 -n 4 -lW9 --gpus-per-node=2 sh -c 'exit 3'\n");
+        assertThat(job.at("workers").text()).isEqualTo("2");
+        assertThat(job.at("ranksPerWorker").text()).isEqualTo("2");
+        assertThat(job.at("gpus").text()).isEqualTo("2");
+    }
+
+    @Test
+    void linksAreMadeAndNothingElseIsReplaced() throws IOException {
+        Path launcher = Files.createFile(folder.resolve("stoker"));
+        Files.setPosixFilePermissions(launcher, PosixFilePermissions.fromString("rwxr-xr-x"));
+        shell.property("stoker.home", folder.toString());
+
+        Shell.Ran made = shell.run("compat", "slurm", "--install", "bin");
+        Shell.Ran again = shell.run("compat", "slurm", "--install", "bin");
+        Files.delete(folder.resolve("bin/squeue"));
+        Files.writeString(folder.resolve("bin/squeue"), "the real one");
+        Shell.Ran taken = shell.run("compat", "slurm", "--install", "bin");
+
+        assertThat(made.out()).contains("export PATH=" + folder.resolve("bin"));
+        assertThat(Files.readSymbolicLink(folder.resolve("bin/sbatch"))).isEqualTo(launcher);
+        assertThat(again.code()).isZero();
+        assertThat(taken.code()).isEqualTo(ExitCode.CONFLICT);
+        assertThat(taken.err()).contains("squeue is there already");
+        assertThat(folder.resolve("bin/squeue")).hasContent("the real one");
+    }
+}
