@@ -20,6 +20,7 @@
     <module>spec</module>
     <module>scheduler</module>
     <module>protocol</module>
+    <module>trust</module>
     <module>control</module>
     <module>raft</module>
     <module>agent</module>
@@ -49,6 +50,7 @@
     <protobuf.version>4.33.1</protobuf.version>
     <ratis.version>3.3.0</ratis.version>
     <jackson.version>2.21.9</jackson.version>
+    <bouncycastle.version>1.87</bouncycastle.version>
     <nimbus.version>10.10</nimbus.version>
     <prometheus.version>1.4.3</prometheus.version>
     <slf4j.version>2.0.17</slf4j.version>
@@ -78,6 +80,7 @@
       <dependency><groupId>io.stoker</groupId><artifactId>stoker-spec</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.stoker</groupId><artifactId>stoker-scheduler</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.stoker</groupId><artifactId>stoker-protocol</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.stoker</groupId><artifactId>stoker-trust</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.stoker</groupId><artifactId>stoker-control</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.stoker</groupId><artifactId>stoker-raft</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.stoker</groupId><artifactId>stoker-agent</artifactId><version>${project.version}</version></dependency>
@@ -114,6 +117,7 @@
       <dependency><groupId>com.google.re2j</groupId><artifactId>re2j</artifactId><version>${re2j.version}</version></dependency>
       <dependency><groupId>com.github.luben</groupId><artifactId>zstd-jni</artifactId><version>${zstd.version}</version></dependency>
       <dependency><groupId>com.esotericsoftware</groupId><artifactId>kryo</artifactId><version>${kryo.version}</version></dependency>
+      <dependency><groupId>org.bouncycastle</groupId><artifactId>bcpkix-jdk18on</artifactId><version>${bouncycastle.version}</version></dependency>
       <dependency><groupId>com.nimbusds</groupId><artifactId>nimbus-jose-jwt</artifactId><version>${nimbus.version}</version></dependency>
       <dependency><groupId>io.prometheus</groupId><artifactId>prometheus-metrics-core</artifactId><version>${prometheus.version}</version></dependency>
       <dependency><groupId>io.prometheus</groupId><artifactId>prometheus-metrics-exposition-formats</artifactId><version>${prometheus.version}</version></dependency>

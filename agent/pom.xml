@@ -10,6 +10,7 @@
   <dependencies>
     <dependency><groupId>io.stoker</groupId><artifactId>stoker-spec</artifactId></dependency>
     <dependency><groupId>io.stoker</groupId><artifactId>stoker-protocol</artifactId></dependency>
+    <dependency><groupId>io.stoker</groupId><artifactId>stoker-trust</artifactId></dependency>
     <dependency><groupId>io.grpc</groupId><artifactId>grpc-netty</artifactId></dependency>
     <!-- With epoll, gRPC sets TCP_USER_TIMEOUT. Other platforms fall back to NIO. -->
     <dependency><groupId>io.netty</groupId><artifactId>netty-transport-native-epoll</artifactId><classifier>linux-x86_64</classifier><scope>runtime</scope></dependency>

@@ -10,6 +10,7 @@
   <dependencies>
     <dependency><groupId>io.stoker</groupId><artifactId>stoker-model</artifactId></dependency>
     <dependency><groupId>io.stoker</groupId><artifactId>stoker-protocol</artifactId></dependency>
+    <dependency><groupId>io.stoker</groupId><artifactId>stoker-trust</artifactId></dependency>
     <dependency><groupId>io.stoker</groupId><artifactId>stoker-control</artifactId></dependency>
     <dependency><groupId>org.apache.ratis</groupId><artifactId>ratis-server</artifactId></dependency>
     <dependency><groupId>org.apache.ratis</groupId><artifactId>ratis-client</artifactId></dependency>

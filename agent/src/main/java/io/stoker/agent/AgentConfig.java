@@ -8,7 +8,7 @@ import io.stoker.agent.work.Executor;
 import io.stoker.agent.work.Executors;
 import io.stoker.agent.workdir.OutputSpace;
 import io.stoker.model.Isolation;
-import io.stoker.protocol.trust.Credentials;
+import io.stoker.trust.Credentials;
 import java.nio.file.Path;
 import java.util.Collections;
 import java.util.List;

@@ -3,7 +3,6 @@ package io.stoker.protocol;
 import com.google.protobuf.ByteString;
 import io.stoker.model.Order;
 import io.stoker.protocol.proto.Witness;
-import io.stoker.protocol.trust.Seal;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;

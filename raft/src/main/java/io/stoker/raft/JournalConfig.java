@@ -1,6 +1,6 @@
 package io.stoker.raft;
 
-import io.stoker.protocol.trust.Credentials;
+import io.stoker.trust.Credentials;
 import java.nio.file.Path;
 import java.util.Optional;
 

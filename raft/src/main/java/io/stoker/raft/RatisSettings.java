@@ -1,7 +1,7 @@
 package io.stoker.raft;
 
 import io.stoker.protocol.CommandCodec;
-import io.stoker.protocol.trust.Holder;
+import io.stoker.trust.Holder;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;

@@ -2,11 +2,11 @@ package io.stoker.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.stoker.protocol.trust.Authority;
-import io.stoker.protocol.trust.Credentials;
-import io.stoker.protocol.trust.Holder;
-import io.stoker.protocol.trust.Refusal;
-import io.stoker.protocol.trust.UntrustedException;
+import io.stoker.trust.Authority;
+import io.stoker.trust.Credentials;
+import io.stoker.trust.Holder;
+import io.stoker.trust.Refusal;
+import io.stoker.trust.UntrustedException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;

@@ -22,9 +22,10 @@ final class Floors {
         table.put("spec", List.of("model"));
         table.put("scheduler", List.of("model"));
         table.put("protocol", List.of("model"));
+        table.put("trust", List.of("model"));
         table.put("control", List.of("scheduler"));
-        table.put("raft", List.of("control", "protocol"));
-        table.put("agent", List.of("protocol", "spec"));
+        table.put("raft", List.of("control", "protocol", "trust"));
+        table.put("agent", List.of("protocol", "spec", "trust"));
         table.put("simulator", List.of("control", "spec"));
         table.put("server", List.of("api", "control", "protocol", "raft", "spec"));
         table.put("chaos", List.of("control", "agent"));

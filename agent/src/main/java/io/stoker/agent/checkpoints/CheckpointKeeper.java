@@ -21,7 +21,7 @@ import io.stoker.protocol.proto.StartWorker;
 import io.stoker.protocol.proto.StopWorker;
 import io.stoker.protocol.proto.StoreTraffic;
 import io.stoker.protocol.proto.ToAgent;
-import io.stoker.protocol.trust.Credentials;
+import io.stoker.trust.Credentials;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;

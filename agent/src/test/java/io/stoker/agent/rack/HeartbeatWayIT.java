@@ -3,6 +3,7 @@ package io.stoker.agent.rack;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import io.stoker.protocol.Seal;
 import io.stoker.protocol.proto.Bundle;
 import io.stoker.protocol.proto.FromAgent;
 import io.stoker.protocol.proto.Heartbeat;
@@ -10,7 +11,6 @@ import io.stoker.protocol.proto.HeartbeatSeen;
 import io.stoker.protocol.proto.Registered;
 import io.stoker.protocol.proto.Sealed;
 import io.stoker.protocol.proto.ToAgent;
-import io.stoker.protocol.trust.Seal;
 import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;

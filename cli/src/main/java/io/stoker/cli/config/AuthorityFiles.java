@@ -3,7 +3,7 @@ package io.stoker.cli.config;
 import io.stoker.cli.core.CliFailure;
 import io.stoker.cli.core.ExitCode;
 import io.stoker.cli.core.Session;
-import io.stoker.protocol.trust.ServerTrust;
+import io.stoker.trust.ServerTrust;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

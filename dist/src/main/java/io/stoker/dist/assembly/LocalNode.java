@@ -6,7 +6,7 @@ import io.stoker.cli.config.Setting;
 import io.stoker.cli.config.Settings;
 import io.stoker.cli.core.CliFailure;
 import io.stoker.cli.core.Version;
-import io.stoker.protocol.trust.Credentials;
+import io.stoker.trust.Credentials;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.file.Files;

@@ -20,6 +20,7 @@ import io.stoker.model.JobSpec;
 import io.stoker.protocol.CheckpointCodec;
 import io.stoker.protocol.CommandCodec;
 import io.stoker.protocol.MalformedException;
+import io.stoker.protocol.Seal;
 import io.stoker.protocol.SnapshotCodec;
 import io.stoker.protocol.WordsCodec;
 import io.stoker.protocol.proto.CheckpointEntry;
@@ -33,13 +34,6 @@ import io.stoker.protocol.proto.Sealed;
 import io.stoker.protocol.proto.StartWorker;
 import io.stoker.protocol.proto.StopWorker;
 import io.stoker.protocol.proto.ToAgent;
-import io.stoker.protocol.trust.Authority;
-import io.stoker.protocol.trust.Holder;
-import io.stoker.protocol.trust.JoinToken;
-import io.stoker.protocol.trust.KeyRequest;
-import io.stoker.protocol.trust.Seal;
-import io.stoker.protocol.trust.TrustReaders;
-import io.stoker.protocol.trust.UntrustedException;
 import io.stoker.raft.Backup;
 import io.stoker.raft.JournalException;
 import io.stoker.server.access.AuditReaders;
@@ -57,6 +51,12 @@ import io.stoker.spec.jobfile.WorkflowFile;
 import io.stoker.spec.json.JsonReader;
 import io.stoker.spec.json.TreeJson;
 import io.stoker.spec.sbatch.SlurmScript;
+import io.stoker.trust.Authority;
+import io.stoker.trust.Holder;
+import io.stoker.trust.JoinToken;
+import io.stoker.trust.KeyRequest;
+import io.stoker.trust.TrustReaders;
+import io.stoker.trust.UntrustedException;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -222,7 +222,7 @@ class DecodersFuzzTest {
     void tokens() {
         String word =
                 new JoinToken(
-                                io.stoker.protocol.trust.Holder.Kind.NODE,
+                                io.stoker.trust.Holder.Kind.NODE,
                                 new byte[16],
                                 new byte[32],
                                 "10.0.0.1:8002",

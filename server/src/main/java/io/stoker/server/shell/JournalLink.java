@@ -2,13 +2,13 @@ package io.stoker.server.shell;
 
 import io.stoker.model.Command;
 import io.stoker.model.StateImage;
-import io.stoker.protocol.trust.UntrustedException;
 import io.stoker.raft.AgreedClock;
 import io.stoker.raft.JournalConfig;
 import io.stoker.raft.JournalException;
 import io.stoker.raft.JournalListener;
 import io.stoker.raft.Membership;
 import io.stoker.raft.RatisJournal;
+import io.stoker.trust.UntrustedException;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

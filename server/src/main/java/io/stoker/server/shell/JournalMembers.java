@@ -1,13 +1,13 @@
 package io.stoker.server.shell;
 
-import io.stoker.protocol.trust.Refusal;
-import io.stoker.protocol.trust.UntrustedException;
 import io.stoker.raft.Admission;
 import io.stoker.raft.AgreedClock;
 import io.stoker.raft.JournalException;
 import io.stoker.raft.JournalMember;
 import io.stoker.raft.JournalStatus;
 import io.stoker.raft.Membership;
+import io.stoker.trust.Refusal;
+import io.stoker.trust.UntrustedException;
 import java.util.Optional;
 import java.util.function.Consumer;
 

@@ -1,11 +1,11 @@
 package io.stoker.server.trust;
 
 import io.grpc.Context;
-import io.stoker.protocol.trust.Credentials;
-import io.stoker.protocol.trust.Holder;
-import io.stoker.protocol.trust.Refusal;
-import io.stoker.protocol.trust.Revocations;
-import io.stoker.protocol.trust.UntrustedException;
+import io.stoker.trust.Credentials;
+import io.stoker.trust.Holder;
+import io.stoker.trust.Refusal;
+import io.stoker.trust.Revocations;
+import io.stoker.trust.UntrustedException;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.Optional;

@@ -2,8 +2,8 @@ package io.stoker.server.trust;
 
 import io.prometheus.metrics.core.metrics.CounterWithCallback;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
-import io.stoker.protocol.trust.Refusal;
-import io.stoker.protocol.trust.UntrustedException;
+import io.stoker.trust.Refusal;
+import io.stoker.trust.UntrustedException;
 import java.util.Collections;
 import java.util.EnumMap;
 import java.util.Map;

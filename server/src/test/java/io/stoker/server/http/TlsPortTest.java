@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.stoker.protocol.net.FreePorts;
-import io.stoker.protocol.trust.Authority;
 import io.stoker.server.trust.Doorkeeper;
+import io.stoker.trust.Authority;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;

@@ -1,0 +1,309 @@
+package io.stoker.trust;
+
+import java.io.IOException;
+import java.math.BigInteger;
+import java.nio.channels.FileChannel;
+import java.nio.channels.FileLock;
+import java.nio.channels.OverlappingFileLockException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.security.GeneralSecurityException;
+import java.security.KeyPair;
+import java.security.MessageDigest;
+import java.security.PrivateKey;
+import java.security.PublicKey;
+import java.security.SecureRandom;
+import java.security.cert.CertificateException;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.UnaryOperator;
+
+/// The cluster's own certificate authority. Every controller has its key, so that the loss of one
+/// loses nothing; nobody else ever sees it. Safe for use by several threads and processes.
+public final class Authority {
+
+    static final String CERTIFICATE = "ca.pem";
+    static final String REVOKED = "revoked";
+    private static final String KEY = "ca-key.pem";
+    private static final String MEMBERS = "members";
+    private static final String LOCK = "revoked.lock";
+    private static final long LOCK_NANOS = 10_000_000_000L;
+    private static final long LOOK_NANOS = 5_000_000L;
+
+    /// How long members' certificates count. They are renewed when a third of it is left.
+    public static final Duration MEMBER_LIFE = Duration.ofDays(90);
+
+    private static final Duration OWN_LIFE = Duration.ofDays(3_650);
+
+    /// Clocks of two machines may differ by so much.
+    private static final Duration CLOCK_SKEW = Duration.ofHours(1);
+
+    private final Path directory;
+    private final InstantSource clock;
+    private final PrivateKey key;
+    private final X509Certificate certificate;
+    private final SecureRandom random = new SecureRandom();
+
+    private Authority(
+            Path directory, InstantSource clock, PrivateKey key, X509Certificate certificate) {
+        this.directory = directory;
+        this.clock = clock;
+        this.key = key;
+        this.certificate = certificate;
+    }
+
+    /// {@return whether a directory has an authority's key}
+    public static boolean isIn(Path directory) {
+        return Files.isRegularFile(directory.resolve(KEY));
+    }
+
+    /// {@return the authority in a directory, made when there is none}
+    public static Authority open(Path directory, InstantSource clock) throws IOException {
+        if (!isIn(directory)) {
+            make(directory, clock);
+        }
+        Path keyFile = directory.resolve(KEY);
+        PrivateKey key = Pem.key(keyFile.toString(), KeyFiles.read(keyFile));
+        X509Certificate certificate = trustIn(directory).authorities().getFirst();
+        return new Authority(directory, clock, key, certificate);
+    }
+
+    private static void make(Path directory, InstantSource clock) throws IOException {
+        try {
+            KeyPair pair = Credentials.newKey();
+            byte[] serial = new byte[8];
+            new SecureRandom().nextBytes(serial);
+            // A name of its own, so that people can tell two clusters apart.
+            String name = "Stoker cluster " + HexFormat.of().formatHex(serial, 0, 4);
+            Instant now = clock.instant();
+            X509Certificate certificate =
+                    new CertificateRequest(
+                                    new BigInteger(1, serial),
+                                    name,
+                                    pair.getPublic(),
+                                    now.minus(CLOCK_SKEW),
+                                    now.plus(OWN_LIFE))
+                            .signAsAuthority(pair.getPrivate());
+            Credentials.keepCertificates(
+                    directory, List.of(certificate), Revocations.NONE.signed(pair.getPrivate()));
+            KeyFiles.write(directory.resolve(KEY), Pem.text(pair.getPrivate()));
+        } catch (GeneralSecurityException missing) {
+            throw new IOException("this Java cannot make keys on P-256: " + missing, missing);
+        }
+    }
+
+    /// Makes a new controller's directory an authority's too.
+    ///
+    /// @param keyText as [#keyText] gave it
+    /// @param authorities whom the cluster believes, as X.509
+    public static void copyTo(
+            Path directory, String keyText, List<byte[]> authorities, String revocations)
+            throws IOException {
+        PrivateKey key = Pem.key("the authority's key", keyText);
+        Credentials.keepTrust(directory, authorities, revocations);
+        KeyFiles.write(directory.resolve(KEY), Pem.text(key));
+    }
+
+    /// {@return whom to believe by the files of a directory}
+    static Trust trustIn(Path directory) throws IOException {
+        Path file = directory.resolve(CERTIFICATE);
+        List<X509Certificate> authorities = Certificates.read(file);
+        Path revoked = directory.resolve(REVOKED);
+        String signed = Files.readString(revoked);
+        try {
+            return new Trust(authorities, Revocations.read(signed, authorities), signed);
+        } catch (UntrustedException damaged) {
+            throw new IOException(revoked + ": " + damaged.getMessage(), damaged);
+        }
+    }
+
+    /// {@return its own certificate, which everybody may see}
+    public X509Certificate certificate() {
+        return certificate;
+    }
+
+    /// {@return what everybody here believes}
+    public Trust trust() throws IOException {
+        return trustIn(directory);
+    }
+
+    /// {@return the revocations as text that others believe}
+    public String revocations() throws IOException {
+        return trust().signedRevocations();
+    }
+
+    /// {@return its key, for another controller only}
+    public String keyText() {
+        return Pem.text(key);
+    }
+
+    /// {@return a certificate as text that other tools read}
+    public static String pem(X509Certificate certificate) throws IOException {
+        try {
+            return Pem.text(List.of(certificate));
+        } catch (CertificateException unreadable) {
+            throw new IOException(unreadable);
+        }
+    }
+
+    /// {@return the SHA-256 of a certificate}
+    public static byte[] fingerprint(X509Certificate certificate) throws GeneralSecurityException {
+        return MessageDigest.getInstance("SHA-256").digest(certificate.getEncoded());
+    }
+
+    /// {@return a new certificate}
+    ///
+    /// @param holder who has the private half of `member`
+    /// @param hosts names and addresses at which browsers and other tools reach it
+    public X509Certificate issue(Holder holder, PublicKey member, List<String> hosts)
+            throws IOException {
+        return issue(holder, member, hosts, trust().revocations().through(holder) + 1);
+    }
+
+    /// {@return a new certificate for who has one that counts}
+    ///
+    /// Unlike [#issue] it never steps over a revocation: one that comes meanwhile takes back both.
+    ///
+    /// @throws UntrustedException when the old one does not count now
+    public X509Certificate renew(X509Certificate old, PublicKey member, List<String> hosts)
+            throws IOException, UntrustedException {
+        return issue(
+                trust().check(old, clock.instant()), member, hosts, Revocations.generation(old));
+    }
+
+    private X509Certificate issue(
+            Holder holder, PublicKey member, List<String> hosts, long leastGeneration)
+            throws IOException {
+        Instant now = clock.instant();
+        long generation = Math.max(now.toEpochMilli(), leastGeneration);
+        BigInteger serial =
+                BigInteger.valueOf(generation)
+                        .shiftLeft(Revocations.DRAWN_BITS)
+                        .or(new BigInteger(Revocations.DRAWN_BITS, random));
+        try {
+            X509Certificate issued =
+                    new CertificateRequest(
+                                    serial,
+                                    holder.name(),
+                                    member,
+                                    now.minus(CLOCK_SKEW),
+                                    now.plus(MEMBER_LIFE))
+                            .signAsMember(holder, hosts, certificate, key);
+            KeyFiles.write(member(holder), Pem.text(List.of(issued)));
+            return issued;
+        } catch (GeneralSecurityException unusable) {
+            throw new IOException(holder + ": cannot be certified: " + unusable, unusable);
+        }
+    }
+
+    /// {@return the newest certificate that this controller gave a holder, when it still counts}
+    public Optional<X509Certificate> current(Holder holder) throws IOException {
+        Path file = member(holder);
+        if (!Files.exists(file)) {
+            return Optional.empty();
+        }
+        X509Certificate newest = Certificates.read(file).getFirst();
+        try {
+            trust().check(newest, clock.instant());
+            return Optional.of(newest);
+        } catch (UntrustedException over) {
+            return Optional.empty();
+        }
+    }
+
+    /// {@return the newest certificate of each holder that this controller gave one}
+    public List<X509Certificate> issued() throws IOException {
+        List<X509Certificate> all = new ArrayList<>();
+        Path members = directory.resolve(MEMBERS);
+        if (Files.isDirectory(members)) {
+            try (DirectoryStream<Path> files = Files.newDirectoryStream(members, "*.pem")) {
+                for (Path file : files) {
+                    all.addAll(Certificates.read(file));
+                }
+            }
+        }
+        return all;
+    }
+
+    /// A name may hold what no file name can, and be longer.
+    private Path member(Holder holder) throws IOException {
+        try {
+            byte[] name = holder.uri().getBytes(StandardCharsets.US_ASCII);
+            byte[] hash = MessageDigest.getInstance("SHA-256").digest(name);
+            return directory.resolve(MEMBERS).resolve(HexFormat.of().formatHex(hash) + ".pem");
+        } catch (GeneralSecurityException never) {
+            throw new IOException(never);
+        }
+    }
+
+    /// Takes back every certificate that a holder has. The next one it gets counts again.
+    public void revoke(Holder holder) throws IOException {
+        // A day ahead, for certificates that came from a controller whose clock is ahead.
+        long through = clock.instant().plus(Duration.ofDays(1)).toEpochMilli();
+        change(known -> {
+            TreeMap<Holder, Long> one = new TreeMap<>();
+            one.put(holder, Math.max(through, known.through(holder) + 1));
+            return known.and(new Revocations(one));
+        });
+    }
+
+    /// Takes over what another controller revoked.
+    ///
+    /// @throws UntrustedException when this cluster's authority did not sign it
+    public void learn(String text) throws IOException, UntrustedException {
+        Trust trust = trust();
+        Revocations heard = Revocations.read(text, trust.authorities());
+        if (!trust.revocations().and(heard).equals(trust.revocations())) {
+            change(known -> known.and(heard));
+        }
+    }
+
+    /// Changes what is revoked. `stoker certs revoke` is another process than the controller, and
+    /// neither may write over what the other has just revoked.
+    private synchronized void change(UnaryOperator<Revocations> change) throws IOException {
+        try (FileChannel file =
+                        FileChannel.open(
+                                directory.resolve(LOCK),
+                                Set.of(StandardOpenOption.CREATE, StandardOpenOption.WRITE),
+                                PosixFilePermissions.asFileAttribute(
+                                        PosixFilePermissions.fromString("rw-------")));
+                FileLock _ = lock(file)) {
+            keep(change.apply(trust().revocations()));
+        }
+    }
+
+    private static FileLock lock(FileChannel file) throws IOException {
+        long until = System.nanoTime() + LOCK_NANOS;
+        while (true) {
+            try {
+                return file.lock();
+            } catch (OverlappingFileLockException heldInThisProcess) {
+                if (System.nanoTime() > until) {
+                    throw new IOException("the list of revocations is locked", heldInThisProcess);
+                }
+                LockSupport.parkNanos(LOOK_NANOS);
+            }
+        }
+    }
+
+    private void keep(Revocations revocations) throws IOException {
+        try {
+            KeyFiles.write(directory.resolve(REVOKED), revocations.signed(key));
+        } catch (GeneralSecurityException unusable) {
+            throw new IOException("revocations cannot be signed: " + unusable, unusable);
+        }
+    }
+}

@@ -1,0 +1,33 @@
+package io.stoker.trust;
+
+import io.stoker.model.edge.AtomicFile;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+
+/// Stores keys, certificates and invitations durably, readable by their owner only.
+final class KeyFiles {
+
+    private static final long MAX_BYTES = 1 << 20;
+
+    private KeyFiles() {}
+
+    static String read(Path file) throws IOException {
+        if (Files.size(file) > MAX_BYTES) {
+            throw new IOException(file + ": too large for keys or certificates");
+        }
+        return Files.readString(file);
+    }
+
+    static void write(Path file, String text) throws IOException {
+        Path directory = file.toAbsolutePath().resolveSibling(".").normalize();
+        if (!Files.isDirectory(directory)) {
+            Files.createDirectories(
+                    directory,
+                    PosixFilePermissions.asFileAttribute(
+                            PosixFilePermissions.fromString("rwx------")));
+        }
+        AtomicFile.secret(file).writeDurably(text);
+    }
+}

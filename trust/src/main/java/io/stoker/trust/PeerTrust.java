@@ -1,0 +1,96 @@
+package io.stoker.trust;
+
+import java.net.Socket;
+import java.security.cert.CertificateException;
+import java.security.cert.X509Certificate;
+import java.time.InstantSource;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import javax.net.ssl.SSLEngine;
+import javax.net.ssl.X509ExtendedTrustManager;
+
+/// Lets only members of the cluster in, of the kinds that belong there. Host names are not looked
+/// at: only the cluster's authority signs, and it writes down what the holder is, which an address
+/// that changes hands could not prove.
+final class PeerTrust extends X509ExtendedTrustManager {
+
+    private final Supplier<Trust> trust;
+    private final Set<Holder.Kind> kinds;
+    private final InstantSource clock;
+    private final Consumer<UntrustedException> refused;
+
+    /// @param trust whom to believe now
+    /// @param kinds who belongs there
+    /// @param refused hears of everybody who was not let in
+    PeerTrust(
+            Supplier<Trust> trust,
+            Set<Holder.Kind> kinds,
+            InstantSource clock,
+            Consumer<UntrustedException> refused) {
+        this.trust = trust;
+        this.kinds = Set.copyOf(kinds);
+        this.clock = clock;
+        this.refused = refused;
+    }
+
+    private void check(X509Certificate[] chain) throws CertificateException {
+        try {
+            if (chain.length == 0) {
+                throw new UntrustedException(Refusal.NO_CERTIFICATE, "no certificate was shown");
+            }
+            Holder holder = trust.get().check(chain[0], clock.instant());
+            if (!kinds.contains(holder.kind())) {
+                throw new UntrustedException(
+                        Refusal.WRONG_KIND,
+                        "expected a certificate of a %s, found that of %s"
+                                .formatted(kinds.iterator().next().word(), holder));
+            }
+        } catch (UntrustedException stranger) {
+            refused.accept(stranger);
+            throw stranger;
+        }
+    }
+
+    @Override
+    public void checkClientTrusted(X509Certificate[] chain, String authType, Socket socket)
+            throws CertificateException {
+        check(chain);
+    }
+
+    @Override
+    public void checkServerTrusted(X509Certificate[] chain, String authType, Socket socket)
+            throws CertificateException {
+        check(chain);
+    }
+
+    @Override
+    public void checkClientTrusted(X509Certificate[] chain, String authType, SSLEngine engine)
+            throws CertificateException {
+        check(chain);
+    }
+
+    @Override
+    public void checkServerTrusted(X509Certificate[] chain, String authType, SSLEngine engine)
+            throws CertificateException {
+        check(chain);
+    }
+
+    @Override
+    public void checkClientTrusted(X509Certificate[] chain, String authType)
+            throws CertificateException {
+        check(chain);
+    }
+
+    @Override
+    public void checkServerTrusted(X509Certificate[] chain, String authType)
+            throws CertificateException {
+        check(chain);
+    }
+
+    /// None are named: a stranger shall show what it has, to be told what is wrong with it.
+    @Override
+    public X509Certificate[] getAcceptedIssuers() {
+        return new X509Certificate[0];
+    }
+}
