@@ -1,5 +1,6 @@
 package io.stoker.raft;
 
+import io.stoker.raft.storage.Seat;
 import java.io.IOException;
 import java.util.Collection;
 import java.util.HashMap;

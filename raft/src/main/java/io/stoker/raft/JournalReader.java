@@ -2,6 +2,12 @@ package io.stoker.raft;
 
 import io.stoker.model.Command;
 import io.stoker.model.StateImage;
+import io.stoker.raft.api.JournalException;
+import io.stoker.raft.storage.DirectoryLock;
+import io.stoker.raft.storage.LogCheck;
+import io.stoker.raft.storage.SegmentFile;
+import io.stoker.raft.storage.SnapshotFiles;
+import io.stoker.raft.storage.StateNote;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;

@@ -9,6 +9,8 @@ import io.stoker.control.state.StateRestorer;
 import io.stoker.model.Command;
 import io.stoker.model.Event;
 import io.stoker.model.StateImage;
+import io.stoker.raft.api.JournalException;
+import io.stoker.raft.storage.SnapshotFiles;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,5 +1,6 @@
 package io.stoker.raft;
 
+import io.stoker.raft.api.JournalException;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;

@@ -1,5 +1,7 @@
 package io.stoker.raft;
 
+import io.stoker.raft.api.JournalMember;
+import io.stoker.raft.storage.Seat;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetSocketAddress;

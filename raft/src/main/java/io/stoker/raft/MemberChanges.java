@@ -1,5 +1,6 @@
 package io.stoker.raft;
 
+import io.stoker.raft.api.JournalException;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;

@@ -1,5 +1,10 @@
 package io.stoker.raft;
 
+import io.stoker.raft.api.Admission;
+import io.stoker.raft.api.JournalException;
+import io.stoker.raft.api.JournalMember;
+import io.stoker.raft.api.JournalStatus;
+import io.stoker.raft.storage.Seat;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -1,6 +1,7 @@
 package io.stoker.raft;
 
 import io.stoker.model.Command;
+import io.stoker.raft.api.JournalException;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;

@@ -1,6 +1,10 @@
 package io.stoker.raft;
 
 import io.stoker.protocol.CommandCodec;
+import io.stoker.raft.api.JournalConfig;
+import io.stoker.raft.api.JournalException;
+import io.stoker.raft.api.JournalMember;
+import io.stoker.raft.storage.Seat;
 import io.stoker.trust.Holder;
 import java.nio.file.Path;
 import java.util.List;

@@ -2,6 +2,8 @@ package io.stoker.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.stoker.raft.api.JournalConfig;
+import io.stoker.raft.api.JournalException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

@@ -4,6 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.stoker.model.Command;
 import io.stoker.protocol.net.FreePorts;
+import io.stoker.raft.api.Admission;
+import io.stoker.raft.api.JournalConfig;
+import io.stoker.raft.api.JournalMember;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;

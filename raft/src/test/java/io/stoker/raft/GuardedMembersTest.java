@@ -2,6 +2,9 @@ package io.stoker.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.stoker.raft.api.Admission;
+import io.stoker.raft.api.JournalConfig;
+import io.stoker.raft.api.JournalMember;
 import io.stoker.trust.Authority;
 import io.stoker.trust.Credentials;
 import io.stoker.trust.Holder;

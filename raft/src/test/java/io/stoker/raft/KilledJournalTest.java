@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.stoker.model.Command;
 import io.stoker.model.Draws;
 import io.stoker.protocol.net.FreePorts;
+import io.stoker.raft.api.JournalConfig;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.file.Files;

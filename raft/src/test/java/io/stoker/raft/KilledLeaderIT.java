@@ -3,6 +3,9 @@ package io.stoker.raft;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.stoker.model.Command;
+import io.stoker.raft.api.JournalConfig;
+import io.stoker.raft.api.JournalMember;
+import io.stoker.raft.api.JournalStatus;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.UncheckedIOException;

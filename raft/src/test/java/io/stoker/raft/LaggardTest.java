@@ -2,6 +2,12 @@ package io.stoker.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.stoker.raft.api.Admission;
+import io.stoker.raft.api.JournalConfig;
+import io.stoker.raft.api.JournalException;
+import io.stoker.raft.api.JournalMember;
+import io.stoker.raft.api.JournalStatus;
+import io.stoker.raft.storage.Seat;
 import java.io.IOException;
 import java.nio.file.FileVisitResult;
 import java.nio.file.Files;

@@ -3,6 +3,11 @@ package io.stoker.raft;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.stoker.raft.api.Admission;
+import io.stoker.raft.api.JournalConfig;
+import io.stoker.raft.api.JournalException;
+import io.stoker.raft.api.JournalMember;
+import io.stoker.raft.api.JournalStatus;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;

@@ -2,6 +2,7 @@ package io.stoker.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.stoker.raft.api.JournalException;
 import java.util.List;
 import org.apache.ratis.proto.RaftProtos.StateMachineLogEntryProto;
 import org.junit.jupiter.api.Test;

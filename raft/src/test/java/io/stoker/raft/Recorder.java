@@ -6,6 +6,8 @@ import io.stoker.model.GpuTime;
 import io.stoker.model.PolicySpec;
 import io.stoker.model.Reliability;
 import io.stoker.model.StateImage;
+import io.stoker.raft.api.JournalException;
+import io.stoker.raft.api.JournalListener;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

@@ -5,6 +5,8 @@ import io.stoker.control.state.ClusterState;
 import io.stoker.control.state.StateRestorer;
 import io.stoker.model.Command;
 import io.stoker.model.StateImage;
+import io.stoker.raft.api.JournalException;
+import io.stoker.raft.api.JournalListener;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;

@@ -3,6 +3,10 @@ package io.stoker.raft;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.stoker.protocol.net.FreePorts;
+import io.stoker.raft.api.Admission;
+import io.stoker.raft.api.JournalConfig;
+import io.stoker.raft.api.JournalException;
+import io.stoker.raft.api.JournalMember;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

@@ -30,7 +30,7 @@ import io.stoker.protocol.proto.RunningWorker;
 import io.stoker.protocol.proto.Sealed;
 import io.stoker.protocol.proto.ToAgent;
 import io.stoker.protocol.proto.WorkerStarted;
-import io.stoker.raft.JournalConfig;
+import io.stoker.raft.api.JournalConfig;
 import io.stoker.server.shell.ShellConfig;
 import io.stoker.server.trust.Refusals;
 import io.stoker.trust.Refusal;

@@ -11,7 +11,7 @@ import io.stoker.model.NodeSpec;
 import io.stoker.model.Realm;
 import io.stoker.model.WorkerExit;
 import io.stoker.protocol.net.FreePorts;
-import io.stoker.raft.JournalConfig;
+import io.stoker.raft.api.JournalConfig;
 import io.stoker.server.shell.ShellConfig;
 import java.io.IOException;
 import java.net.InetAddress;

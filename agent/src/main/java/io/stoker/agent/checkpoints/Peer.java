@@ -5,7 +5,7 @@ import io.grpc.ManagedChannel;
 import io.grpc.StatusRuntimeException;
 import io.grpc.netty.NettyChannelBuilder;
 import io.stoker.agent.store.CheckpointSource;
-import io.stoker.agent.store.ContentId;
+import io.stoker.agent.store.chunk.ContentId;
 import io.stoker.agent.trust.PeerSecret;
 import io.stoker.protocol.proto.CheckpointPeersGrpc;
 import io.stoker.protocol.proto.ReadChunksRequest;

@@ -1,8 +1,8 @@
 package io.stoker.agent.checkpoints;
 
 import io.stoker.agent.store.CheckpointStore;
-import io.stoker.agent.store.ContentId;
 import io.stoker.agent.store.Kept;
+import io.stoker.agent.store.chunk.ContentId;
 import io.stoker.agent.trust.PeerSecret;
 import io.stoker.protocol.proto.CheckpointPlaces;
 import java.io.IOException;

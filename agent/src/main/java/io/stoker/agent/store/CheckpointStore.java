@@ -1,6 +1,13 @@
 package io.stoker.agent.store;
 
 import com.google.protobuf.ByteString;
+import io.stoker.agent.store.chunk.ChunkSizes;
+import io.stoker.agent.store.chunk.ContentId;
+import io.stoker.agent.store.disk.ChangedMeanwhileException;
+import io.stoker.agent.store.disk.Disk;
+import io.stoker.agent.store.disk.LocalDisk;
+import io.stoker.agent.store.disk.Opening;
+import io.stoker.agent.store.disk.OwnedFiles;
 import io.stoker.protocol.proto.CheckpointEntry;
 import io.stoker.protocol.proto.CheckpointFile;
 import io.stoker.protocol.proto.CheckpointManifest;

@@ -1,5 +1,10 @@
 package io.stoker.agent.store;
 
+import io.stoker.agent.store.chunk.ChunkCodec;
+import io.stoker.agent.store.chunk.ChunkIndex;
+import io.stoker.agent.store.chunk.ChunkSizes;
+import io.stoker.agent.store.chunk.ContentHash;
+import io.stoker.agent.store.chunk.ContentId;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 

@@ -1,5 +1,8 @@
 package io.stoker.agent.store;
 
+import io.stoker.agent.store.chunk.ChunkIndex;
+import io.stoker.agent.store.chunk.ContentId;
+import io.stoker.agent.store.disk.Disk;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,6 +1,12 @@
 package io.stoker.agent.store;
 
 import com.google.protobuf.ByteString;
+import io.stoker.agent.store.chunk.ChunkCodec;
+import io.stoker.agent.store.chunk.ChunkSizes;
+import io.stoker.agent.store.chunk.Chunker;
+import io.stoker.agent.store.chunk.ContentHash;
+import io.stoker.agent.store.chunk.ContentId;
+import io.stoker.agent.store.disk.Opening;
 import io.stoker.protocol.proto.CheckpointEntry;
 import io.stoker.protocol.proto.CheckpointFile;
 import io.stoker.protocol.proto.CheckpointPiece;

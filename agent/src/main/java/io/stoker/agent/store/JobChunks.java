@@ -1,5 +1,9 @@
 package io.stoker.agent.store;
 
+import io.stoker.agent.store.chunk.ChunkIndex;
+import io.stoker.agent.store.chunk.ContentId;
+import io.stoker.agent.store.disk.Disk;
+import io.stoker.agent.store.disk.PartFile;
 import io.stoker.protocol.proto.CheckpointFile;
 import io.stoker.protocol.proto.CheckpointPiece;
 import java.io.IOException;

@@ -1,5 +1,7 @@
 package io.stoker.agent.store;
 
+import io.stoker.agent.store.chunk.ContentId;
+
 /// A checkpoint that is whole on this node.
 ///
 /// @param id what it is called everywhere: the hash of its manifest

@@ -1,5 +1,7 @@
 package io.stoker.agent.store;
 
+import io.stoker.agent.store.chunk.ChunkSizes;
+import io.stoker.agent.store.chunk.ContentId;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;

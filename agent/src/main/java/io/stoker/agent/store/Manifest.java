@@ -1,6 +1,9 @@
 package io.stoker.agent.store;
 
 import com.google.protobuf.InvalidProtocolBufferException;
+import io.stoker.agent.store.chunk.ChunkSizes;
+import io.stoker.agent.store.chunk.ContentHash;
+import io.stoker.agent.store.chunk.ContentId;
 import io.stoker.protocol.proto.CheckpointEntry;
 import io.stoker.protocol.proto.CheckpointFile;
 import io.stoker.protocol.proto.CheckpointManifest;

@@ -1,5 +1,6 @@
 package io.stoker.agent.store;
 
+import io.stoker.agent.store.chunk.ContentId;
 import java.io.IOException;
 
 /// A checkpoint cannot be restored from this node alone: a chunk of it is lost or damaged here.

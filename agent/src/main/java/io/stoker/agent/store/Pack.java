@@ -1,5 +1,8 @@
 package io.stoker.agent.store;
 
+import io.stoker.agent.store.chunk.ChunkIndex;
+import io.stoker.agent.store.chunk.ContentId;
+import io.stoker.agent.store.disk.PartFile;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;

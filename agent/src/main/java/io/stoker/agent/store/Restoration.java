@@ -1,6 +1,7 @@
 package io.stoker.agent.store;
 
 import io.stoker.agent.os.Trees;
+import io.stoker.agent.store.chunk.ContentId;
 import io.stoker.protocol.proto.CheckpointEntry;
 import io.stoker.protocol.proto.CheckpointFile;
 import io.stoker.protocol.proto.CheckpointPiece;

@@ -1,6 +1,9 @@
 package io.stoker.agent.store;
 
 import com.google.protobuf.ByteString;
+import io.stoker.agent.store.chunk.ContentId;
+import io.stoker.agent.store.disk.Disk;
+import io.stoker.agent.store.disk.PartFile;
 import io.stoker.protocol.proto.CheckpointEntry;
 import io.stoker.protocol.proto.CheckpointManifest;
 import java.io.IOException;

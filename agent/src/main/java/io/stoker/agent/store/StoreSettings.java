@@ -1,5 +1,7 @@
 package io.stoker.agent.store;
 
+import io.stoker.agent.store.chunk.ChunkSizes;
+
 /// How a store works.
 ///
 /// @param chunks how long chunks of checkpoints up to 8 GiB are

@@ -1,5 +1,6 @@
 package io.stoker.agent.store;
 
+import io.stoker.agent.store.disk.Opening;
 import io.stoker.protocol.proto.CheckpointEntry;
 import io.stoker.protocol.proto.CheckpointFile;
 import io.stoker.protocol.proto.FileStamp;

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.stoker.agent.store.CheckpointStore;
-import io.stoker.agent.store.ContentId;
 import io.stoker.agent.store.Kept;
 import io.stoker.agent.store.Origin;
 import io.stoker.agent.store.StoreSettings;
+import io.stoker.agent.store.chunk.ContentId;
 import io.stoker.agent.trust.PeerSecret;
 import java.io.IOException;
 import java.nio.file.Files;

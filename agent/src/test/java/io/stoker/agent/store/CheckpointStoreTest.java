@@ -3,6 +3,10 @@ package io.stoker.agent.store;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.stoker.agent.store.chunk.ChunkSizes;
+import io.stoker.agent.store.disk.ChangedMeanwhileException;
+import io.stoker.agent.store.disk.Opening;
+import io.stoker.agent.store.disk.OwnedFiles;
 import io.stoker.protocol.proto.CheckpointManifest;
 import io.stoker.protocol.proto.FileStamp;
 import java.io.IOException;

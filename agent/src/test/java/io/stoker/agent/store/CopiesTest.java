@@ -3,6 +3,8 @@ package io.stoker.agent.store;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.stoker.agent.store.chunk.ChunkSizes;
+import io.stoker.agent.store.chunk.ContentId;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

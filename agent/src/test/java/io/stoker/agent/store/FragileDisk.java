@@ -1,5 +1,6 @@
 package io.stoker.agent.store;
 
+import io.stoker.agent.store.disk.Disk;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;

@@ -3,6 +3,8 @@ package io.stoker.agent.store;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.stoker.agent.os.Trees;
+import io.stoker.agent.store.chunk.ChunkSizes;
+import io.stoker.agent.store.disk.Disk;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -3,6 +3,7 @@ package io.stoker.agent.store;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.stoker.agent.store.chunk.ContentId;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.stream.Stream;

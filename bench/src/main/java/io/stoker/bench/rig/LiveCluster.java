@@ -6,7 +6,7 @@ import io.stoker.dist.recovery.ProcessWords;
 import io.stoker.model.StateImage;
 import io.stoker.protocol.net.FreePorts;
 import io.stoker.raft.Backup;
-import io.stoker.raft.JournalException;
+import io.stoker.raft.api.JournalException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -13,7 +13,7 @@ import io.stoker.dist.Shell;
 import io.stoker.dist.assembly.AgentProcess;
 import io.stoker.model.FeatureLevel;
 import io.stoker.raft.Backup;
-import io.stoker.raft.JournalException;
+import io.stoker.raft.api.JournalException;
 import io.stoker.spec.json.Json;
 import java.io.IOException;
 import java.io.InputStream;

@@ -1,5 +1,6 @@
 package io.stoker.agent.store;
 
+import io.stoker.agent.store.chunk.ContentHash;
 import java.io.IOException;
 import java.nio.file.Path;
 

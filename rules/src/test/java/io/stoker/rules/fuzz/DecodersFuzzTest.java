@@ -35,7 +35,7 @@ import io.stoker.protocol.proto.StartWorker;
 import io.stoker.protocol.proto.StopWorker;
 import io.stoker.protocol.proto.ToAgent;
 import io.stoker.raft.Backup;
-import io.stoker.raft.JournalException;
+import io.stoker.raft.api.JournalException;
 import io.stoker.server.access.AuditReaders;
 import io.stoker.server.access.TokenText;
 import io.stoker.server.http.QueryReaders;

@@ -2,7 +2,7 @@ package io.stoker.server.http;
 
 import io.stoker.control.Outcome;
 import io.stoker.model.Command;
-import io.stoker.raft.JournalException;
+import io.stoker.raft.api.JournalException;
 import io.stoker.server.shell.Controller;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;

@@ -9,7 +9,7 @@ import io.stoker.model.JobState;
 import io.stoker.model.NodeImage;
 import io.stoker.model.NodeState;
 import io.stoker.model.Realm;
-import io.stoker.raft.JournalStatus;
+import io.stoker.raft.api.JournalStatus;
 import io.stoker.server.shell.Controller;
 import io.stoker.server.shell.Views;
 import java.util.EnumMap;

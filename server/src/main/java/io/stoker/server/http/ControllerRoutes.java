@@ -1,10 +1,10 @@
 package io.stoker.server.http;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.stoker.raft.Admission;
-import io.stoker.raft.JournalException;
-import io.stoker.raft.JournalMember;
-import io.stoker.raft.JournalStatus;
+import io.stoker.raft.api.Admission;
+import io.stoker.raft.api.JournalException;
+import io.stoker.raft.api.JournalMember;
+import io.stoker.raft.api.JournalStatus;
 import io.stoker.server.shell.Controller;
 import io.stoker.spec.document.Fields;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.stoker.server.http;
 
-import io.stoker.raft.JournalMember;
+import io.stoker.raft.api.JournalMember;
 import io.stoker.server.shell.Controller;
 import io.stoker.server.shell.LeaderLookout;
 import java.io.ByteArrayInputStream;

@@ -1,11 +1,11 @@
 package io.stoker.server.shell;
 
-import io.stoker.raft.Admission;
 import io.stoker.raft.AgreedClock;
-import io.stoker.raft.JournalException;
-import io.stoker.raft.JournalMember;
-import io.stoker.raft.JournalStatus;
 import io.stoker.raft.Membership;
+import io.stoker.raft.api.Admission;
+import io.stoker.raft.api.JournalException;
+import io.stoker.raft.api.JournalMember;
+import io.stoker.raft.api.JournalStatus;
 import io.stoker.trust.Refusal;
 import io.stoker.trust.UntrustedException;
 import java.util.Optional;

@@ -1,6 +1,6 @@
 package io.stoker.server.shell;
 
-import io.stoker.raft.JournalMember;
+import io.stoker.raft.api.JournalMember;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;

@@ -14,7 +14,7 @@ import io.stoker.control.state.StateRestorer;
 import io.stoker.model.Command;
 import io.stoker.model.Order;
 import io.stoker.model.StateImage;
-import io.stoker.raft.JournalException;
+import io.stoker.raft.api.JournalException;
 import io.stoker.scheduler.explain.PlanNotes;
 import java.time.InstantSource;
 import java.util.ArrayList;

@@ -1,9 +1,9 @@
 package io.stoker.server.shell;
 
-import io.stoker.raft.Admission;
-import io.stoker.raft.JournalException;
-import io.stoker.raft.JournalMember;
-import io.stoker.raft.JournalStatus;
+import io.stoker.raft.api.Admission;
+import io.stoker.raft.api.JournalException;
+import io.stoker.raft.api.JournalMember;
+import io.stoker.raft.api.JournalStatus;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;

@@ -3,10 +3,10 @@ package io.stoker.server.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.stoker.protocol.net.FreePorts;
-import io.stoker.raft.Admission;
-import io.stoker.raft.JournalException;
-import io.stoker.raft.JournalMember;
-import io.stoker.raft.JournalStatus;
+import io.stoker.raft.api.Admission;
+import io.stoker.raft.api.JournalException;
+import io.stoker.raft.api.JournalMember;
+import io.stoker.raft.api.JournalStatus;
 import io.stoker.server.shell.Members;
 import java.io.BufferedReader;
 import java.io.IOException;

@@ -9,7 +9,7 @@ import io.stoker.cli.core.Verb;
 import io.stoker.dist.logging.Logging;
 import io.stoker.model.StateImage;
 import io.stoker.raft.Backup;
-import io.stoker.raft.JournalException;
+import io.stoker.raft.api.JournalException;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;

@@ -1,0 +1,202 @@
+package io.stoker.raft.storage;
+
+import io.stoker.model.StateImage;
+import io.stoker.model.edge.AtomicFile;
+import io.stoker.protocol.MalformedException;
+import io.stoker.protocol.SnapshotCodec;
+import io.stoker.raft.api.JournalException;
+import java.io.BufferedInputStream;
+import java.io.BufferedOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.channels.FileChannel;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.security.DigestOutputStream;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.OptionalLong;
+import java.util.regex.Matcher;
+import java.util.stream.Stream;
+import org.apache.ratis.io.MD5Hash;
+import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.server.storage.FileInfo;
+import org.apache.ratis.server.storage.RaftStorage;
+import org.apache.ratis.statemachine.SnapshotRetentionPolicy;
+import org.apache.ratis.statemachine.impl.SimpleStateMachineStorage;
+import org.apache.ratis.statemachine.impl.SingleFileSnapshotInfo;
+import org.apache.ratis.util.MD5FileUtil;
+import org.jspecify.annotations.Nullable;
+
+/// Snapshots in the place and under the names that Ratis knows: `snapshot.TERM_INDEX`.
+public final class SnapshotFiles extends SimpleStateMachineStorage {
+
+    /// The newest one to start from, and the one before it, from where a replay gets to the newest.
+    private static final SnapshotRetentionPolicy NEWEST_TWO =
+            new SnapshotRetentionPolicy() {
+                @Override
+                public int getNumSnapshotsRetained() {
+                    return 2;
+                }
+            };
+
+    private volatile @Nullable Path received;
+    private volatile boolean none;
+
+    @Override
+    public void init(RaftStorage storage) throws IOException {
+        received = storage.getStorageDir().getTmpDir().toPath();
+        super.init(storage);
+        deleteUnfinished(storage.getStorageDir().getStateMachineDir().toPath());
+    }
+
+    /// Ratis asks for each entry, and while there is none would list the directory each time.
+    @Override
+    public @Nullable SingleFileSnapshotInfo getLatestSnapshot() {
+        return none ? null : super.getLatestSnapshot();
+    }
+
+    @Override
+    public synchronized @Nullable SingleFileSnapshotInfo updateLatestSnapshot(
+            @Nullable SingleFileSnapshotInfo found) {
+        SingleFileSnapshotInfo newest = super.updateLatestSnapshot(found);
+        none = newest == null;
+        return newest;
+    }
+
+    /// A process that is killed while it writes a snapshot leaves a part of it.
+    private static void deleteUnfinished(Path directory) throws IOException {
+        if (!Files.isDirectory(directory)) {
+            return;
+        }
+        try (DirectoryStream<Path> files = Files.newDirectoryStream(directory, "snapshot.*.tmp")) {
+            for (Path file : files) {
+                Files.deleteIfExists(file);
+            }
+        }
+    }
+
+    /// Brings a snapshot that the leader sent to the disk, before Ratis puts it in place and
+    /// deletes the log that it stands for.
+    public void syncReceived() throws IOException {
+        Path folder = received;
+        if (folder == null || !Files.isDirectory(folder)) {
+            return;
+        }
+        try (Stream<Path> files = Files.walk(folder)) {
+            for (Path file : files.filter(Files::isRegularFile).toList()) {
+                try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
+                    channel.force(true);
+                }
+            }
+        }
+    }
+
+    /// Writes a snapshot so that a crash at any point leaves either the old or the new one.
+    ///
+    /// @return the log index that the oldest one kept reaches to
+    public long write(TermIndex at, StateImage image) throws IOException {
+        Path file = getSnapshotFile(at.getTerm(), at.getIndex()).toPath();
+        MessageDigest digest = MD5FileUtil.newMD5();
+        AtomicFile.of(file)
+                .writeDurably(next -> {
+                    try (OutputStream out =
+                            new BufferedOutputStream(
+                                    new DigestOutputStream(Files.newOutputStream(next), digest),
+                                    1 << 16)) {
+                        SnapshotCodec.write(image, out);
+                    }
+                });
+        MD5Hash hash = MD5Hash.newInstance(digest.digest());
+        MD5FileUtil.saveMD5File(file.toFile(), hash);
+        syncDirectory(file);
+        updateLatestSnapshot(
+                new SingleFileSnapshotInfo(new FileInfo(file, hash), at.getTerm(), at.getIndex()));
+        cleanupOldSnapshots(NEWEST_TWO);
+        return saved(file.resolveSibling(".")).getFirst().index();
+    }
+
+    /// {@return SHA-256 of a state as a snapshot has it, in hexadecimal. A later version gives the
+    /// same: what it adds takes no bytes in a state without it.}
+    public static String hash(StateImage image) {
+        MessageDigest digest = sha256();
+        try {
+            SnapshotCodec.write(
+                    image, new DigestOutputStream(OutputStream.nullOutputStream(), digest));
+        } catch (IOException impossible) {
+            throw new IllegalStateException(impossible);
+        }
+        return HexFormat.of().formatHex(digest.digest());
+    }
+
+    public static MessageDigest sha256() {
+        try {
+            return MessageDigest.getInstance("SHA-256");
+        } catch (NoSuchAlgorithmException everyJdkHasIt) {
+            throw new IllegalStateException(everyJdkHasIt);
+        }
+    }
+
+    /// {@return the image in a snapshot file}
+    public static StateImage read(Path file) throws JournalException {
+        try (InputStream in = new BufferedInputStream(Files.newInputStream(file), 1 << 16)) {
+            StateImage image = SnapshotCodec.read(in);
+            if (in.read() >= 0) {
+                throw new MalformedException("snapshot", "expected its end, found more bytes");
+            }
+            return image;
+        } catch (MalformedException damaged) {
+            throw new JournalException(
+                    "snapshot %s is damaged: %s. %s"
+                            .formatted(file, damaged.getMessage(), LogCheck.wayOut(damaged)),
+                    damaged);
+        } catch (IOException unreadable) {
+            throw new JournalException(
+                    "snapshot %s cannot be read: %s".formatted(file, unreadable), unreadable);
+        }
+    }
+
+    /// A snapshot that is there as a whole.
+    ///
+    /// @param index the log index that it reaches to
+    public record Saved(long index, Path file) {}
+
+    /// {@return the snapshots in a directory, oldest first; none when it is missing}
+    public static List<Saved> saved(Path directory) throws IOException {
+        List<Saved> saved = new ArrayList<>();
+        if (!Files.isDirectory(directory)) {
+            return saved;
+        }
+        try (DirectoryStream<Path> files = Files.newDirectoryStream(directory, "snapshot.*")) {
+            for (Path file : files) {
+                Matcher name = SNAPSHOT_REGEX.matcher(String.valueOf(file.getFileName()));
+                if (name.matches()
+                        && Files.exists(file.resolveSibling(file.getFileName() + ".md5"))) {
+                    saved.add(new Saved(Long.parseLong(name.group(2)), file));
+                }
+            }
+        }
+        saved.sort(Comparator.comparingLong(Saved::index));
+        return saved;
+    }
+
+    /// {@return the log index that the newest snapshot in a directory reaches to}
+    static OptionalLong newestIndex(Path directory) throws IOException {
+        List<Saved> saved = saved(directory);
+        return saved.isEmpty() ? OptionalLong.empty() : OptionalLong.of(saved.getLast().index());
+    }
+
+    private static void syncDirectory(Path file) throws IOException {
+        try (FileChannel directory =
+                FileChannel.open(file.resolveSibling("."), StandardOpenOption.READ)) {
+            directory.force(true);
+        }
+    }
+}

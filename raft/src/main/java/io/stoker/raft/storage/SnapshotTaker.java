@@ -1,0 +1,97 @@
+package io.stoker.raft.storage;
+
+import io.stoker.model.StateImage;
+import java.io.IOException;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.LongConsumer;
+import java.util.function.Supplier;
+import org.apache.ratis.server.protocol.TermIndex;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Writes snapshots beside the thread that applies entries, one at a time, and then lets go of the
+/// log before the snapshot before it: from there on the journal can be replayed.
+public final class SnapshotTaker implements AutoCloseable {
+
+    private static final Logger LOG = LoggerFactory.getLogger(SnapshotTaker.class);
+
+    private final SnapshotFiles files;
+    private final LongConsumer purge;
+    private final AtomicBoolean taking = new AtomicBoolean();
+    private final ExecutorService writer =
+            Executors.newSingleThreadExecutor(
+                    Thread.ofPlatform().daemon().name("journal-snapshot").factory());
+
+    /// @param purge lets go of the log up to an entry
+    public SnapshotTaker(SnapshotFiles files, LongConsumer purge) {
+        this.files = files;
+        this.purge = purge;
+    }
+
+    /// A place in the log.
+    ///
+    /// @param commands how many there are up to it
+    /// @param image the state there; empty when there is none yet
+    public record Moment(
+            TermIndex at, long commands, Optional<CompletableFuture<StateImage>> image) {}
+
+    /// Takes a snapshot of the moment at which it is called.
+    ///
+    /// @return completes when that is done; at once when one is being written already, or there is
+    ///   nothing to write
+    public CompletableFuture<Void> take(Supplier<Moment> now) {
+        if (!taking.compareAndSet(false, true)) {
+            return CompletableFuture.completedFuture(null);
+        }
+        Moment moment = now.get();
+        if (moment.image().isEmpty()) {
+            taking.set(false);
+            return CompletableFuture.completedFuture(null);
+        }
+        return moment.image()
+                .get()
+                .thenAcceptAsync(image -> write(moment, image), writer)
+                .exceptionally(thrown -> {
+                    LOG.warn(
+                            "Journal snapshot was not taken; the log keeps growing until one is",
+                            thrown);
+                    return null;
+                })
+                .whenComplete((done, thrown) -> taking.set(false));
+    }
+
+    private void write(Moment moment, StateImage image) {
+        if (image.appliedIndex() != moment.commands()) {
+            throw new IllegalStateException(
+                    "snapshot: expected the state after command %d, found %d"
+                            .formatted(moment.commands(), image.appliedIndex()));
+        }
+        try {
+            long replayedFrom = files.write(moment.at(), image);
+            if (replayedFrom < moment.at().getIndex()) {
+                purge.accept(replayedFrom);
+            }
+            LOG.info(
+                    "Journal snapshot taken at command {} (entry {})",
+                    moment.commands(),
+                    moment.at().getIndex());
+        } catch (IOException broken) {
+            throw new IllegalStateException(
+                    "snapshot at command " + moment.commands() + " was not written", broken);
+        }
+    }
+
+    /// Waits until the one that is being written is on the disk.
+    public void awaitWritten() {
+        CompletableFuture.runAsync(() -> {}, writer).join();
+    }
+
+    @Override
+    public void close() {
+        writer.shutdown();
+    }
+}
