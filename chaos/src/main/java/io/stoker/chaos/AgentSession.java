@@ -4,43 +4,33 @@ import io.stoker.agent.core.AgentAction.Message;
 import io.stoker.agent.core.AgentInput;
 import io.stoker.agent.core.WorkerKey;
 import io.stoker.chaos.world.Network;
-import io.stoker.control.Input;
 import io.stoker.control.Outcome;
-import io.stoker.control.decide.Registration;
-import io.stoker.control.loop.Strays;
+import io.stoker.control.replica.AgentProtocol;
 import io.stoker.model.Command;
 import io.stoker.model.FaultKind;
 import io.stoker.model.FaultReport;
 import io.stoker.model.FeatureLevel;
-import io.stoker.model.NodeLease;
 import io.stoker.model.NodeSpec;
-import io.stoker.model.NodeState;
 import io.stoker.model.Order;
 import io.stoker.model.RunningWorker;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.function.Consumer;
-import java.util.function.LongFunction;
 
-/// A controller's end of one agent's stream: what the server's class of the same name does.
-final class AgentSession {
+/// A controller's end of one agent's stream: [AgentProtocol] over a simulated wire.
+final class AgentSession implements AgentProtocol.Agent {
 
-    private static final int NOT_REGISTERED = -1;
     private static final long HEARTBEAT_MILLIS = 1_000;
-    private static final long LEADER_MILLIS = 3_000;
-    private static final long LOOK_MILLIS = 50;
 
     private final Replica replica;
+    private final AgentProtocol protocol;
     private final NodeSpec spec;
     private final String incarnation;
     private final List<String> controllers;
     private final Network.Wire toAgent;
     private final Consumer<AgentInput> agent;
     private final List<AgentInput.Heard> starts = new ArrayList<>();
-    private int nodeId = NOT_REGISTERED;
     private boolean ended;
-    private String registration = "";
 
     /// @param agent takes what arrives at the other end
     AgentSession(
@@ -56,6 +46,7 @@ final class AgentSession {
         this.controllers = controllers;
         this.toAgent = toAgent;
         this.agent = agent;
+        this.protocol = new AgentProtocol(replica, this);
     }
 
     void heard(Message message) {
@@ -66,13 +57,13 @@ final class AgentSession {
             case Message.Hello hello -> register(hello);
             case Message.Heartbeat beat -> heartbeat(beat);
             case Message.Started m ->
-                    report(
+                    protocol.report(
                             m.report(),
                             at ->
                                     new Command.ReportWorkerStarted(
                                             at, m.key().jobId(), m.key().epoch(), m.key().rank()));
             case Message.Exited m ->
-                    report(
+                    protocol.report(
                             m.report(),
                             at ->
                                     new Command.ReportWorkerExited(
@@ -82,7 +73,7 @@ final class AgentSession {
                                             m.key().rank(),
                                             m.exit()));
             case Message.Checkpoint m ->
-                    report(
+                    protocol.report(
                             m.report(),
                             at ->
                                     new Command.ReportCheckpoint(
@@ -92,141 +83,83 @@ final class AgentSession {
                                             m.key().rank(),
                                             m.report(),
                                             m.checkpoint()));
-            case Message.GpuFault m -> {
-                if (nodeId != NOT_REGISTERED) {
-                    int id = nodeId;
-                    var fault = new FaultReport(FaultKind.GPU_ERROR, m.gpu(), false, m.message());
-                    report(m.report(), at -> new Command.ReportFault(at, id, fault));
-                }
-            }
+            case Message.GpuFault m ->
+                    protocol.fault(
+                            m.report(),
+                            new FaultReport(FaultKind.GPU_ERROR, m.gpu(), false, m.message()));
             case Message.AcceptWitnesses m ->
-                    replica.propose(
-                            at ->
-                                    new Command.SetWitnesses(
-                                            at, nodeId, m.replaces(), m.contact(), m.witnesses()),
-                            _ -> {});
+                    protocol.acceptWitnesses(m.replaces(), m.contact(), m.witnesses());
             case Message.WitnessAnswer m ->
-                    replica.tell(
-                            new Input.WitnessAnswered(
-                                    nodeId, m.subject(), m.askedAt(), m.leftMillis()));
-            case Message.PlannedStop() ->
-                    replica.propose(
-                            at ->
-                                    new Command.AnnounceStop(
-                                            at,
-                                            nodeId,
-                                            registration,
-                                            NodeLease.PLANNED_STOP_MILLIS),
-                            outcome ->
-                                    outcome.filter(Outcome.Done.class::isInstance)
-                                            .ifPresent(_ ->
-                                                    sendLoosely(new AgentInput.PlannedStopSeen())));
+                    protocol.witnessAnswered(m.subject(), m.askedAt(), m.leftMillis());
+            case Message.PlannedStop() -> protocol.plannedStop();
         }
     }
 
     private void register(Message.Hello hello) {
-        if (replica.term() == 0) {
-            findLeader(hello, LEADER_MILLIS);
-            return;
-        }
         List<RunningWorker> running =
                 hello.workers().stream()
                         .map(key -> new RunningWorker(key.jobId(), key.epoch(), key.rank()))
                         .toList();
         List<RunningWorker> live =
                 running.stream().filter(one -> !hello.ended().contains(key(one))).toList();
-        List<RunningWorker> strays = Strays.among(live, spec, incarnation, replica.state());
-        if (!strays.isEmpty()) {
-            send(
-                    new AgentInput.StopStrays(
-                            "chaos", strays.stream().map(AgentSession::key).toList()));
-            return;
-        }
-        registration = new Registration(incarnation, hello.number()).text();
-        replica.propose(
-                at -> new Command.RegisterNode(at, spec, incarnation, running, hello.number()),
-                outcome -> {
-                    if (outcome.isPresent() && outcome.get() instanceof Outcome.NotLeader) {
-                        findLeader(hello, LEADER_MILLIS);
-                    } else {
-                        registered(outcome);
-                    }
-                });
+        protocol.register(
+                new AgentProtocol.Hello(spec, incarnation, hello.number(), running, live, true));
     }
 
     private static WorkerKey key(RunningWorker worker) {
         return new WorkerKey(worker.jobId(), worker.epoch(), worker.rank());
     }
 
-    /// Waits for the others to choose a leader.
-    private void findLeader(Message.Hello hello, long leftMillis) {
-        int leader = replica.leader();
-        if (replica.term() != 0) {
-            register(hello);
-        } else if (leader >= 0 && leader != replica.id || leftMillis <= 0) {
-            notLeader(leader);
-        } else {
-            replica.program.after(LOOK_MILLIS, () -> findLeader(hello, leftMillis - LOOK_MILLIS));
-        }
+    void notLeader(String leader) {
+        protocol.redirect(leader);
     }
 
-    /// Sends the agent away.
-    ///
-    /// @param leader where it is taken, -1 when nobody knows
-    void notLeader(int leader) {
-        String name = leader < 0 || leader == replica.id ? "" : NodeAgent.nameOf(leader);
-        send(new AgentInput.Refused("not_leader", "another controller leads", name));
-        broken();
-    }
-
-    private void registered(Optional<Outcome> outcome) {
-        if (outcome.isEmpty() || !(outcome.get() instanceof Outcome.Done done)) {
-            end("not_registered", outcome.toString());
-            return;
-        }
-        nodeId = (int) done.subject();
+    @Override
+    public boolean registered(int nodeId, NodeSpec as) {
         send(
                 new AgentInput.Registered(
                         nodeId,
-                        spec.leaseMillis(),
+                        as.leaseMillis(),
                         HEARTBEAT_MILLIS,
                         "chaos",
                         controllers,
                         FeatureLevel.NEWEST));
         replica.opened(nodeId, this);
-        replica.tell(new Input.Connected(nodeId));
-        replica.tell(new Input.WitnessReady(nodeId));
+        if (ended) {
+            broken();
+        }
+        return !ended;
+    }
+
+    @Override
+    public void stopStrays(List<RunningWorker> strays) {
+        send(new AgentInput.StopStrays("chaos", strays.stream().map(AgentSession::key).toList()));
+    }
+
+    @Override
+    public void reportSeen(long number, Outcome outcome) {
+        sendLoosely(new AgentInput.ReportSeen(number));
+    }
+
+    @Override
+    public void plannedStopSeen() {
+        sendLoosely(new AgentInput.PlannedStopSeen());
+    }
+
+    @Override
+    public void refuse(String code, String message, String leader) {
+        send(new AgentInput.Refused(code, message, leader));
+        broken();
     }
 
     private void heartbeat(Message.Heartbeat beat) {
-        if (nodeId == NOT_REGISTERED) {
-            return;
+        if (protocol.heartbeat().isPresent()) {
+            replica.proven(() -> sendLoosely(new AgentInput.HeartbeatSeen(beat.sequence())));
         }
-        boolean lost =
-                replica.state()
-                        .nodeImage(nodeId)
-                        .filter(node -> node.state() != NodeState.LOST)
-                        .isEmpty();
-        if (lost) {
-            end("register_again", "the lease ran out; register again");
-            return;
-        }
-        replica.tell(new Input.Heartbeat(nodeId));
-        // The node's lease hangs on this answer.
-        replica.proven(() -> sendLoosely(new AgentInput.HeartbeatSeen(beat.sequence())));
-    }
-
-    private void report(long number, LongFunction<Command> commandAt) {
-        replica.propose(
-                commandAt,
-                outcome -> {
-                    if (outcome.isPresent() && !(outcome.get() instanceof Outcome.NotLeader)) {
-                        sendLoosely(new AgentInput.ReportSeen(number));
-                    }
-                });
     }
 
     void order(Order order) {
+        protocol.ordered(order);
         // The leader sends an assignment once on each stream.
         Consumer<AgentInput> way =
                 order instanceof Order.AssignWitnesses ? this::send : this::sendLoosely;
@@ -273,16 +206,9 @@ final class AgentSession {
         return starts;
     }
 
-    void end(String code, String message) {
-        send(new AgentInput.Refused(code, message));
-        broken();
-    }
-
     /// The stream is gone, whoever ended it.
     void broken() {
         ended = true;
-        if (nodeId != NOT_REGISTERED) {
-            replica.closed(nodeId, this);
-        }
+        replica.closed(protocol.nodeId(), this);
     }
 }

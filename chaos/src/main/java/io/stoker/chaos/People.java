@@ -217,6 +217,11 @@ final class People {
                 outcome -> time.after(network.delayMillis(), () -> answer.accept(outcome));
         time.after(
                 network.delayMillis(),
-                () -> replica.program.run(() -> replica.propose(commandAt, reply)));
+                () ->
+                        replica.program.run(() ->
+                                replica.propose(
+                                        commandAt,
+                                        (outcome, _) ->
+                                                reply.accept(Optional.ofNullable(outcome)))));
     }
 }

@@ -4,21 +4,21 @@ import io.stoker.chaos.history.Watched;
 import io.stoker.chaos.journal.JournalOwner;
 import io.stoker.chaos.journal.Member;
 import io.stoker.chaos.world.Program;
-import io.stoker.control.Brain;
 import io.stoker.control.BrainConfig;
 import io.stoker.control.Effect;
 import io.stoker.control.Input;
-import io.stoker.control.Outcome;
 import io.stoker.control.SteadyClock;
+import io.stoker.control.loop.PlanningFailure;
+import io.stoker.control.replica.AgentProtocol;
+import io.stoker.control.replica.ControllerCore;
+import io.stoker.control.replica.Reply;
 import io.stoker.control.state.ClusterState;
-import io.stoker.control.state.StateRestorer;
 import io.stoker.model.Command;
-import io.stoker.model.Order;
+import io.stoker.model.NodeImage;
 import io.stoker.model.Plan;
 import io.stoker.model.StateImage;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -27,13 +27,13 @@ import java.util.function.Consumer;
 import java.util.function.LongFunction;
 import java.util.function.LongSupplier;
 
-/// One life of a controller's process: what `LiveShell` does, over virtual time. It batches what
-/// the brain proposes, brings back what was committed, and passes on answers and orders.
-final class Replica implements JournalOwner {
+/// One life of a controller's process: [ControllerCore] over virtual time, with a simulated journal
+/// and wires.
+final class Replica implements JournalOwner, ControllerCore.Host, AgentProtocol.Controller {
 
     private static final int MOST_COMMANDS_PER_ENTRY = 1_000;
     private static final int MOST_ENTRIES_IN_FLIGHT = 4;
-    private static final long LONGEST_WAIT_MILLIS = 1_000;
+    private static final long LOOK_MILLIS = 50;
     private static final int ENTRIES_SHOWN = 500;
 
     /// What a controller tells of itself.
@@ -53,23 +53,14 @@ final class Replica implements JournalOwner {
 
     final int id;
     final Program program;
-    private final SteadyClock time;
+    private final ControllerCore core;
     private final Listener listener;
-    private final BrainConfig config;
     private final boolean several;
-    private final Map<Long, Consumer<Optional<Outcome>>> asked = new LinkedHashMap<>();
     private final Map<Integer, AgentSession> sessions = new TreeMap<>();
-    private final List<Runnable> answers = new ArrayList<>();
     private final List<Effect.Publish> published = new ArrayList<>();
     private final ArrayDeque<Watched.Entry> newest = new ArrayDeque<>();
-    private Brain brain;
     private Optional<Member> journal = Optional.empty();
-    private List<Command> proposals = new ArrayList<>();
-    private List<Long> proposalIds = new ArrayList<>();
-    private int entriesInFlight;
-    private long nextRequestId = 1;
     private long term;
-    private long wakeAt = Long.MAX_VALUE;
     private long pollAt = Long.MAX_VALUE;
 
     /// @param clock its wall clock, epoch milliseconds
@@ -84,12 +75,18 @@ final class Replica implements JournalOwner {
         this.several = several;
         this.id = id;
         this.program = program;
-        this.time =
-                new SteadyClock(
-                        clock, () -> program.now() * 1_000_000, config.suspectAfterMillis());
         this.listener = listener;
-        this.config = config;
-        this.brain = new Brain(config, new ClusterState());
+        this.core =
+                new ControllerCore(
+                        config,
+                        MOST_COMMANDS_PER_ENTRY,
+                        MOST_ENTRIES_IN_FLIGHT,
+                        () ->
+                                new SteadyClock(
+                                        clock,
+                                        () -> program.now() * 1_000_000,
+                                        config.suspectAfterMillis()),
+                        this);
     }
 
     void attach(Member member) {
@@ -97,26 +94,44 @@ final class Replica implements JournalOwner {
     }
 
     ClusterState state() {
-        return brain.state();
+        return core.state();
     }
 
-    boolean leading() {
-        return program.alive() && brain.leading();
+    @Override
+    public boolean leading() {
+        return core.leading();
     }
 
-    /// Asks for something.
-    ///
-    /// @param answer gets nothing when the outcome is not known
-    void propose(LongFunction<Command> commandAt, Consumer<Optional<Outcome>> answer) {
-        turn(now -> {
-            long request = nextRequestId++;
-            asked.put(request, answer);
-            brain.step(now, new Input.Request(request, commandAt.apply(now)), this::carryOut);
-        });
+    @Override
+    public void propose(LongFunction<Command> commandAt, Reply reply) {
+        turn(now -> core.request(now, commandAt.apply(now), reply));
     }
 
-    void tell(Input input) {
-        turn(now -> brain.step(now, input, this::carryOut));
+    @Override
+    public void tell(Input input) {
+        turn(now -> core.tell(now, input));
+    }
+
+    @Override
+    public void read(Consumer<ClusterState> reader) {
+        reader.accept(state());
+    }
+
+    @Override
+    public Optional<NodeImage> node(int nodeId) {
+        return state().nodeImage(nodeId);
+    }
+
+    @Override
+    public void findLeader(long timeoutMillis, Runnable here, Consumer<String> elsewhere) {
+        if (leading()) {
+            here.run();
+        } else if (!otherLeader().isEmpty() || timeoutMillis <= 0) {
+            elsewhere.accept(otherLeader());
+        } else {
+            program.after(
+                    LOOK_MILLIS, () -> findLeader(timeoutMillis - LOOK_MILLIS, here, elsewhere));
+        }
     }
 
     /// {@return the newest changes, as those who watch it are shown them}
@@ -127,7 +142,7 @@ final class Replica implements JournalOwner {
     void opened(int nodeId, AgentSession session) {
         AgentSession old = sessions.put(nodeId, session);
         if (old != null && old != session) {
-            old.end("replaced", "the node registered again on another stream");
+            old.refuse("replaced", "the node registered again on another stream", "");
         }
     }
 
@@ -137,7 +152,7 @@ final class Replica implements JournalOwner {
 
     @Override
     public void restored(StateImage image) {
-        brain = new Brain(config, StateRestorer.restore(image));
+        core.restore(image);
         newest.clear();
     }
 
@@ -147,7 +162,7 @@ final class Replica implements JournalOwner {
             for (int i = 0; i < commands.size(); i++) {
                 long index = firstIndex + i;
                 var input = new Input.Committed(index, commands.get(i), requestIds[i]);
-                brain.step(now, input, this::carryOut);
+                core.tell(now, input);
                 newest.add(new Watched.Entry(index, published.hashCode()));
                 if (newest.size() > ENTRIES_SHOWN) {
                     newest.removeFirst();
@@ -160,24 +175,23 @@ final class Replica implements JournalOwner {
 
     @Override
     public StateImage image() {
-        return brain.state().image();
+        return core.state().image();
     }
 
     @Override
     public void leading(boolean leads, long newTerm) {
         listener.leads(this, leads, newTerm);
-        if (leads) {
-            turn(_ -> {
-                time.notBefore(brain.state().lastAt());
-                brain.step(time.now(), new Input.Lead(newTerm, several), this::carryOut);
-            });
-        } else {
-            tell(new Input.Follow());
-            wakeAt = Long.MAX_VALUE;
-            takeBack();
-            List.copyOf(sessions.values()).forEach(session -> session.notLeader(leader()));
-        }
         term = leads ? newTerm : 0;
+        turn(_ -> {
+            if (leads) {
+                core.lead(newTerm);
+            } else {
+                core.follow();
+                core.afterTurn(() ->
+                        List.copyOf(sessions.values())
+                                .forEach(session -> session.notLeader(otherLeader())));
+            }
+        });
     }
 
     @Override
@@ -190,9 +204,10 @@ final class Replica implements JournalOwner {
         return term;
     }
 
-    /// {@return who leads as far as it knows, -1 for nobody}
-    int leader() {
-        return journal.orElseThrow().leader();
+    /// {@return the name of another controller that leads, as far as this one knows; else empty}
+    private String otherLeader() {
+        int leader = journal.orElseThrow().leader();
+        return leader < 0 || leader == id ? "" : NodeAgent.nameOf(leader);
     }
 
     /// Does something once a majority has agreed that this controller leads; never when it does
@@ -206,37 +221,16 @@ final class Replica implements JournalOwner {
                 });
     }
 
-    /// What never went to the journal was not done.
-    private void takeBack() {
-        proposalIds.forEach(id -> answer(id, Optional.of(new Outcome.NotLeader())));
-        proposals = new ArrayList<>();
-        proposalIds = new ArrayList<>();
-    }
-
-    private void answer(long id, Optional<Outcome> outcome) {
-        Consumer<Optional<Outcome>> answer = asked.remove(id);
-        if (answer != null) {
-            answers.add(() -> answer.accept(outcome));
-        }
-    }
-
     private void turn(Consumer<Long> message) {
-        long now = time.now();
+        long now = core.now();
         message.accept(now);
-        if (wakeAt <= now) {
-            wakeAt = Long.MAX_VALUE;
-            brain.step(now, new Input.Wake(), this::carryOut);
-        }
-        flush();
+        core.wakeIfDue(now);
+        core.flush();
         poll();
     }
 
-    /// The clock may jump: nobody waits for a far time without looking at it now and then.
     private void poll() {
-        if (wakeAt == Long.MAX_VALUE) {
-            return;
-        }
-        long wait = Math.clamp(time.millisUntil(wakeAt), 0, LONGEST_WAIT_MILLIS);
+        long wait = core.idleMillis();
         if (program.now() + wait < pollAt) {
             pollAt = program.now() + wait;
             long mine = pollAt;
@@ -251,59 +245,54 @@ final class Replica implements JournalOwner {
         }
     }
 
-    private void carryOut(Effect effect) {
+    @Override
+    public void effect(Effect effect) {
         switch (effect) {
             case Effect.Propose e -> {
                 if (e.command() instanceof Command.CommitPlan commit) {
                     listener.planned(this, commit.plan());
                 }
-                proposals.add(e.command());
-                proposalIds.add(e.requestId());
             }
-            case Effect.Send e -> send(e.order());
-            case Effect.Answer e -> answer(e.requestId(), Optional.of(e.outcome()));
+            case Effect.Send e ->
+                    Optional.ofNullable(sessions.get(e.order().nodeId()))
+                            .ifPresent(session -> session.order(e.order()));
             case Effect.Publish e -> published.add(e);
-            case Effect.WakeAt e -> wakeAt = Math.min(wakeAt, e.at());
-            case Effect.Explain _, Effect.Recorded _ -> {}
+            case Effect.Answer _, Effect.WakeAt _, Effect.Explain _, Effect.Recorded _ -> {}
         }
     }
 
-    private void send(Order order) {
-        AgentSession session = sessions.get(order.nodeId());
-        if (session != null) {
-            session.order(order);
-        }
+    @Override
+    public void append(List<Command> entry, long[] ids) {
+        // The journal may know the fate at once, but the core takes it in a later turn.
+        journal.orElseThrow()
+                .append(
+                        entry,
+                        ids,
+                        fate ->
+                                program.after(
+                                        0,
+                                        () ->
+                                                turn(_ -> {
+                                                    if (fate == Member.Fate.COMMITTED) {
+                                                        core.appended();
+                                                    } else {
+                                                        core.appendFailed(
+                                                                ids,
+                                                                new IllegalStateException(
+                                                                        fate.name()),
+                                                                fate != Member.Fate.REFUSED);
+                                                    }
+                                                })));
     }
 
-    private void flush() {
-        List<Runnable> due = List.copyOf(answers);
-        answers.clear();
-        due.forEach(Runnable::run);
-        while (!proposals.isEmpty() && entriesInFlight < MOST_ENTRIES_IN_FLIGHT) {
-            append();
-        }
+    @Override
+    public boolean hasPeers() {
+        return several;
     }
 
-    private void append() {
-        int count = Math.min(proposals.size(), MOST_COMMANDS_PER_ENTRY);
-        List<Command> entry = List.copyOf(proposals.subList(0, count));
-        long[] ids = proposalIds.subList(0, count).stream().mapToLong(Long::longValue).toArray();
-        proposals = new ArrayList<>(proposals.subList(count, proposals.size()));
-        proposalIds = new ArrayList<>(proposalIds.subList(count, proposalIds.size()));
-        entriesInFlight++;
-        journal.orElseThrow().append(entry, ids, fate -> turn(_ -> appended(ids, fate)));
-    }
-
-    private void appended(long[] ids, Member.Fate fate) {
-        entriesInFlight--;
-        if (fate != Member.Fate.COMMITTED) {
-            for (long id : ids) {
-                answer(
-                        id,
-                        fate == Member.Fate.REFUSED
-                                ? Optional.of(new Outcome.NotLeader())
-                                : Optional.empty());
-            }
-        }
+    /// The live controller survives a planning failure; in a trial it is a finding.
+    @Override
+    public void planningFailed(PlanningFailure bug) {
+        throw bug;
     }
 }

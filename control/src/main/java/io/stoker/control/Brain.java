@@ -5,6 +5,7 @@ import io.stoker.control.decide.StateMachine;
 import io.stoker.control.loop.Actions;
 import io.stoker.control.loop.CheckpointLoop;
 import io.stoker.control.loop.DispatchLoop;
+import io.stoker.control.loop.GangWatch;
 import io.stoker.control.loop.GeneratorLoop;
 import io.stoker.control.loop.LeaseLoop;
 import io.stoker.control.loop.Loop;
@@ -20,6 +21,7 @@ import io.stoker.control.state.ClusterState;
 import io.stoker.model.Command;
 import io.stoker.model.Event;
 import io.stoker.model.Order;
+import io.stoker.model.RunningWorker;
 import io.stoker.scheduler.CycleReport;
 import java.util.List;
 import java.util.function.Consumer;
@@ -41,6 +43,7 @@ public final class Brain {
     private final DispatchLoop dispatch;
     private final LeaseLoop leases;
     private final WitnessLoop witnesses = new WitnessLoop();
+    private final GangWatch gangs = new GangWatch();
 
     /// What Stoker does on its own, in the order in which it does it.
     private final List<Loop> loops;
@@ -69,6 +72,7 @@ public final class Brain {
                         new ReservationLoop(),
                         leases,
                         witnesses,
+                        gangs,
                         new GeneratorLoop(),
                         scheduling);
     }
@@ -112,6 +116,21 @@ public final class Brain {
                 }
             }
             case Input.Observed o -> state().free().observe(o.nodeId(), o.condition());
+            case Input.WorkersSilent s -> {
+                if (leading) {
+                    gangs.silent(now, s.nodeId(), s.workers(), state(), out);
+                }
+            }
+            case Input.StepTimed t -> {
+                if (leading) {
+                    gangs.timed(
+                            now,
+                            new RunningWorker(t.jobId(), t.epoch(), t.rank()),
+                            t.seconds(),
+                            state(),
+                            out);
+                }
+            }
             case Input.Connected c -> {
                 if (leading) {
                     dispatch.connected(now, c.nodeId(), state(), out);

@@ -1,7 +1,9 @@
 package io.stoker.control;
 
+import io.stoker.control.loop.SilentWorker;
 import io.stoker.model.Command;
 import io.stoker.model.NodeCondition;
+import java.util.List;
 
 /// What a shell may tell the brain. Each comes with the shell's time as an argument of
 /// [Brain#step]; the brain has no clock of its own.
@@ -34,6 +36,12 @@ public sealed interface Input {
 
     /// What a node measures. Soft, like a heartbeat.
     record Observed(int nodeId, NodeCondition condition) implements Input {}
+
+    /// All silent workers of a node; empty when there are none, or the node is not heard. Soft.
+    record WorkersSilent(int nodeId, List<SilentWorker> workers) implements Input {}
+
+    /// How long a worker takes for its own part of a step. Soft.
+    record StepTimed(long jobId, long epoch, int rank, double seconds) implements Input {}
 
     /// A node's agent is connected (again) and may be sent orders.
     record Connected(int nodeId) implements Input {}

@@ -46,7 +46,7 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 
 /// Draws a cluster's life from a seed: what people ask for, what nodes report, what breaks.
-final class RandomLife {
+public final class RandomLife {
 
     private static final List<String> QUEUES = List.of("a", "a/x", "b");
 
@@ -67,7 +67,7 @@ final class RandomLife {
         fails = Draws.stream(seed, "fails");
     }
 
-    static Theatre live(long seed, int steps) {
+    public static Theatre live(long seed, int steps) {
         var life = new RandomLife(seed);
         for (int node = 0; node < 4; node++) {
             life.t.join(life.nodeSpec(node));

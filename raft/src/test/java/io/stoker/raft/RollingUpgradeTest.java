@@ -75,6 +75,23 @@ class RollingUpgradeTest {
     }
 
     @Test
+    void aCommandOfAHigherLevelIsRefusedUntilTheLevelIsRaised() throws Exception {
+        List<Command> newer =
+                List.of(new Command.ReviewPromises(1), new Command.AnnounceStop(1, 0, "", 1));
+        try (RatisJournal journal = RatisJournal.open(config("a"), new Member())) {
+            assertThat(journal.append(newer, new long[2]))
+                    .failsWithin(60, TimeUnit.SECONDS)
+                    .withThrowableThat()
+                    .withMessageContaining("needs feature level " + FeatureLevel.WITNESSES);
+            journal.append(
+                            List.of(new Command.RaiseFeatureLevel(1, FeatureLevel.WITNESSES)),
+                            new long[1])
+                    .get();
+            assertThat(journal.append(newer, new long[2])).succeedsWithin(60, TimeUnit.SECONDS);
+        }
+    }
+
+    @Test
     void aMemberStopsAtAnEntryThatItDoesNotUnderstand() throws Exception {
         Member member = new Member();
         Command next = new Command.ReviewPromises(2);

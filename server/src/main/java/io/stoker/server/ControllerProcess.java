@@ -6,6 +6,7 @@ import io.grpc.ServerCall;
 import io.grpc.ServerCallExecutorSupplier;
 import io.grpc.inprocess.InProcessServerBuilder;
 import io.grpc.netty.NettyServerBuilder;
+import io.stoker.control.Fleet;
 import io.stoker.model.NodeState;
 import io.stoker.protocol.proto.AgentsGrpc;
 import io.stoker.raft.AgreedClock;
@@ -17,6 +18,7 @@ import io.stoker.server.access.GuardedScripts;
 import io.stoker.server.shell.AgentsEndpoint;
 import io.stoker.server.shell.JournalLink;
 import io.stoker.server.shell.LiveShell;
+import io.stoker.server.shell.NodeLogs;
 import io.stoker.server.shell.ShellConfig;
 import io.stoker.server.shell.StartForecasts;
 import io.stoker.server.slurm.SlurmCommands;
@@ -124,9 +126,9 @@ public final class ControllerProcess implements AutoCloseable {
                         config.aggregateFrom(),
                         new GuardedScripts(shell, SlurmCommands::new),
                         config.refusals());
-        shell.attach(endpoint);
+        shell.attach((Fleet) endpoint);
         shell.tellOfLead(endpoint);
-        shell.attach(endpoint.logs());
+        shell.attach((NodeLogs) endpoint);
         String name = "stoker-" + config.journal().directory();
         Server agents = agentsServer(config, endpoint, shell);
         try {

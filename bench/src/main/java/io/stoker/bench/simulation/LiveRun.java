@@ -63,8 +63,7 @@ final class LiveRun {
         World world = scenario.world();
         CountDownLatch joined = new CountDownLatch(world.nodes().size());
         WallClockDriver fleet =
-                new WallClockDriver(
-                        world.nodes(), world.fleet(), world.seed(), new ShellLink(shell));
+                new WallClockDriver(world.nodes(), world.fleet(), world.seed(), shell);
         Recording recording = new Recording(scenario.arrivals().count());
         try (AutoCloseable _ = shell.views().subscribe(recording);
                 AutoCloseable _ =

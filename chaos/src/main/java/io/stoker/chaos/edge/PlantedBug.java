@@ -11,47 +11,48 @@ import java.util.List;
 public enum PlantedBug {
     KEY_FORGOTTEN(
             "an idempotency key is not remembered",
-            skips("control.JobDecisions", "accept", "remember")),
+            skips("control.decide.JobDecisions", "accept", "remember")),
     KEYS_LOST_IN_SNAPSHOT(
             "a snapshot comes back without idempotency keys",
-            givesNothing("control.StateRestorer", "restore", "keys")),
+            givesNothing("control.state.StateRestorer", "restore", "keys")),
     OLD_REPORT_COUNTS(
             "a report of an old attempt counts for the new one",
-            new Edit("control.Job", "attemptOf", new Edit.AllEqual())),
+            new Edit("control.state.Job", "attemptOf", new Edit.AllEqual())),
     EXIT_COUNTS_TWICE(
             "a repeated report of an exit counts again",
-            gives("control.AttemptDecisions", "exited", "exited", 0)),
+            gives("control.decide.AttemptDecisions", "exited", "exited", 0)),
     RETRY_DROPPED(
             "a job that failed is not tried again",
-            skips("control.AttemptDecisions", "exit", "after")),
+            skips("control.decide.AttemptDecisions", "exit", "after")),
     ENDED_JOB_CANCELLED(
             "a job that has ended can be cancelled",
-            gives("control.JobDecisions", "cancel", "terminal", 0)),
+            gives("control.decide.JobDecisions", "cancel", "terminal", 0)),
     STARTS_BEFORE_OLD_WORKERS_ARE_GONE(
             "the next attempt starts before the old workers are gone",
-            gives("control.Job", "eligible", "draining", 0)),
+            gives("control.state.Job", "eligible", "draining", 0)),
     FREED_TOO_EARLY(
             "GPUs are free while their workers are still being stopped",
-            gives("control.Decider", "endAttempt", "exited", 1)),
+            gives("control.decide.JobEnds", "endAttempt", "exited", 1)),
     LOST_NODE_KEEPS_WORKERS(
             "a lost node goes on holding its workers",
-            skips("control.NodeDecisions", "lose", "loseWorkers")),
+            skips("control.decide.NodeDecisions", "lose", "loseWorkers")),
     EPOCH_REUSED(
             "epochs begin anew after a snapshot",
-            gives("control.StateRestorer", "restore", "nextEpoch", 1L)),
+            gives("control.state.StateRestorer", "restore", "nextEpoch", 1L)),
     LEASE_CUT_SHORT(
             "a node is given up before its lease is over",
-            gives("control.LeaseLoop", "wake", "leaseMillis", 4_000L)),
+            gives("control.loop.LeaseLoop", "wake", "leaseMillis", 4_000L)),
     NO_LEASE_AT_FAILOVER(
-            "a new leader grants no lease", skips("control.LeaseLoop", "lead", "heard")),
+            "a new leader grants no lease", skips("control.loop.LeaseLoop", "lead", "heard")),
     PAUSES_FORGOTTEN_AT_FAILOVER(
-            "a new leader forgets which jobs pause", skips("control.TimerLoop", "lead", "takeUp")),
+            "a new leader forgets which jobs pause",
+            skips("control.loop.TimerLoop", "lead", "takeUp")),
     REGISTRATION_OVERTAKEN(
             "an old registration undoes a newer one",
-            gives("control.NodeDecisions", "register", "overtakenBy", 0)),
+            gives("control.decide.NodeDecisions", "register", "overtakenBy", 0)),
     CHARGED_TOO_LITTLE(
             "a millisecond of each allocation is not accounted",
-            new Edit("control.Ledger", "timeOf", new Edit.OneMore("placedAt"))),
+            new Edit("control.state.Ledger", "timeOf", new Edit.OneMore("placedAt"))),
     LATE_ORDER_OBEYED(
             "an agent obeys an order that it reads after its lease",
             gives("agent.core.Workers", "start", "ordersUntil", Long.MAX_VALUE),
@@ -90,40 +91,41 @@ public enum PlantedBug {
             gives("agent.core.Workers", "said", "agoMillis", 1_000_000L)),
     PART_COUNTS_AS_WHOLE(
             "a part of a checkpoint counts as all of it",
-            gives("control.CheckpointDecisions", "report", "completes", 1),
-            gives("control.CheckpointEvolver", "reported", "complete", 0)),
+            gives("control.decide.CheckpointDecisions", "report", "completes", 1),
+            gives("control.state.CheckpointEvolver", "reported", "complete", 0)),
     CHECKPOINT_FORGOTTEN(
             "the next attempt is not told of its checkpoint",
-            givesNothing("control.Muster", "recovery", "newest")),
+            givesNothing("control.loop.Muster", "recovery", "newest")),
     QUOTA_IGNORED(
             "a queue borrows more than it may",
-            gives("scheduler.QuotaTree", "define", "borrowGpuMilli", -1L)),
+            gives("scheduler.quota.QuotaTree", "define", "borrowGpuMilli", -1L)),
     LIMIT_IGNORED(
             "a queue holds more than its limit",
-            gives("scheduler.QueueGate", "refusesQueue", "over", 0)),
+            gives("scheduler.quota.QueueGate", "refusesQueue", "over", 0)),
     ELASTIC_GANG_PASSES_LIMIT(
             "an elastic gang that stops others starts larger than its queue allows",
             gives("scheduler.MadeRoom", "makes", "active", 0)),
     PRIORITY_IGNORED(
             "a job is stopped for one of a lower priority",
-            gives("scheduler.Orders$Priority", "major", "priority", 0),
-            gives("scheduler.Rivalry", "of", "knowsPriorities", 0)),
+            gives("scheduler.order.Orders$Priority", "major", "priority", 0),
+            gives("scheduler.preemption.Rivalry", "of", "knowsPriorities", 0)),
     GRACE_TOO_LONG(
             "a worker that is stopped runs on after its grace",
             gives("agent.core.Workers", "stop", "graceMillis", 10_000L)),
-    DRAIN_IGNORED("a drained node gets new work", gives("control.Node", "open", "drained", 0)),
+    DRAIN_IGNORED(
+            "a drained node gets new work", gives("control.state.Node", "open", "drained", 0)),
     QUARANTINE_IGNORED(
             "a GPU that failed gets new work",
-            skips("control.Evolver", "refreshFaultyGpus", "setFaulty")),
+            skips("control.state.Evolver", "refreshFaultyGpus", "setFaulty")),
     QUARANTINE_WITHOUT_LIMIT(
             "automation takes any number of nodes out of service",
-            gives("control.NodeDecisions", "fault", "mayQuarantine", 1)),
+            gives("control.decide.NodeDecisions", "fault", "mayQuarantine", 1)),
     WITNESSES_NOT_ASKED(
             "a leader gives a node up without its witnesses' denials",
-            gives("control.WitnessQueries", "answered", "denialsNeeded", 0)),
+            gives("control.loop.WitnessQueries", "answered", "denialsNeeded", 0)),
     ONE_DENIAL_SUFFICES(
             "a leader believes a minority of witnesses",
-            gives("control.WitnessQueries", "answered", "denialsNeeded", 1)),
+            gives("control.loop.WitnessQueries", "answered", "denialsNeeded", 1)),
     ONE_GRANT_SUFFICES(
             "a node believes a minority of witnesses",
             gives("agent.core.WitnessRequests", "extendedUntil", "grantsNeeded", 1)),
@@ -135,14 +137,14 @@ public enum PlantedBug {
             skips("agent.core.Witnesses", "passTime", "ask")),
     PLANNED_STOP_IGNORED(
             "a leader does not wait for an agent that announced its stop",
-            gives("control.LeaseLoop", "wake", "stopMillis", 0L)),
+            gives("control.loop.LeaseLoop", "wake", "stopMillis", 0L)),
     LONG_LEASE_KEPT(
             "an agent that is back keeps the lease of its planned stop",
             skips("agent.core.AgentCore", "registered", "shorten"),
             skips("agent.core.Witnesses", "assign", "shorten")),
     LOST_AFTER_IGNORED(
             "a job that outlives its node's lease is started elsewhere at once",
-            gives("control.LeaseDecisions", "lost", "millis", 0L));
+            gives("control.decide.LeaseDecisions", "lost", "millis", 0L));
 
     private final String text;
     private final List<Edit> edits;

@@ -35,8 +35,7 @@ final class DemoFleet implements FaultInjector, AutoCloseable {
     /// Makes the fleet and attaches it to the shell; its nodes rest until [#start].
     static DemoFleet attach(LiveShell shell, ClusterPlan.DemoPlan plan) {
         WallClockDriver driver =
-                new WallClockDriver(
-                        nodes(plan), FleetModel.OCTET, plan.seed(), new ShellLink(shell));
+                new WallClockDriver(nodes(plan), FleetModel.OCTET, plan.seed(), shell);
         shell.attach(driver);
         return new DemoFleet(shell, driver);
     }

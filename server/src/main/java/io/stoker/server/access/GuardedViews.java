@@ -13,9 +13,10 @@ import io.stoker.model.PendingReason;
 import io.stoker.model.PolicySpec;
 import io.stoker.model.PowerBudget;
 import io.stoker.model.QueueSpec;
-import io.stoker.model.ReservationImage;
+import io.stoker.model.Resource;
 import io.stoker.model.ScheduleImage;
 import io.stoker.model.ScheduleSpec;
+import io.stoker.model.Subject;
 import io.stoker.model.Workload;
 import io.stoker.scheduler.CycleReport;
 import io.stoker.scheduler.running.QueueUse;
@@ -140,6 +141,17 @@ final class GuardedViews implements Views {
     }
 
     @Override
+    public <T extends Resource> List<T> resources(String kind, Class<T> type) {
+        // Schedules also hide other users' programs.
+        Collection<? extends Resource> known =
+                kind.equals(Subject.SCHEDULE) ? schedules() : all.resources(kind, type);
+        return known.stream()
+                .filter(one -> one.subject().queue().map(caller.identity()::uses).orElse(true))
+                .map(type::cast)
+                .toList();
+    }
+
+    @Override
     public Collection<ScheduleImage> schedules() {
         Identity who = caller.identity();
         if (who.role().includes(AccessRole.OPERATOR) && who.everywhere()) {
@@ -219,11 +231,6 @@ final class GuardedViews implements Views {
     @Override
     public Collection<NodeImage> nodes() {
         return all.nodes();
-    }
-
-    @Override
-    public Collection<ReservationImage> reservations() {
-        return all.reservations();
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.stoker.server.http;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.stoker.control.loop.Slowest;
 import io.stoker.model.AttemptImage;
 import io.stoker.model.CheckpointReport;
 import io.stoker.model.Checkpoints;
@@ -98,7 +99,7 @@ final class CheckpointShape {
         Json.numberOrNull(node, "of", first.of(), first.of() > 0);
         ObjectNode scalars = node.putObject("scalars");
         first.scalars().forEach((name, value) -> put(scalars, name, value));
-        Optional<StepTimes.Slowest> slowest = StepTimes.slowest(workers);
+        Optional<Slowest> slowest = StepTimes.slowest(workers);
         if (slowest.isPresent()) {
             node.putObject("slowest")
                     .put("rank", slowest.get().rank())

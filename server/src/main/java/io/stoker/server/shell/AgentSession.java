@@ -2,17 +2,14 @@ package io.stoker.server.shell;
 
 import com.google.protobuf.ByteString;
 import io.grpc.stub.StreamObserver;
-import io.stoker.control.Input;
 import io.stoker.control.Outcome;
-import io.stoker.control.decide.Registration;
-import io.stoker.control.loop.Strays;
+import io.stoker.control.replica.AgentProtocol;
 import io.stoker.model.CheckpointReport;
 import io.stoker.model.Command;
 import io.stoker.model.FaultReport;
 import io.stoker.model.FeatureLevel;
 import io.stoker.model.NodeImage;
 import io.stoker.model.NodeSpec;
-import io.stoker.model.NodeState;
 import io.stoker.model.Order;
 import io.stoker.model.Rejection;
 import io.stoker.model.RunningWorker;
@@ -21,6 +18,7 @@ import io.stoker.protocol.CheckpointCodec;
 import io.stoker.protocol.MalformedException;
 import io.stoker.protocol.Seal;
 import io.stoker.protocol.WordsCodec;
+import io.stoker.protocol.proto.AcceptWitnesses;
 import io.stoker.protocol.proto.Bundle;
 import io.stoker.protocol.proto.CheckpointPlaces;
 import io.stoker.protocol.proto.CheckpointSeen;
@@ -30,6 +28,7 @@ import io.stoker.protocol.proto.FaultSeen;
 import io.stoker.protocol.proto.FromAgent;
 import io.stoker.protocol.proto.Heartbeat;
 import io.stoker.protocol.proto.HeartbeatSeen;
+import io.stoker.protocol.proto.PlannedStop;
 import io.stoker.protocol.proto.Refused;
 import io.stoker.protocol.proto.Register;
 import io.stoker.protocol.proto.Registered;
@@ -37,6 +36,7 @@ import io.stoker.protocol.proto.ReportSeen;
 import io.stoker.protocol.proto.Sealed;
 import io.stoker.protocol.proto.StopStrays;
 import io.stoker.protocol.proto.ToAgent;
+import io.stoker.protocol.proto.WitnessAnswer;
 import io.stoker.protocol.proto.WorkerExited;
 import io.stoker.protocol.proto.WorkerStarted;
 import io.stoker.server.trust.Peer;
@@ -48,9 +48,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.LongFunction;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -60,17 +58,14 @@ import org.slf4j.LoggerFactory;
 final class AgentSession implements StreamObserver<FromAgent> {
 
     private static final Logger LOG = LoggerFactory.getLogger(AgentSession.class);
-    private static final int NOT_REGISTERED = -1;
-
-    /// How long an agent waits here for a leader to be chosen: less than it waits for an answer.
-    private static final long LEADER_MILLIS = 2_000;
 
     /// Beyond it, times in merged logs and ends that workers are told of mislead.
     private static final long MOST_SKEW_MILLIS = 300_000;
 
     private final AgentsEndpoint endpoint;
     private final LiveShell shell;
-    private final LeaseMessages leases;
+    private final AgentProtocol protocol;
+    private final NodeNews news;
     private final StreamObserver<ToAgent> toAgent;
     private final long heartbeatMillis;
     private final Optional<Peer> peer = Peer.current();
@@ -80,7 +75,6 @@ final class AgentSession implements StreamObserver<FromAgent> {
 
     private volatile Revocations told = Revocations.NONE;
     private boolean ended;
-    private volatile int nodeId = NOT_REGISTERED;
     private volatile List<String> toldControllers = List.of();
 
     AgentSession(
@@ -90,7 +84,8 @@ final class AgentSession implements StreamObserver<FromAgent> {
             long heartbeatMillis) {
         this.endpoint = endpoint;
         this.shell = shell;
-        this.leases = new LeaseMessages(shell, this::send);
+        this.protocol = new AgentProtocol(new ShellController(shell), new Outbound());
+        this.news = new NodeNews(shell);
         this.toAgent = toAgent;
         this.heartbeatMillis = heartbeatMillis;
     }
@@ -109,20 +104,23 @@ final class AgentSession implements StreamObserver<FromAgent> {
                 case EXITED -> exited(message.getExited());
                 case CHECKPOINT -> checkpoint(message.getCheckpoint());
                 case FAULT -> fault(message.getFault());
-                case ACCEPT_WITNESSES -> leases.accept(message.getAcceptWitnesses());
-                case WITNESS_ANSWER -> leases.answer(message.getWitnessAnswer());
-                case PLANNED_STOP -> leases.plannedStop();
+                case ACCEPT_WITNESSES -> acceptWitnesses(message.getAcceptWitnesses());
+                case WITNESS_ANSWER -> {
+                    WitnessAnswer m = message.getWitnessAnswer();
+                    protocol.witnessAnswered(m.getSubject(), m.getAskedAt(), m.getLeftMillis());
+                }
+                case PLANNED_STOP -> protocol.plannedStop();
                 case LOG -> endpoint.answered(message.getLog());
                 case LINES -> endpoint.answered(message.getLines());
-                case GANG_WORD -> endpoint.passOn(nodeId, message.getGangWord());
+                case GANG_WORD -> endpoint.passOn(protocol.nodeId(), message.getGangWord());
                 case CHECKPOINTS_KEPT -> kept(message.getCheckpointsKept());
                 case JOB_FOLDERS -> folders(message.getJobFolders().getJobIdsList());
-                case SLURM_ASK -> endpoint.asked(nodeId, this, message.getSlurmAsk());
+                case SLURM_ASK -> endpoint.asked(protocol.nodeId(), this, message.getSlurmAsk());
                 case MESSAGE_NOT_SET ->
                         end("empty_message", "a message of a kind this controller does not know");
             }
         } catch (MalformedException | IllegalArgumentException misuse) {
-            LOG.warn("node {}: {}", nodeId, misuse.getMessage());
+            LOG.warn("node {}: {}", protocol.nodeId(), misuse.getMessage());
             end("malformed", String.valueOf(misuse.getMessage()));
         }
     }
@@ -152,20 +150,14 @@ final class AgentSession implements StreamObserver<FromAgent> {
                 message.getEndedList().stream()
                         .map(WordsCodec::decode)
                         .collect(Collectors.toSet()));
-        var asked =
-                new Asked(
+        protocol.register(
+                new AgentProtocol.Hello(
                         spec,
                         message.getIncarnation(),
-                        running,
                         message.getNumber(),
+                        running,
                         live,
-                        current);
-
-        if (shell.term() == 0) {
-            findLeader(asked);
-        } else {
-            register(asked);
-        }
+                        current));
     }
 
     /// A node that has workers is let in with any clock: leases do not depend on it, and it may be
@@ -188,117 +180,84 @@ final class AgentSession implements StreamObserver<FromAgent> {
         LOG.warn(why);
     }
 
-    /// What an agent says when it registers.
-    private record Asked(
-            NodeSpec spec,
-            String incarnation,
-            List<RunningWorker> running,
-            long number,
-            List<RunningWorker> live,
-            boolean usesWitnesses) {}
-
-    private void register(Asked asked) {
-        if (asked.live().isEmpty()) {
-            propose(asked);
-            return;
-        }
-        shell.read(state -> {
-            List<RunningWorker> strays =
-                    Strays.among(asked.live(), asked.spec(), asked.incarnation(), state);
-            if (strays.isEmpty() || shell.term() == 0) {
-                propose(asked);
-            } else {
-                var stop = StopStrays.newBuilder().setCluster(endpoint.cluster());
-                strays.forEach(one -> stop.addWorkers(WordsCodec.encode(one)));
-                send(ToAgent.newBuilder().setStopStrays(stop).build());
-            }
-        });
-    }
-
-    private void propose(Asked asked) {
-        shell.propose(at ->
-                        new Command.RegisterNode(
-                                at,
-                                asked.spec(),
-                                asked.incarnation(),
-                                asked.running(),
-                                asked.number()))
-                .whenComplete((outcome, failure) -> {
-                    // It may have been under way when another controller took over.
-                    boolean late = failure == null && !shell.views().ready();
-                    if (late || outcome instanceof Outcome.NotLeader) {
-                        findLeader(asked);
-                    } else {
-                        registered(asked, outcome, failure);
-                    }
-                });
-    }
-
-    private void findLeader(Asked asked) {
-        endpoint.lookout().soon(LEADER_MILLIS).thenAccept(place -> found(asked, place));
-    }
-
-    private void found(Asked asked, LeaderLookout.Place place) {
-        switch (place) {
-            case LeaderLookout.Here() -> register(asked);
-            case LeaderLookout.There(var leader) -> notLeader(leader.agents());
-            case LeaderLookout.Nobody() -> notLeader("");
-        }
-    }
-
     /// Sends the agent away.
     ///
     /// @param leader where it is taken, empty when nobody knows
     void notLeader(String leader) {
-        refuse(
-                Refused.newBuilder()
-                        .setCode("not_leader")
-                        .setMessage(
-                                leader.isEmpty()
-                                        ? "no controller leads now"
-                                        : "the controller at " + leader + " leads")
-                        .setLeader(leader));
+        protocol.redirect(leader);
     }
 
-    private void registered(Asked asked, Outcome outcome, Throwable failure) {
-        NodeSpec spec = asked.spec();
-        if (failure != null || !(outcome instanceof Outcome.Done done)) {
-            end("not_registered", failure == null ? outcome.toString() : failure.toString());
-            return;
+    private void acceptWitnesses(AcceptWitnesses m) {
+        NodeLimits.require(m, protocol.nodeId());
+        protocol.acceptWitnesses(m.getReplaces(), m.getContact(), m.getWitnessesList());
+    }
+
+    /// Encodes what the protocol has decided.
+    private final class Outbound implements AgentProtocol.Agent {
+        @Override
+        public boolean registered(int id, NodeSpec spec) {
+            ByteString key = Seal.newKey();
+            seal = Optional.of(new Seal(id, key));
+            toldControllers = endpoint.controllers();
+            send(
+                    ToAgent.newBuilder()
+                            .setRegistered(
+                                    Registered.newBuilder()
+                                            .setNodeId(id)
+                                            .setLeaseMillis(spec.leaseMillis())
+                                            .setHeartbeatMillis(heartbeatMillis)
+                                            .setPeerSecret(endpoint.peerSecret())
+                                            .setCluster(endpoint.cluster())
+                                            .setSealKey(key)
+                                            .setFeatureLevel(FeatureLevel.NEWEST)
+                                            .addAllControllers(toldControllers))
+                            .build());
+            endpoint.opened(id, AgentSession.this);
+            if (over()) {
+                forget(); // Its agent went while it was being registered.
+                return false;
+            }
+            shell.viewStore().heard(id, shell.now());
+            LOG.info(
+                    "node {} registered as number {} with {} GPUs",
+                    spec.name(),
+                    id,
+                    spec.gpus().size());
+            return true;
         }
-        int id = (int) done.subject();
-        nodeId = id;
-        ByteString key = Seal.newKey();
-        seal = Optional.of(new Seal(id, key));
-        toldControllers = endpoint.controllers();
-        send(
-                ToAgent.newBuilder()
-                        .setRegistered(
-                                Registered.newBuilder()
-                                        .setNodeId(id)
-                                        .setLeaseMillis(spec.leaseMillis())
-                                        .setHeartbeatMillis(heartbeatMillis)
-                                        .setPeerSecret(endpoint.peerSecret())
-                                        .setCluster(endpoint.cluster())
-                                        .setSealKey(key)
-                                        .setFeatureLevel(FeatureLevel.NEWEST)
-                                        .addAllControllers(toldControllers))
-                        .build());
-        endpoint.opened(id, this);
-        if (over()) {
-            forget(); // Its agent went while it was being registered.
-            return;
+
+        @Override
+        public void stopStrays(List<RunningWorker> strays) {
+            var stop = StopStrays.newBuilder().setCluster(endpoint.cluster());
+            strays.forEach(one -> stop.addWorkers(WordsCodec.encode(one)));
+            send(ToAgent.newBuilder().setStopStrays(stop).build());
         }
-        shell.viewStore().heard(id, shell.now());
-        shell.tell(new Input.Connected(id));
-        if (asked.usesWitnesses()) {
-            leases.registered(id, new Registration(asked.incarnation(), asked.number()));
+
+        @Override
+        public void reportSeen(long number, Outcome outcome) {
+            if (outcome instanceof Outcome.Refused(Rejection.StaleEpoch stale)) {
+                endpoint.refused(
+                        new UntrustedException(
+                                Refusal.OLD_EPOCH,
+                                "a report of node %d: %s"
+                                        .formatted(protocol.nodeId(), stale.message())));
+            }
+            send(
+                    ToAgent.newBuilder()
+                            .setReportSeen(ReportSeen.newBuilder().setReport(number))
+                            .build());
         }
-        LOG.info(
-                "node {} registered as number {} with {} GPUs",
-                spec.name(),
-                id,
-                spec.gpus().size());
+
+        @Override
+        public void plannedStopSeen() {
+            send(ToAgent.newBuilder().setPlannedStopSeen(PlannedStop.getDefaultInstance()).build());
+        }
+
+        @Override
+        public void refuse(String code, String message, String leader) {
+            AgentSession.this.refuse(
+                    Refused.newBuilder().setCode(code).setMessage(message).setLeader(leader));
+        }
     }
 
     /// The node's lease hangs on the answer: only a leader that has not been replaced may give it.
@@ -322,7 +281,7 @@ final class AgentSession implements StreamObserver<FromAgent> {
                     new UntrustedException(
                             Refusal.BAD_SEAL,
                             "an aggregator brought a heartbeat of node %d without its present seal"
-                                    .formatted(nodeId)));
+                                    .formatted(protocol.nodeId())));
             return Optional.empty();
         }
         long sequence = said.get().getSequence();
@@ -331,11 +290,11 @@ final class AgentSession implements StreamObserver<FromAgent> {
         }
         // It may be lost on the way, so only an answer on the stream counts as having told of them.
         List<String> controllers = endpoint.controllers();
-        List<String> news = controllers.equals(toldControllers) ? List.of() : controllers;
+        List<String> changed = controllers.equals(toldControllers) ? List.of() : controllers;
         try {
             return hear(said.get())
                     .map(seen ->
-                            ToAgent.newBuilder().setHeartbeatSeen(seen.addAllControllers(news)))
+                            ToAgent.newBuilder().setHeartbeatSeen(seen.addAllControllers(changed)))
                     .map(answer ->
                             seal.get()
                                     .close(Seal.From.LEADER, answer.setTerm(shell.term()).build()));
@@ -346,7 +305,7 @@ final class AgentSession implements StreamObserver<FromAgent> {
     }
 
     private void bundle(Bundle heartbeats) {
-        if (nodeId != NOT_REGISTERED) {
+        if (protocol.nodeId() != AgentProtocol.NOT_REGISTERED) {
             ToAgent answer =
                     ToAgent.newBuilder().setHeartbeatsSeen(endpoint.carried(heartbeats)).build();
             endpoint.proof().then(() -> send(answer));
@@ -354,19 +313,14 @@ final class AgentSession implements StreamObserver<FromAgent> {
     }
 
     private Optional<HeartbeatSeen.Builder> hear(Heartbeat message) {
-        int id = nodeId;
-        if (id == NOT_REGISTERED) {
+        Optional<NodeImage> node = protocol.heartbeat();
+        if (node.isEmpty()) {
             return Optional.empty();
         }
-        Optional<NodeImage> node = shell.views().node(id);
-        if (node.isEmpty() || node.get().state() == NodeState.LOST) {
-            end("register_again", "the lease ran out; register again");
-            return Optional.empty();
-        }
+        int id = node.get().id();
         peer.ifPresent(this::tellRevocations);
         shell.viewStore().heard(id, shell.now());
-        shell.tell(new Input.Heartbeat(id));
-        new NodeNews(shell, endpoint.gangs()).hear(id, message);
+        news.hear(id, message);
         HeartbeatSeen.Builder seen = HeartbeatSeen.newBuilder().setSequence(message.getSequence());
         return Optional.of(
                 switch (endpoint.duty(node.get(), message)) {
@@ -439,7 +393,7 @@ final class AgentSession implements StreamObserver<FromAgent> {
             return;
         }
         CheckpointReport report = CheckpointCodec.decode(m.getReport());
-        report(
+        protocol.report(
                 m.getNumber(),
                 at ->
                         new Command.ReportCheckpoint(
@@ -455,7 +409,7 @@ final class AgentSession implements StreamObserver<FromAgent> {
         if (elsewhere(m.getJobId(), m.getEpoch(), m.getRank())) {
             return;
         }
-        report(
+        protocol.report(
                 m.getReport(),
                 at -> new Command.ReportWorkerStarted(at, m.getJobId(), m.getEpoch(), m.getRank()));
     }
@@ -469,68 +423,48 @@ final class AgentSession implements StreamObserver<FromAgent> {
                         m.getCode(),
                         WordsCodec.cause(m.getCause()),
                         NodeLimits.brief(m.getMessage()));
-        report(
+        protocol.report(
                 m.getReport(),
                 at ->
                         new Command.ReportWorkerExited(
                                 at, m.getJobId(), m.getEpoch(), m.getRank(), exit));
     }
 
-    // Acknowledged once it is in the journal, whether it still meant something or not: the agent
-    // repeats what was not.
-    private void report(long number, LongFunction<Command> commandAt) {
-        CompletableFuture<Outcome> outcome = shell.propose(commandAt);
-        outcome.thenAccept(answer -> {
-            if (answer instanceof Outcome.Refused(Rejection.StaleEpoch stale)) {
-                endpoint.refused(
-                        new UntrustedException(
-                                Refusal.OLD_EPOCH,
-                                "a report of node %d: %s".formatted(nodeId, stale.message())));
-            }
-            if (!(answer instanceof Outcome.NotLeader)) {
-                send(
-                        ToAgent.newBuilder()
-                                .setReportSeen(ReportSeen.newBuilder().setReport(number))
-                                .build());
-            }
-        });
-    }
-
     private void kept(CheckpointsKept m) {
-        Optional<NodeImage> node = shell.views().node(nodeId);
+        Optional<NodeImage> node = shell.views().node(protocol.nodeId());
         if (node.isPresent()) {
             NodeSpec spec = node.get().spec();
             endpoint.kept(
                     new CheckpointCopies.Shelf(
-                            nodeId, spec.name(), spec.rack(), m.getEndpoint(), m.getTraffic()),
+                            protocol.nodeId(),
+                            spec.name(),
+                            spec.rack(),
+                            m.getEndpoint(),
+                            m.getTraffic()),
                     m.getKeptList());
         }
     }
 
     private void folders(List<Long> jobs) {
-        if (nodeId != NOT_REGISTERED && shell.views().ready()) {
+        if (protocol.nodeId() != AgentProtocol.NOT_REGISTERED && shell.views().ready()) {
             var ended = EndedJobs.newBuilder().addAllJobs(Unneeded.among(jobs, shell.views()));
             send(ToAgent.newBuilder().setEndedJobs(ended).build());
         }
     }
 
     private void fault(FaultSeen m) throws MalformedException {
-        int id = nodeId;
-        if (id == NOT_REGISTERED) {
-            return;
-        }
         var report =
                 new FaultReport(
                         WordsCodec.faultKind(m.getKind()),
                         m.getGpu(),
                         m.getInjected(),
                         NodeLimits.brief(m.getMessage()));
-        report(m.getReport(), at -> new Command.ReportFault(at, id, report));
+        protocol.fault(m.getReport(), report);
     }
 
     /// @param resume the parts of the checkpoint that a worker which is started goes on from
     void order(Order order, List<CheckpointPlaces> resume) {
-        leases.ordered(order);
+        protocol.ordered(order);
         send(OrderWire.encode(order, resume, shell.views().access()));
     }
 
@@ -564,7 +498,7 @@ final class AgentSession implements StreamObserver<FromAgent> {
                 try {
                     toAgent.onCompleted();
                 } catch (IllegalStateException | io.grpc.StatusRuntimeException gone) {
-                    LOG.debug("the stream of node {} was gone already", nodeId);
+                    LOG.debug("the stream of node {} was gone already", protocol.nodeId());
                 }
             }
         }
@@ -573,7 +507,7 @@ final class AgentSession implements StreamObserver<FromAgent> {
 
     @Override
     public void onError(Throwable failure) {
-        LOG.info("node {}: its agent's stream broke: {}", nodeId, failure.getMessage());
+        LOG.info("node {}: its agent's stream broke: {}", protocol.nodeId(), failure.getMessage());
         synchronized (sending) {
             ended = true;
         }
@@ -586,8 +520,8 @@ final class AgentSession implements StreamObserver<FromAgent> {
     }
 
     private void forget() {
-        if (nodeId != NOT_REGISTERED) {
-            endpoint.closed(nodeId, this);
+        if (protocol.nodeId() != AgentProtocol.NOT_REGISTERED) {
+            endpoint.closed(protocol.nodeId(), this);
         }
     }
 }

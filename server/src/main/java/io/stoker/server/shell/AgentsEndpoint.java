@@ -5,6 +5,7 @@ import io.prometheus.metrics.core.metrics.CounterWithCallback;
 import io.prometheus.metrics.core.metrics.GaugeWithCallback;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import io.stoker.control.Fleet;
+import io.stoker.control.Input;
 import io.stoker.control.decide.Registration;
 import io.stoker.model.AttemptImage;
 import io.stoker.model.JobImage;
@@ -36,6 +37,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
@@ -44,7 +46,8 @@ import org.jspecify.annotations.Nullable;
 
 /// The fleet of real agents: one gRPC stream each. What agents say becomes inputs and commands;
 /// orders go out on the stream of the node they are for.
-public final class AgentsEndpoint extends AgentsGrpc.AgentsImplBase implements Fleet, LeadListener {
+public final class AgentsEndpoint extends AgentsGrpc.AgentsImplBase
+        implements Fleet, NodeLogs, LeadListener {
 
     private static final long LOOK_NANOS = 1_000_000_000;
     private static final Pattern PORT = Pattern.compile("\\d{1,5}");
@@ -55,7 +58,6 @@ public final class AgentsEndpoint extends AgentsGrpc.AgentsImplBase implements F
     private final Map<Integer, AgentSession> sessions = new ConcurrentHashMap<>();
     private final LogQuestions logs = new LogQuestions(sessions);
     private final CheckpointDispatch checkpoints;
-    private final GangWatch gangs;
     private final LeaderLookout lookout;
     private final LeadProof proof;
     private final RackGroups racks;
@@ -82,7 +84,6 @@ public final class AgentsEndpoint extends AgentsGrpc.AgentsImplBase implements F
         this.scripts = scripts;
         this.heartbeatMillis = heartbeatMillis;
         this.checkpoints = new CheckpointDispatch(shell, sessions);
-        this.gangs = new GangWatch(shell.views(), shell::propose);
         this.lookout = shell.lookout();
         this.proof = new LeadProof(shell::confirmLead);
     }
@@ -95,10 +96,6 @@ public final class AgentsEndpoint extends AgentsGrpc.AgentsImplBase implements F
                     lookout.now() instanceof LeaderLookout.There(var other) ? other.agents() : "";
             sessions.values().forEach(session -> session.notLeader(leader));
         }
-    }
-
-    LeaderLookout lookout() {
-        return lookout;
     }
 
     /// {@return who acknowledges nothing before it is sure that this controller leads}
@@ -138,11 +135,6 @@ public final class AgentsEndpoint extends AgentsGrpc.AgentsImplBase implements F
     @Override
     public StreamObserver<FromAgent> connect(StreamObserver<ToAgent> toAgent) {
         return new AgentSession(this, shell, toAgent, heartbeatMillis);
-    }
-
-    /// {@return how many agents are connected}
-    public int connected() {
-        return sessions.size();
     }
 
     /// A second agent under one name would end the jobs of the first, which still run.
@@ -256,14 +248,9 @@ public final class AgentsEndpoint extends AgentsGrpc.AgentsImplBase implements F
     void closed(int nodeId, AgentSession session) {
         if (sessions.remove(nodeId, session)) {
             checkpoints.gone(nodeId);
-            gangs.gone(nodeId);
+            shell.tell(new Input.WorkersSilent(nodeId, List.of()));
             racks.gone(nodeId);
         }
-    }
-
-    /// {@return who looks at gangs as a whole}
-    GangWatch gangs() {
-        return gangs;
     }
 
     /// {@return what nodes show each other to read checkpoints}
@@ -275,9 +262,15 @@ public final class AgentsEndpoint extends AgentsGrpc.AgentsImplBase implements F
         checkpoints.kept(shelf, kept);
     }
 
-    /// {@return who reads workers' logs}
-    public NodeLogs logs() {
-        return logs;
+    @Override
+    public CompletableFuture<Controller.LogPiece> piece(
+            int nodeId, long jobId, long epoch, int rank, long offset, int mostBytes) {
+        return logs.piece(nodeId, jobId, epoch, rank, offset, mostBytes);
+    }
+
+    @Override
+    public CompletableFuture<WorkerLines> lines(WorkerLines.Question question) {
+        return logs.lines(question);
     }
 
     void answered(LogChunk piece) {

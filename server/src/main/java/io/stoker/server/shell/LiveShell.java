@@ -1,16 +1,17 @@
 package io.stoker.server.shell;
 
-import io.stoker.control.Brain;
 import io.stoker.control.Effect;
 import io.stoker.control.Fleet;
+import io.stoker.control.FleetInbox;
 import io.stoker.control.Input;
 import io.stoker.control.Outcome;
 import io.stoker.control.SteadyClock;
 import io.stoker.control.check.Invariants;
 import io.stoker.control.loop.PlanningFailure;
+import io.stoker.control.replica.ControllerCore;
+import io.stoker.control.replica.Reply;
 import io.stoker.control.state.ClusterState;
 import io.stoker.control.state.Invariant;
-import io.stoker.control.state.StateRestorer;
 import io.stoker.model.Command;
 import io.stoker.model.Order;
 import io.stoker.model.StateImage;
@@ -18,9 +19,7 @@ import io.stoker.raft.api.JournalException;
 import io.stoker.scheduler.explain.PlanNotes;
 import java.time.InstantSource;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -43,18 +42,10 @@ import org.slf4j.LoggerFactory;
 ///
 /// A controller that does not lead does the same with what the leader wrote: its views live, its
 /// loops rest, and it answers wishes with [Outcome.NotLeader].
-public final class LiveShell implements Controller, AutoCloseable {
+public final class LiveShell implements Controller, FleetInbox, AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(LiveShell.class);
     private static final int MOST_MESSAGES_PER_TURN = 4_096;
-
-    /// Longer than a new brain waits for nodes with the usual lease, so that dead ones are still
-    /// found.
-    private static final long PLANNING_PAUSE_MILLIS = 60_000;
-
-    /// An entry costs the members as much as dozens of commands. Fewer than these wait for the
-    /// entry that is under way, and gather company.
-    private static final int WORTH_AN_ENTRY = 64;
 
     private final ShellConfig config;
     private final InstantSource clock;
@@ -71,20 +62,8 @@ public final class LiveShell implements Controller, AutoCloseable {
     private volatile NodeLogs logs = NodeLogs.NONE;
 
     // Owned by the brain's thread from here on.
-    private Brain brain;
-    private SteadyClock time;
-    private long ledUntilAt;
+    private final ControllerCore core;
     private final HeapRoom heap = HeapRoom.ofThisProcess();
-    private long wakeAt = Long.MAX_VALUE;
-    private long nextRequestId = 1;
-    private final Map<Long, CompletableFuture<Outcome>> asked = new LinkedHashMap<>();
-    private List<Command> proposals = new ArrayList<>();
-    private List<Long> proposalIds = new ArrayList<>();
-    private final List<Runnable> answers = new ArrayList<>();
-    private int entriesInFlight;
-
-    /// Most commands that are tried in one entry: fewer while they are long.
-    private int entryCommands;
 
     // Read by others.
     private volatile long term;
@@ -95,11 +74,15 @@ public final class LiveShell implements Controller, AutoCloseable {
     private LiveShell(ShellConfig config, InstantSource clock) {
         this.config = config;
         this.clock = clock;
-        this.time = steadyClock();
-        this.entryCommands = config.mostCommandsPerEntry();
-        this.brain = new Brain(config.brain(), new ClusterState());
+        this.core =
+                new ControllerCore(
+                        config.brain(),
+                        config.mostCommandsPerEntry(),
+                        config.mostEntriesInFlight(),
+                        this::steadyClock,
+                        new Host());
         this.views = new ViewStore();
-        this.views.reset(brain.state(), brain.state().image());
+        this.views.reset(core.state(), core.state().image());
         this.lookout = new LeaderLookout(views, this::members);
         this.thread = Thread.ofPlatform().name("stoker-brain").daemon(true).unstarted(this::run);
     }
@@ -121,7 +104,8 @@ public final class LiveShell implements Controller, AutoCloseable {
         journal = newJournal;
     }
 
-    /// Adds nodes that the shell can order about.
+    /// Adds nodes that the shell can order about. A fleet that is also [NodeLogs] serves its nodes'
+    /// logs.
     public void attach(Fleet fleet) {
         fleets.add(fleet);
     }
@@ -131,7 +115,7 @@ public final class LiveShell implements Controller, AutoCloseable {
         leadListeners.add(listener);
     }
 
-    /// Sets who reads logs from nodes.
+    /// Sets who reads the logs of nodes whose fleet does not.
     public void attach(NodeLogs reader) {
         logs = reader;
     }
@@ -192,7 +176,7 @@ public final class LiveShell implements Controller, AutoCloseable {
         return journal.confirmLead()
                 .thenCompose(_ -> {
                     var shown = new CompletableFuture<Void>();
-                    inbox.add(new Message.Run(() -> answers.add(() -> shown.complete(null))));
+                    inbox.add(new Message.Run(() -> core.afterTurn(() -> shown.complete(null))));
                     return shown;
                 });
     }
@@ -206,6 +190,7 @@ public final class LiveShell implements Controller, AutoCloseable {
     }
 
     /// Hands the brain an input that nobody waits for.
+    @Override
     public void tell(Input input) {
         inbox.add(new Message.ForBrain(input));
     }
@@ -218,13 +203,13 @@ public final class LiveShell implements Controller, AutoCloseable {
 
     /// Runs a short read of the state on the brain's thread.
     void read(Consumer<ClusterState> reader) {
-        inbox.add(new Message.Run(() -> reader.accept(brain.state())));
+        inbox.add(new Message.Run(() -> reader.accept(core.state())));
     }
 
     /// {@return what [Invariants#check] finds, taken on the brain's thread}
     public CompletableFuture<List<String>> checkInvariants() {
         var found = new CompletableFuture<List<String>>();
-        inbox.add(new Message.Run(() -> found.complete(Invariants.check(brain.state()))));
+        inbox.add(new Message.Run(() -> found.complete(Invariants.check(core.state()))));
         return found;
     }
 
@@ -274,12 +259,21 @@ public final class LiveShell implements Controller, AutoCloseable {
     @Override
     public CompletableFuture<LogPiece> readLog(
             int nodeId, long jobId, long epoch, int rank, long offset, int mostBytes) {
-        return logs.piece(nodeId, jobId, epoch, rank, offset, mostBytes);
+        return logsOf(nodeId).piece(nodeId, jobId, epoch, rank, offset, mostBytes);
     }
 
     @Override
     public CompletableFuture<WorkerLines> readLines(WorkerLines.Question question) {
-        return logs.lines(question);
+        return logsOf(question.nodeId()).lines(question);
+    }
+
+    private NodeLogs logsOf(int nodeId) {
+        for (Fleet fleet : fleets) {
+            if (fleet instanceof NodeLogs own && fleet.owns(nodeId)) {
+                return own;
+            }
+        }
+        return logs;
     }
 
     @Override
@@ -292,19 +286,17 @@ public final class LiveShell implements Controller, AutoCloseable {
         try {
             while (!stopping) {
                 take(batch);
-                long now = time.now();
+                long now = core.now();
                 for (Message message : batch) {
                     handle(now, message);
                     if (message instanceof Message.Lead) {
-                        now = time.now();
+                        now = core.now();
                     }
                 }
                 batch.clear();
-                if (wakeAt <= now) {
-                    wakeAt = Long.MAX_VALUE;
-                    wake(now);
-                }
-                flush();
+                core.wakeIfDue(now);
+                views.flush(core.state(), core.leading());
+                core.flush();
             }
         } catch (InterruptedException stopped) {
             LOG.debug("the brain's thread was asked to stop");
@@ -318,27 +310,11 @@ public final class LiveShell implements Controller, AutoCloseable {
         var end =
                 JournalException.unknownOutcome(
                         "no answer came", new JournalException("the controller stopped"));
-        asked.values().forEach(answer -> answer.completeExceptionally(end));
-    }
-
-    /// What makes the planner fail would do so on every other controller too. Were they to stop,
-    /// all running jobs would end with their leases, and nobody could cancel the job that does it.
-    private void wake(long now) {
-        try {
-            brain.step(now, new Input.Wake(), this::carryOut);
-        } catch (PlanningFailure bug) {
-            LOG.error(
-                    "planning failed, so no job starts for {} s; running jobs go on. Please report it, and hold the newest jobs or undo the newest change of policy",
-                    PLANNING_PAUSE_MILLIS / 1_000,
-                    bug);
-            brain = new Brain(config.brain(), StateRestorer.restore(brain.state().image()));
-            brain.step(now, new Input.PausePlanning(now + PLANNING_PAUSE_MILLIS), this::carryOut);
-            brain.step(time.now(), new Input.Lead(term, members().several()), this::carryOut);
-        }
+        core.abandon(end);
     }
 
     private void take(List<Message> batch) throws InterruptedException {
-        long wait = wakeAt == Long.MAX_VALUE ? 1_000 : Math.min(1_000, time.millisUntil(wakeAt));
+        long wait = core.idleMillis();
         Message first = wait <= 0 ? inbox.poll() : inbox.poll(wait, TimeUnit.MILLISECONDS);
         if (first != null) {
             batch.add(first);
@@ -348,130 +324,120 @@ public final class LiveShell implements Controller, AutoCloseable {
 
     private void handle(long now, Message message) {
         switch (message) {
-            case Message.ForBrain m -> brain.step(now, m.input(), this::carryOut);
+            case Message.ForBrain m -> core.tell(now, m.input());
             case Message.Lead m -> lead(m);
             case Message.Ask m -> ask(now, m);
             case Message.Entry m -> entry(now, m);
             case Message.Restored m -> {
-                brain = new Brain(config.brain(), StateRestorer.restore(m.image()));
-                views.reset(brain.state(), m.image());
-                appliedIndex = brain.state().appliedIndex();
+                core.restore(m.image());
+                views.reset(core.state(), m.image());
+                appliedIndex = core.state().appliedIndex();
                 m.done().complete(null);
             }
-            case Message.ImageWanted m -> m.image().complete(brain.state().image());
-            case Message.AppendFailed m -> appendFailed(m);
-            case Message.AppendDone() -> entriesInFlight--;
+            case Message.ImageWanted m -> m.image().complete(core.state().image());
+            case Message.AppendFailed m -> {
+                LOG.warn("an entry was not committed: {}", m.why().toString());
+                core.appendFailed(
+                        m.requestIds(),
+                        m.why(),
+                        !(m.why() instanceof JournalException known) || known.maybeCommitted());
+            }
+            case Message.AppendDone() -> core.appended();
             case Message.Run m -> m.work().run();
         }
     }
 
     private void lead(Message.Lead m) {
-        if (brain.leading()) {
-            ledUntilAt = time.now();
-        }
         if (m.leads()) {
-            // Nothing rests on what a follower's clock showed, which may have been far ahead.
-            time = steadyClock();
-            time.notBefore(Math.max(ledUntilAt, brain.state().lastAt()));
-            var lead = new Input.Lead(m.term(), members().several());
-            brain.step(time.now(), lead, this::carryOut);
+            core.lead(m.term());
             LOG.info("this controller leads (term {})", m.term());
-        } else if (brain.leading()) {
-            brain.step(time.now(), new Input.Follow(), this::carryOut);
-            wakeAt = Long.MAX_VALUE;
-            takeBack();
+        } else if (core.leading()) {
+            core.follow();
             views.rest();
             LOG.info("this controller follows");
         }
         term = m.leads() ? m.term() : 0;
-        answers.add(() -> leadListeners.forEach(one -> one.leads(m.leads())));
-    }
-
-    /// What never went to the journal was not done, and whoever wished it may ask the new leader.
-    /// What did go there is answered when the journal tells what became of it.
-    private void takeBack() {
-        proposalIds.forEach(this::notLeader);
-        proposals = new ArrayList<>();
-        proposalIds = new ArrayList<>();
-    }
-
-    private void notLeader(long id) {
-        CompletableFuture<Outcome> answer = asked.remove(id);
-        if (answer != null) {
-            waiting.decrementAndGet();
-            answers.add(() -> answer.complete(new Outcome.NotLeader()));
-        }
+        core.afterTurn(() -> leadListeners.forEach(one -> one.leads(m.leads())));
     }
 
     private void ask(long now, Message.Ask m) {
+        Reply reply =
+                (outcome, failure) -> {
+                    waiting.decrementAndGet();
+                    if (outcome != null) {
+                        m.answer().complete(outcome);
+                    } else {
+                        m.answer().completeExceptionally(failure);
+                    }
+                };
         Command command;
         try {
             command = m.commandAt().apply(now);
             heap.require(now, command);
         } catch (RuntimeException refused) {
-            waiting.decrementAndGet();
-            m.answer().completeExceptionally(refused);
+            reply.accept(null, refused);
             return;
         }
-        long id = nextRequestId++;
-        asked.put(id, m.answer());
-        brain.step(now, new Input.Request(id, command), this::carryOut);
+        core.request(now, command, reply);
     }
 
     private void entry(long now, Message.Entry m) {
         for (int i = 0; i < m.commands().size(); i++) {
-            var committed =
-                    new Input.Committed(m.firstIndex() + i, m.commands().get(i), m.requestIds()[i]);
-            brain.step(now, committed, this::carryOut);
+            core.tell(
+                    now,
+                    new Input.Committed(
+                            m.firstIndex() + i, m.commands().get(i), m.requestIds()[i]));
         }
-        appliedIndex = brain.state().appliedIndex();
-        answers.add(() -> m.applied().complete(null));
+        appliedIndex = core.state().appliedIndex();
+        core.afterTurn(() -> m.applied().complete(null));
     }
 
-    private void appendFailed(Message.AppendFailed m) {
-        entriesInFlight--;
-        boolean refused = m.why() instanceof JournalException certain && !certain.maybeCommitted();
-        LOG.warn("an entry was not committed: {}", m.why().toString());
-        for (long id : m.requestIds()) {
-            if (refused) {
-                notLeader(id);
-                continue;
-            }
-            CompletableFuture<Outcome> answer = asked.remove(id);
-            if (answer != null) {
-                waiting.decrementAndGet();
-                answer.completeExceptionally(m.why());
+    private final class Host implements ControllerCore.Host {
+        @Override
+        public void append(List<Command> entry, long[] ids) {
+            journal.append(entry, ids)
+                    .whenComplete((_, failure) ->
+                            inbox.add(
+                                    failure == null
+                                            ? new Message.AppendDone()
+                                            : new Message.AppendFailed(ids, failure)));
+            appends++;
+            commands += entry.size();
+        }
+
+        @Override
+        public void effect(Effect effect) {
+            switch (effect) {
+                case Effect.Propose e -> {
+                    if (e.command() instanceof Command.CommitPlan plan) {
+                        note(plan);
+                    }
+                }
+                case Effect.Send e -> send(e.order());
+                case Effect.Publish e -> views.publish(e.index(), e.at(), e.event(), core.state());
+                case Effect.Explain e -> views.explain(e.report());
+                case Effect.Recorded e -> views.decisions().record(e, core.state().policy());
+                case Effect.Answer _, Effect.WakeAt _ -> {}
             }
         }
-    }
 
-    private void carryOut(Effect effect) {
-        switch (effect) {
-            case Effect.Propose e -> {
-                proposals.add(e.command());
-                proposalIds.add(e.requestId());
-                if (e.command() instanceof Command.CommitPlan plan) {
-                    note(plan);
-                }
-            }
-            case Effect.Send e -> send(e.order());
-            case Effect.Answer e -> {
-                CompletableFuture<Outcome> answer = asked.remove(e.requestId());
-                if (answer != null) {
-                    waiting.decrementAndGet();
-                    answers.add(() -> answer.complete(e.outcome()));
-                }
-            }
-            case Effect.Publish e -> views.publish(e.index(), e.at(), e.event(), brain.state());
-            case Effect.WakeAt e -> wakeAt = Math.min(wakeAt, e.at());
-            case Effect.Explain e -> views.explain(e.report());
-            case Effect.Recorded e -> views.decisions().record(e, brain.state().policy());
+        @Override
+        public boolean hasPeers() {
+            return members().several();
+        }
+
+        @Override
+        public void planningFailed(PlanningFailure bug) {
+            LOG.error(
+                    "planning failed, so no job starts for {} s; running jobs go on. Please report it, and hold the newest jobs or undo the newest change of policy",
+                    ControllerCore.PLANNING_PAUSE_MILLIS / 1_000,
+                    bug);
         }
     }
 
     /// The state is still the one that the plan was made from.
     private void note(Command.CommitPlan plan) {
-        ClusterState state = brain.state();
+        ClusterState state = core.state();
         PlanNotes notes = PlanNotes.of(state.scheduling(), state.policy(), plan.plan(), plan.at());
         views.decisions().proposed(plan.plan(), notes);
     }
@@ -484,60 +450,6 @@ public final class LiveShell implements Controller, AutoCloseable {
             }
         }
         LOG.debug("node {} is not connected; its order waits until it is", order.nodeId());
-    }
-
-    // Views first, then answers: who asked sees what the answer tells of.
-    private void flush() {
-        views.flush(brain.state(), brain.leading());
-        if (!answers.isEmpty()) {
-            answers.forEach(Runnable::run);
-            answers.clear();
-        }
-        while (proposals.size() >= (entriesInFlight == 0 ? 1 : WORTH_AN_ENTRY)
-                && entriesInFlight < config.mostEntriesInFlight()) {
-            append();
-        }
-    }
-
-    private void append() {
-        int count = Math.min(proposals.size(), entryCommands);
-        while (!append(count)) {
-            count /= 2;
-            entryCommands = count;
-        }
-        if (count == entryCommands) {
-            entryCommands = Math.min(2 * count, config.mostCommandsPerEntry());
-        }
-    }
-
-    /// {@return whether so many commands went to the journal; false when they make no entry, being
-    /// too long or unreadable. One that makes none alone fails, and nobody else with it}
-    private boolean append(int count) {
-        List<Command> entry = List.copyOf(proposals.subList(0, count));
-        long[] ids = proposalIds.subList(0, count).stream().mapToLong(Long::longValue).toArray();
-        CompletableFuture<?> appended;
-        try {
-            appended = journal.append(entry, ids);
-        } catch (IllegalArgumentException noEntry) {
-            if (count > 1) {
-                return false;
-            }
-            if (ids[0] == 0) {
-                throw noEntry; // It is one of our own.
-            }
-            appended = CompletableFuture.failedFuture(noEntry);
-        }
-        proposals = new ArrayList<>(proposals.subList(count, proposals.size()));
-        proposalIds = new ArrayList<>(proposalIds.subList(count, proposalIds.size()));
-        entriesInFlight++;
-        appends++;
-        commands += count;
-        appended.whenComplete((_, failure) ->
-                inbox.add(
-                        failure == null
-                                ? new Message.AppendDone()
-                                : new Message.AppendFailed(ids, failure)));
-        return true;
     }
 
     @Override

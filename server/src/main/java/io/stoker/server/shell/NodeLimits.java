@@ -1,7 +1,11 @@
 package io.stoker.server.shell;
 
+import io.stoker.model.NodeLease;
+import io.stoker.protocol.WitnessContact;
+import io.stoker.protocol.proto.AcceptWitnesses;
 import io.stoker.protocol.proto.Node;
 import io.stoker.protocol.proto.Register;
+import java.util.List;
 
 /// How much a node may say of itself. It goes into the state, is repeated in commands of the
 /// leader's own, and is summed over the cluster. The model does not ask this, for it must read what
@@ -40,6 +44,18 @@ final class NodeLimits {
         if (found > most) {
             throw new IllegalArgumentException(
                     "%s: expected at most %d %s, found %d".formatted(field, most, unit, found));
+        }
+    }
+
+    static void require(AcceptWitnesses m, int nodeId) {
+        List<Integer> witnesses = m.getWitnessesList();
+        if (WitnessContact.parse(m.getContact()).isEmpty()
+                || witnesses.size() > NodeLease.MAX_WITNESSES
+                || witnesses.stream().filter(id -> id >= 0 && id != nodeId).distinct().count()
+                        < witnesses.size()) {
+            throw new IllegalArgumentException(
+                    "witnesses: expected a contact and at most %d different other nodes, found %d nodes"
+                            .formatted(NodeLease.MAX_WITNESSES, witnesses.size()));
         }
     }
 }

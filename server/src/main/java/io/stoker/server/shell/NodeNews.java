@@ -1,5 +1,8 @@
 package io.stoker.server.shell;
 
+import io.stoker.control.Input;
+import io.stoker.control.loop.SilentWorker;
+import io.stoker.model.RunningWorker;
 import io.stoker.protocol.proto.Heartbeat;
 import io.stoker.protocol.proto.WorkerProgress;
 import io.stoker.server.shell.Views.GpuReading;
@@ -9,7 +12,14 @@ import java.util.Map;
 
 /// Takes what rides along with a heartbeat to where it is shown and watched: readings of GPUs, and
 /// what workers say and use.
-record NodeNews(LiveShell shell, GangWatch gangs) {
+final class NodeNews {
+
+    private final LiveShell shell;
+    private volatile boolean hadSilent;
+
+    NodeNews(LiveShell shell) {
+        this.shell = shell;
+    }
 
     void hear(int id, Heartbeat message) {
         if (message.getGpusCount() > 0) {
@@ -31,10 +41,30 @@ record NodeNews(LiveShell shell, GangWatch gangs) {
                             .toList());
         }
         for (WorkerProgress progress : message.getProgressList()) {
-            shell.viewStore().progress(shell.now(), words(progress));
-            gangs.said(shell.now(), progress);
+            JobProgress.Words words = words(progress);
+            shell.viewStore().progress(shell.now(), words);
+            JobProgress.StepValue time = words.scalars().get(StepTimes.NAME);
+            if (time != null) {
+                shell.tell(
+                        new Input.StepTimed(
+                                words.jobId(), words.epoch(), words.rank(), time.value()));
+            }
         }
-        gangs.silent(shell.now(), id, message.getSilentList());
+        if (hadSilent || message.getSilentCount() > 0) {
+            hadSilent = message.getSilentCount() > 0;
+            shell.tell(
+                    new Input.WorkersSilent(
+                            id,
+                            message.getSilentList().stream()
+                                    .map(one ->
+                                            new SilentWorker(
+                                                    new RunningWorker(
+                                                            one.getJobId(),
+                                                            one.getEpoch(),
+                                                            one.getRank()),
+                                                    one.getSilentMillis()))
+                                    .toList()));
+        }
         message.getUseList().forEach(use -> shell.viewStore().use(look(id, use)));
     }
 

@@ -1,7 +1,6 @@
 package io.stoker.server.shell;
 
 import io.stoker.control.forecast.Forecast;
-import io.stoker.model.JobImage;
 import io.stoker.model.JobState;
 import io.stoker.model.StateImage;
 import java.util.concurrent.ExecutionException;
@@ -77,11 +76,6 @@ public final class StartForecasts implements AutoCloseable {
         } catch (ExecutionException | TimeoutException busy) {
             LOG.debug("no forecast this time: {}", busy.toString());
         }
-    }
-
-    /// {@return whether the job waits}
-    static boolean waits(Views views, long jobId) {
-        return views.job(jobId).map(JobImage::state).filter(JobState.PENDING::equals).isPresent();
     }
 
     @Override

@@ -17,9 +17,9 @@ import io.stoker.model.PendingReason;
 import io.stoker.model.PolicySpec;
 import io.stoker.model.PowerBudget;
 import io.stoker.model.QueueSpec;
-import io.stoker.model.ReservationImage;
-import io.stoker.model.ScheduleImage;
+import io.stoker.model.Resource;
 import io.stoker.model.StateImage;
+import io.stoker.model.Subject;
 import io.stoker.model.WorkerImage;
 import io.stoker.scheduler.CycleReport;
 import io.stoker.scheduler.running.QueueUse;
@@ -42,10 +42,7 @@ public final class ViewStore implements Views {
     private final ConcurrentSkipListMap<Long, JobImage> jobs = new ConcurrentSkipListMap<>();
     private final ConcurrentSkipListMap<Integer, NodeImage> nodes = new ConcurrentSkipListMap<>();
     private volatile List<PowerBudget> powerBudgets = List.of();
-    private final ConcurrentSkipListMap<String, ReservationImage> reservations =
-            new ConcurrentSkipListMap<>();
-    private final ConcurrentSkipListMap<String, ScheduleImage> schedules =
-            new ConcurrentSkipListMap<>();
+    private final Map<String, Map<String, Resource>> resources = new ConcurrentHashMap<>();
     private final ConcurrentSkipListMap<String, QueueSpec> queues = new ConcurrentSkipListMap<>();
     private final ConcurrentSkipListMap<Long, FaultImage> faults = new ConcurrentSkipListMap<>();
     private final ConcurrentHashMap<String, Long> externalIds = new ConcurrentHashMap<>();
@@ -82,10 +79,9 @@ public final class ViewStore implements Views {
         queues.clear();
         uses.clear();
         powerBudgets = image.powerBudgets();
-        reservations.clear();
-        image.reservations().forEach(one -> reservations.put(one.spec().name(), one));
-        schedules.clear();
-        image.schedules().forEach(one -> schedules.put(one.spec().name(), one));
+        resources.clear();
+        image.allResources()
+                .forEach(one -> ofKind(one.subject().kind()).put(one.subject().id(), one));
         faults.clear();
         decisions.clear();
         externalIds.clear();
@@ -127,95 +123,63 @@ public final class ViewStore implements Views {
 
     private void touch(Event event, ClusterState state) {
         switch (event) {
-            case Event.JobSubmitted e -> touchedJobs.add(e.jobId());
-            case Event.TaskDiverged e -> touchedJobs.add(e.jobId());
-            case Event.KeyUsed _, Event.KeyForgotten _ -> {}
-            case Event.JobHeld e -> touchedJobs.add(e.jobId());
-            case Event.JobReleased e -> touchedJobs.add(e.jobId());
-            case Event.JobResumed e -> touchedJobs.add(e.jobId());
-            case Event.PriorityChanged e -> touchedJobs.add(e.jobId());
-            case Event.JobScaled e -> touchedJobs.add(e.jobId());
-            case Event.DependenciesChanged e -> touchedJobs.add(e.jobId());
-            case Event.GangClaimed e -> touchedJobs.add(e.jobId());
-            case Event.ClaimDropped e -> touchedJobs.add(e.jobId());
-            case Event.DeadlinePromised e -> touchedJobs.add(e.jobId());
-            case Event.DeadlineAtRisk e -> touchedJobs.add(e.jobId());
+            case Event.JobEvent e -> touchJob(e, state);
+            case Event.NodeEvent e -> {
+                touchedNodes.add(e.nodeId());
+                if (e instanceof Event.NodeRemoved) {
+                    telemetry.remove(e.nodeId());
+                    heardAt.remove(e.nodeId());
+                }
+            }
+            case Event.FaultEvent e -> {
+                state.fault(e.faultId())
+                        .ifPresent(fault -> {
+                            faults.put(fault.id(), fault);
+                            touchedNodes.add(fault.nodeId());
+                        });
+                if (e instanceof Event.FaultOpened) {
+                    faults.keySet().removeIf(id -> state.fault(id).isEmpty());
+                }
+            }
+            case Event.QueueEvent e -> {
+                touchedQueues.add(e.name());
+                queues.compute(e.name(), (name, _) -> state.queues().get(name));
+            }
+            case Event.PowerEvent _ -> powerBudgets = List.copyOf(state.powerBudgets().values());
+            case Event.AccessEvent _ -> access = AccessBook.of(state.access());
+            case Event.ClusterEvent _ -> {
+                policy = state.policy();
+                generator = state.generator();
+                touchedQueues.addAll(queues.keySet());
+            }
+            case Event.KeyEvent _ -> {}
+            default -> {
+                Subject subject = event.subject();
+                ofKind(subject.kind())
+                        .compute(subject.id(), (_, _) -> state.resource(subject).orElse(null));
+            }
+        }
+    }
+
+    private void touchJob(Event.JobEvent event, ClusterState state) {
+        touchedJobs.add(event.jobId());
+        switch (event) {
             case Event.GangPlaced e -> {
-                touchedJobs.add(e.jobId());
                 state.queueOf(e.jobId()).ifPresent(touchedQueues::add);
                 e.workers().forEach(worker -> touchedNodes.add(worker.nodeId()));
             }
-            case Event.GangGrown e -> {
-                touchedJobs.add(e.jobId());
-                e.joining().forEach(worker -> touchedNodes.add(worker.nodeId()));
-            }
-            case Event.GangShrunk e -> touchedJobs.add(e.jobId());
-            case Event.WorkerStarted e -> touchedJobs.add(e.jobId());
-            case Event.JobStarted e -> touchedJobs.add(e.jobId());
-            case Event.WorkerExited e -> touchedJobs.add(e.jobId());
-            case Event.CheckpointReported e -> touchedJobs.add(e.jobId());
-            case Event.CheckpointAsked e -> touchedJobs.add(e.jobId());
-            case Event.CheckpointMissed e -> touchedJobs.add(e.jobId());
-            case Event.StragglerFound e -> touchedJobs.add(e.jobId());
-            case Event.AttemptEnded e -> touchedJobs.add(e.jobId());
+            case Event.GangGrown e ->
+                    e.joining().forEach(worker -> touchedNodes.add(worker.nodeId()));
             case Event.AllocationReleased e -> {
-                touchedJobs.add(e.jobId());
                 state.queueOf(e.jobId()).ifPresent(touchedQueues::add);
                 touchedNodes.add(state.nodeOf(e.jobId(), e.epoch(), e.rank()));
             }
-            case Event.JobRequeued e -> touchedJobs.add(e.jobId());
-            case Event.JobFinished e -> touchedJobs.add(e.jobId());
-            case Event.JobForgotten e -> touchedJobs.add(e.jobId());
-            case Event.NodeJoined e -> touchedNodes.add(e.nodeId());
-            case Event.NodeReturned e -> touchedNodes.add(e.nodeId());
-            case Event.NodeSuspected e -> touchedNodes.add(e.nodeId());
-            case Event.NodeCleared e -> touchedNodes.add(e.nodeId());
-            case Event.NodeLeaseChanged e -> touchedNodes.add(e.lease().nodeId());
-            case Event.NodeLost e -> touchedNodes.add(e.nodeId());
-            case Event.NodeDrained e -> touchedNodes.add(e.nodeId());
-            case Event.NodeUndrained e -> touchedNodes.add(e.nodeId());
-            case Event.NodeRemoved e -> {
-                touchedNodes.add(e.nodeId());
-                telemetry.remove(e.nodeId());
-                heardAt.remove(e.nodeId());
-            }
-            case Event.FaultOpened e -> {
-                state.fault(e.faultId()).ifPresent(fault -> faults.put(fault.id(), fault));
-                faults.keySet().removeIf(id -> state.fault(id).isEmpty());
-                touchedNodes.add(e.nodeId());
-            }
-            case Event.FaultClosed e ->
-                    state.fault(e.faultId())
-                            .ifPresent(fault -> {
-                                faults.put(fault.id(), fault);
-                                touchedNodes.add(fault.nodeId());
-                            });
-            case Event.QueueChanged e -> {
-                queues.put(e.queue().name(), e.queue());
-                touchedQueues.add(e.queue().name());
-            }
-            case Event.QueueDeleted e -> {
-                queues.remove(e.name());
-                touchedQueues.add(e.name());
-            }
-            case Event.PowerBudgetChanged _, Event.PowerBudgetDeleted _ ->
-                    powerBudgets = List.copyOf(state.powerBudgets().values());
-            case Event.ScheduleChanged e -> showSchedule(state, e.schedule().name());
-            case Event.ScheduleDeleted e -> showSchedule(state, e.name());
-            case Event.ScheduleRan e -> showSchedule(state, e.name());
-            case Event.ScheduleSkipped e -> showSchedule(state, e.name());
-            case Event.TokenCreated _, Event.TokenRevoked _, Event.SigningKeySet _ ->
-                    access = AccessBook.of(state.access());
-            case Event.FeatureLevelRaised _ -> {}
-            case Event.ReservationChanged e ->
-                    reservations.put(e.reservation().spec().name(), e.reservation());
-            case Event.ReservationEnded e -> reservations.remove(e.name());
-            case Event.PolicyChanged e -> {
-                policy = e.policy();
-                touchedQueues.addAll(queues.keySet());
-            }
-            case Event.GeneratorChanged e -> generator = e.generator();
+            default -> {}
         }
+    }
+
+    private Map<String, Resource> ofKind(String kind) {
+        return resources.computeIfAbsent(kind, _ -> new ConcurrentSkipListMap<>());
     }
 
     private void showUses(ClusterState state) {
@@ -227,11 +191,6 @@ public final class ViewStore implements Views {
             }
         }
         touchedQueues.clear();
-    }
-
-    private void showSchedule(ClusterState state, String name) {
-        state.schedule(name)
-                .ifPresentOrElse(one -> schedules.put(name, one), () -> schedules.remove(name));
     }
 
     /// Shows what the last scheduling cycle found out.
@@ -311,12 +270,12 @@ public final class ViewStore implements Views {
 
     /// Takes new estimates of when waiting jobs start.
     void estimated(Map<Long, StartEstimate> byJob) {
-        estimates.show(byJob, id -> StartForecasts.waits(this, id));
+        estimates.show(byJob, this::waits);
     }
 
     @Override
     public Optional<StartEstimate> estimate(long jobId) {
-        return estimates.newest(jobId).filter(_ -> StartForecasts.waits(this, jobId));
+        return estimates.newest(jobId).filter(_ -> waits(jobId));
     }
 
     @Override
@@ -434,13 +393,8 @@ public final class ViewStore implements Views {
     }
 
     @Override
-    public Collection<ReservationImage> reservations() {
-        return reservations.values();
-    }
-
-    @Override
-    public Collection<ScheduleImage> schedules() {
-        return schedules.values();
+    public <T extends Resource> List<T> resources(String kind, Class<T> type) {
+        return ofKind(kind).values().stream().map(type::cast).toList();
     }
 
     @Override

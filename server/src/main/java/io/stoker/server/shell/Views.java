@@ -6,13 +6,16 @@ import io.stoker.model.Event;
 import io.stoker.model.FaultImage;
 import io.stoker.model.GeneratorSpec;
 import io.stoker.model.JobImage;
+import io.stoker.model.JobState;
 import io.stoker.model.NodeImage;
 import io.stoker.model.PendingReason;
 import io.stoker.model.PolicySpec;
 import io.stoker.model.PowerBudget;
 import io.stoker.model.QueueSpec;
 import io.stoker.model.ReservationImage;
+import io.stoker.model.Resource;
 import io.stoker.model.ScheduleImage;
+import io.stoker.model.Subject;
 import io.stoker.scheduler.CycleReport;
 import io.stoker.scheduler.running.QueueUse;
 import java.util.Collection;
@@ -65,11 +68,24 @@ public interface Views {
     /// {@return what a queue uses; empty when there is no such queue}
     Optional<QueueUse> queueUse(String queue);
 
+    /// {@return the resources of a kind, by id} Holds for each kind whose events name the resource
+    /// as their subject; power budgets and leases do not come from here.
+    <T extends Resource> List<T> resources(String kind, Class<T> type);
+
+    /// {@return whether the job is pending}
+    default boolean waits(long jobId) {
+        return job(jobId).map(JobImage::state).filter(JobState.PENDING::equals).isPresent();
+    }
+
     /// {@return all schedules, by name}
-    Collection<ScheduleImage> schedules();
+    default Collection<ScheduleImage> schedules() {
+        return resources(Subject.SCHEDULE, ScheduleImage.class);
+    }
 
     /// {@return all reservations, by name}
-    Collection<ReservationImage> reservations();
+    default Collection<ReservationImage> reservations() {
+        return resources(Subject.RESERVATION, ReservationImage.class);
+    }
 
     /// {@return open faults and the newest closed ones, by ascending id}
     Collection<FaultImage> faults();

@@ -2,6 +2,7 @@ package io.stoker.server.shell;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.stoker.control.loop.Slowest;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -20,9 +21,9 @@ class StepTimesTest {
 
     @Test
     void comparesTheSlowestWithTheMedian() {
-        StepTimes.Slowest slowest = StepTimes.slowest(gang(0.3, 0.31, 0.9, 0.29)).orElseThrow();
+        Slowest slowest = StepTimes.slowest(gang(0.3, 0.31, 0.9, 0.29)).orElseThrow();
 
-        assertThat(slowest).isEqualTo(new StepTimes.Slowest(2, 0.9, 0.3));
+        assertThat(slowest).isEqualTo(new Slowest(2, 0.9, 0.3));
         assertThat(slowest.slow()).isTrue();
         assertThat(StepTimes.slowest(gang(0.3, 0.31, 0.4)).orElseThrow().slow()).isFalse();
     }

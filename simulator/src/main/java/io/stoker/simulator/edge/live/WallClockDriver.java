@@ -1,6 +1,7 @@
 package io.stoker.simulator.edge.live;
 
 import io.stoker.control.Fleet;
+import io.stoker.control.FleetInbox;
 import io.stoker.control.Input;
 import io.stoker.control.Outcome;
 import io.stoker.model.Command;
@@ -34,7 +35,7 @@ public final class WallClockDriver implements Fleet {
     private static final long PATIENCE_SECONDS = 5;
     private static final int NO_TOKEN = -1;
 
-    private final ControllerLink link;
+    private final FleetInbox link;
     private final ScheduledThreadPoolExecutor executor;
     private final SimulatedFleet fleet;
     private final int nodeCount;
@@ -43,6 +44,11 @@ public final class WallClockDriver implements Fleet {
 
     /// Makes a fleet that rests until [#start].
     public WallClockDriver(List<NodeSpec> nodes, FleetModel model, long seed, ControllerLink link) {
+        this(nodes, model, seed, (FleetInbox) link);
+    }
+
+    /// Makes a fleet that rests until [#start].
+    public WallClockDriver(List<NodeSpec> nodes, FleetModel model, long seed, FleetInbox link) {
         this.link = link;
         this.nodeCount = nodes.size();
         this.executor =

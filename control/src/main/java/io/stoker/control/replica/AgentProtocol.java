@@ -1,0 +1,236 @@
+package io.stoker.control.replica;
+
+import io.stoker.control.Input;
+import io.stoker.control.Outcome;
+import io.stoker.control.decide.Registration;
+import io.stoker.control.loop.Strays;
+import io.stoker.control.state.ClusterState;
+import io.stoker.model.Command;
+import io.stoker.model.FaultReport;
+import io.stoker.model.NodeImage;
+import io.stoker.model.NodeLease;
+import io.stoker.model.NodeSpec;
+import io.stoker.model.NodeState;
+import io.stoker.model.Order;
+import io.stoker.model.RunningWorker;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.LongFunction;
+
+/// The controller's decisions on one agent's stream: registration, heartbeats, reports, witnesses
+/// and planned stops. Wire format and certificates are the host's.
+///
+/// Replies may arrive on another thread than messages, so the few fields are volatile.
+public final class AgentProtocol {
+
+    /// The node number of a stream that has not registered.
+    public static final int NOT_REGISTERED = -1;
+
+    /// How long a registration waits for an election: less than the agent waits for an answer.
+    private static final long LEADER_TIMEOUT_MILLIS = 2_000;
+
+    /// A registration.
+    ///
+    /// @param running all workers that the agent knows
+    /// @param live those of them that still run; empty for agents that do not say
+    public record Hello(
+            NodeSpec spec,
+            String incarnation,
+            long number,
+            List<RunningWorker> running,
+            List<RunningWorker> live,
+            boolean usesWitnesses) {}
+
+    /// The controller, as one stream uses it.
+    public interface Controller {
+        boolean leading();
+
+        void propose(LongFunction<Command> commandAt, Reply reply);
+
+        void tell(Input input);
+
+        /// Runs a short read of the state, now or later.
+        void read(Consumer<ClusterState> reader);
+
+        Optional<NodeImage> node(int nodeId);
+
+        /// Runs `here` if this controller leads within the timeout, else `elsewhere` with the
+        /// leader's address, which is empty when there is none.
+        void findLeader(long timeoutMillis, Runnable here, Consumer<String> elsewhere);
+    }
+
+    /// The messages to the agent.
+    public interface Agent {
+        /// {@return false when the stream has ended meanwhile}
+        boolean registered(int nodeId, NodeSpec spec);
+
+        void stopStrays(List<RunningWorker> strays);
+
+        void reportSeen(long number, Outcome outcome);
+
+        void plannedStopSeen();
+
+        /// Ends the stream.
+        ///
+        /// @param leader where to go instead, or empty
+        void refuse(String code, String message, String leader);
+    }
+
+    private final Controller controller;
+    private final Agent agent;
+    private volatile int nodeId = NOT_REGISTERED;
+    private volatile String registration = "";
+
+    /// The leader assigns witnesses only once all controllers understand the commands for them.
+    private volatile boolean assigned;
+
+    public AgentProtocol(Controller controller, Agent agent) {
+        this.controller = controller;
+        this.agent = agent;
+    }
+
+    public int nodeId() {
+        return nodeId;
+    }
+
+    public void register(Hello hello) {
+        if (!controller.leading()) {
+            findLeader(hello);
+        } else if (hello.live().isEmpty()) {
+            propose(hello);
+        } else {
+            controller.read(state -> {
+                List<RunningWorker> strays =
+                        Strays.among(hello.live(), hello.spec(), hello.incarnation(), state);
+                if (strays.isEmpty() || !controller.leading()) {
+                    propose(hello);
+                } else {
+                    agent.stopStrays(strays);
+                }
+            });
+        }
+    }
+
+    private void findLeader(Hello hello) {
+        controller.findLeader(LEADER_TIMEOUT_MILLIS, () -> register(hello), this::redirect);
+    }
+
+    private void propose(Hello hello) {
+        controller.propose(
+                at ->
+                        new Command.RegisterNode(
+                                at,
+                                hello.spec(),
+                                hello.incarnation(),
+                                hello.running(),
+                                hello.number()),
+                (outcome, failure) -> {
+                    // The entry may have been in flight when another controller took over.
+                    if (outcome instanceof Outcome.NotLeader
+                            || failure == null && !controller.leading()) {
+                        findLeader(hello);
+                    } else if (outcome instanceof Outcome.Done done) {
+                        registered(hello, (int) done.subject());
+                    } else {
+                        agent.refuse(
+                                "not_registered",
+                                String.valueOf(failure == null ? outcome : failure),
+                                "");
+                    }
+                });
+    }
+
+    private void registered(Hello hello, int id) {
+        registration = new Registration(hello.incarnation(), hello.number()).text();
+        nodeId = id;
+        if (agent.registered(id, hello.spec())) {
+            controller.tell(new Input.Connected(id));
+            if (hello.usesWitnesses()) {
+                controller.tell(new Input.WitnessReady(id));
+            }
+        }
+    }
+
+    /// Sends the agent to the leader at this address, which is empty when there is none.
+    public void redirect(String leader) {
+        agent.refuse(
+                "not_leader",
+                leader.isEmpty()
+                        ? "no controller leads now"
+                        : "the controller at " + leader + " leads",
+                leader);
+    }
+
+    /// Takes a heartbeat. Its acknowledgement renews the node's lease, so the host sends that only
+    /// after a majority has confirmed this leader.
+    ///
+    /// @return the node; empty when the heartbeat does not count
+    public Optional<NodeImage> heartbeat() {
+        int id = nodeId;
+        if (id == NOT_REGISTERED) {
+            return Optional.empty();
+        }
+        Optional<NodeImage> node = controller.node(id).filter(one -> one.state() != NodeState.LOST);
+        if (node.isPresent()) {
+            controller.tell(new Input.Heartbeat(id));
+        } else {
+            agent.refuse("register_again", "the lease ran out; register again", "");
+        }
+        return node;
+    }
+
+    /// Acknowledges a report once it is in the journal, whether or not it changed anything. The
+    /// agent repeats the others.
+    public void report(long number, LongFunction<Command> commandAt) {
+        controller.propose(
+                commandAt,
+                (outcome, _) -> {
+                    if (outcome != null && !(outcome instanceof Outcome.NotLeader)) {
+                        agent.reportSeen(number, outcome);
+                    }
+                });
+    }
+
+    public void fault(long number, FaultReport fault) {
+        int id = nodeId;
+        if (id != NOT_REGISTERED) {
+            report(number, at -> new Command.ReportFault(at, id, fault));
+        }
+    }
+
+    /// Notes an order that goes out on this stream.
+    public void ordered(Order order) {
+        if (order instanceof Order.AssignWitnesses) {
+            assigned = true;
+        }
+    }
+
+    public void acceptWitnesses(long replaces, String contact, List<Integer> witnesses) {
+        if (assigned) {
+            controller.propose(
+                    at -> new Command.SetWitnesses(at, nodeId, replaces, contact, witnesses),
+                    (_, _) -> {});
+        }
+    }
+
+    public void witnessAnswered(int subject, long askedAt, long leftMillis) {
+        if (nodeId != NOT_REGISTERED) {
+            controller.tell(new Input.WitnessAnswered(nodeId, subject, askedAt, leftMillis));
+        }
+    }
+
+    public void plannedStop() {
+        if (assigned) {
+            controller.propose(
+                    at ->
+                            new Command.AnnounceStop(
+                                    at, nodeId, registration, NodeLease.PLANNED_STOP_MILLIS),
+                    (outcome, _) -> {
+                        if (outcome instanceof Outcome.Done) {
+                            agent.plannedStopSeen();
+                        }
+                    });
+        }
+    }
+}

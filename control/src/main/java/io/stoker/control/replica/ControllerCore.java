@@ -1,0 +1,213 @@
+package io.stoker.control.replica;
+
+import io.stoker.control.Brain;
+import io.stoker.control.BrainConfig;
+import io.stoker.control.Effect;
+import io.stoker.control.Input;
+import io.stoker.control.Outcome;
+import io.stoker.control.SteadyClock;
+import io.stoker.control.loop.PlanningFailure;
+import io.stoker.control.state.ClusterState;
+import io.stoker.control.state.StateRestorer;
+import io.stoker.model.Command;
+import io.stoker.model.StateImage;
+import java.util.ArrayDeque;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// One controller around its brain: requests and their replies, batches for the journal, the clock,
+/// and changes of leadership.
+///
+/// One thread at a time. A host passes in what has happened, then ends the turn with [#wakeIfDue]
+/// and [#flush].
+public final class ControllerCore {
+
+    /// Longer than a new brain waits for nodes with the usual lease, so that dead ones are still
+    /// found.
+    public static final long PLANNING_PAUSE_MILLIS = 60_000;
+
+    /// The process that runs the core. No call may come back into the core before it returns.
+    public interface Host {
+
+        /// Starts to append an entry; its end comes to [ControllerCore#appended] or
+        /// [ControllerCore#appendFailed].
+        ///
+        /// @throws IllegalArgumentException when the commands make no entry
+        void append(List<Command> entry, long[] requestIds);
+
+        /// Sees every effect. The core itself carries out `Propose`, `Answer` and `WakeAt`.
+        void effect(Effect effect);
+
+        /// {@return whether the cluster has other controllers}
+        boolean hasPeers();
+
+        /// Planning has failed and pauses for [#PLANNING_PAUSE_MILLIS].
+        void planningFailed(PlanningFailure bug);
+    }
+
+    private final BrainConfig config;
+    private final Supplier<SteadyClock> clocks;
+    private final Host host;
+    private final Proposals proposals;
+    private final Map<Long, Reply> requests = new LinkedHashMap<>();
+    private final ArrayDeque<Runnable> replies = new ArrayDeque<>();
+    private final Consumer<Effect> effects = this::carryOut;
+    private Brain brain;
+    private SteadyClock clock;
+    private long term;
+    private long ledUntilAt;
+    private long wakeAt = Long.MAX_VALUE;
+    private long nextRequestId = 1;
+
+    /// @param maxCommands in one journal entry
+    /// @param maxInFlight entries that are not yet committed
+    /// @param clocks makes a clock, at the start and at each election
+    public ControllerCore(
+            BrainConfig config,
+            int maxCommands,
+            int maxInFlight,
+            Supplier<SteadyClock> clocks,
+            Host host) {
+        this.config = config;
+        this.clocks = clocks;
+        this.host = host;
+        this.proposals = new Proposals(host, maxCommands, maxInFlight);
+        this.clock = clocks.get();
+        this.brain = new Brain(config, new ClusterState());
+    }
+
+    public ClusterState state() {
+        return brain.state();
+    }
+
+    public boolean leading() {
+        return brain.leading();
+    }
+
+    /// {@return the time for the next input, epoch milliseconds}
+    public long now() {
+        return clock.now();
+    }
+
+    /// {@return how long the host may wait for input; at most a second, because the clock may jump}
+    public long idleMillis() {
+        return wakeAt == Long.MAX_VALUE ? 1_000 : Math.clamp(clock.millisUntil(wakeAt), 0, 1_000);
+    }
+
+    public void tell(long now, Input input) {
+        brain.step(now, input, effects);
+    }
+
+    public void request(long now, Command command, Reply reply) {
+        long id = nextRequestId++;
+        requests.put(id, reply);
+        tell(now, new Input.Request(id, command));
+    }
+
+    /// Replaces the state with a snapshot.
+    public void restore(StateImage image) {
+        brain = new Brain(config, StateRestorer.restore(image));
+    }
+
+    public void lead(long electedIn) {
+        if (brain.leading()) {
+            ledUntilAt = clock.now();
+        }
+        // Nothing rests on what a follower's clock showed, which may have been far ahead.
+        clock = clocks.get();
+        clock.notBefore(Math.max(ledUntilAt, brain.state().lastAt()));
+        term = electedIn;
+        tell(clock.now(), new Input.Lead(term, host.hasPeers()));
+    }
+
+    /// Stops leading. Requests that never reached the journal may go to the new leader; the others
+    /// are answered when the journal knows their fate.
+    public void follow() {
+        if (brain.leading()) {
+            ledUntilAt = clock.now();
+            tell(ledUntilAt, new Input.Follow());
+            wakeAt = Long.MAX_VALUE;
+            proposals.withdraw().forEach(id -> reply(id, new Outcome.NotLeader(), null));
+        }
+    }
+
+    /// An entry is committed.
+    public void appended() {
+        proposals.appendEnded();
+    }
+
+    /// @param maybeCommitted false when the entry is certain never to be committed
+    public void appendFailed(long[] requestIds, Throwable why, boolean maybeCommitted) {
+        proposals.appendEnded();
+        for (long id : requestIds) {
+            if (maybeCommitted) {
+                reply(id, null, why);
+            } else {
+                reply(id, new Outcome.NotLeader(), null);
+            }
+        }
+    }
+
+    /// Runs `work` with the replies of this turn, in order.
+    public void afterTurn(Runnable work) {
+        replies.add(work);
+    }
+
+    public void wakeIfDue(long now) {
+        if (wakeAt > now) {
+            return;
+        }
+        wakeAt = Long.MAX_VALUE;
+        try {
+            tell(now, new Input.Wake());
+        } catch (PlanningFailure bug) {
+            // The planner would fail on every other controller too. If they all stopped, nobody
+            // could cancel the job that causes it.
+            host.planningFailed(bug);
+            restore(brain.state().image());
+            tell(now, new Input.PausePlanning(now + PLANNING_PAUSE_MILLIS));
+            tell(clock.now(), new Input.Lead(term, host.hasPeers()));
+        }
+    }
+
+    /// Sends this turn's replies and appends its commands. The host updates its views first, so
+    /// that a client sees what its reply tells of.
+    public void flush() {
+        sendReplies();
+        proposals.flush((id, why) -> reply(id, null, why));
+        sendReplies();
+    }
+
+    /// Fails all open requests: the process stops.
+    public void abandon(Throwable why) {
+        requests.values().forEach(reply -> reply.accept(null, why));
+        requests.clear();
+    }
+
+    private void sendReplies() {
+        while (!replies.isEmpty()) {
+            replies.remove().run();
+        }
+    }
+
+    private void reply(long id, @Nullable Outcome outcome, @Nullable Throwable failure) {
+        Reply reply = requests.remove(id);
+        if (reply != null) {
+            replies.add(() -> reply.accept(outcome, failure));
+        }
+    }
+
+    private void carryOut(Effect effect) {
+        switch (effect) {
+            case Effect.Propose e -> proposals.add(e.command(), e.requestId());
+            case Effect.Answer e -> reply(e.requestId(), e.outcome(), null);
+            case Effect.WakeAt e -> wakeAt = Math.min(wakeAt, e.at());
+            case Effect.Send _, Effect.Publish _, Effect.Explain _, Effect.Recorded _ -> {}
+        }
+        host.effect(effect);
+    }
+}

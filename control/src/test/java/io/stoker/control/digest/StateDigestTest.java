@@ -1,0 +1,77 @@
+package io.stoker.control.digest;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.stoker.control.RandomLife;
+import io.stoker.control.state.ClusterState;
+import io.stoker.control.state.Evolver;
+import io.stoker.model.Event;
+import io.stoker.model.FeatureLevel;
+import io.stoker.model.Level;
+import io.stoker.model.NodeLease;
+import io.stoker.model.NodeSpec;
+import io.stoker.model.PowerBudget;
+import io.stoker.model.Realm;
+import io.stoker.model.SigningKey;
+import io.stoker.model.StateImage;
+import java.lang.reflect.RecordComponent;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class StateDigestTest {
+
+    /// Takes each component in turn from a state in which it differs.
+    @Test
+    void everyComponentOfTheImageChangesTheDigest() throws ReflectiveOperationException {
+        StateImage empty = new ClusterState().image();
+        List<StateImage> donors = new ArrayList<>(List.of(handMade()));
+        for (long seed = 1; seed <= 4; seed++) {
+            donors.add(RandomLife.live(seed, 600).state().image());
+        }
+        for (RecordComponent changed : StateImage.class.getRecordComponents()) {
+            StateImage other = empty;
+            for (int i = 0; i < donors.size() && other.equals(empty); i++) {
+                other = with(empty, changed, donors.get(i));
+            }
+            assertThat(other)
+                    .as("a state with another %s; add one to handMade()", changed.getName())
+                    .isNotEqualTo(empty);
+            assertThat(StateDigest.of(other))
+                    .as(changed.getName())
+                    .isNotEqualTo(StateDigest.of(empty));
+        }
+    }
+
+    private static StateImage handMade() {
+        var state = new ClusterState();
+        Evolver.evolve(
+                state,
+                1,
+                new Event.PowerBudgetChanged(new PowerBudget(Level.RACK, "r1", 9_000), ""));
+        Evolver.evolve(state, 1, new Event.FeatureLevelRaised(FeatureLevel.NEWEST));
+        Evolver.evolve(state, 1, new Event.SigningKeySet(new SigningKey("ab".repeat(32))));
+        Evolver.evolve(
+                state,
+                1,
+                new Event.NodeJoined(
+                        0, NodeSpec.simulated("n", 1, "H100").withRealm(Realm.REAL), "i"));
+        Evolver.evolve(
+                state, 1, new Event.NodeLeaseChanged(new NodeLease(0, 1, "", List.of(), 0, "")));
+        return state.image();
+    }
+
+    private static StateImage with(StateImage base, RecordComponent changed, StateImage donor)
+            throws ReflectiveOperationException {
+        RecordComponent[] all = StateImage.class.getRecordComponents();
+        Class<?>[] types = new Class<?>[all.length];
+        Object[] values = new Object[all.length];
+        for (int i = 0; i < all.length; i++) {
+            types[i] = all[i].getType();
+            values[i] =
+                    all[i].getAccessor()
+                            .invoke(all[i].getName().equals(changed.getName()) ? donor : base);
+        }
+        return StateImage.class.getConstructor(types).newInstance(values);
+    }
+}
