@@ -2,7 +2,6 @@ package io.stoker.bench.simulation;
 
 import io.stoker.bench.rig.LiveCluster;
 import io.stoker.control.Outcome;
-import io.stoker.dist.assembly.ShellLink;
 import io.stoker.model.Command;
 import io.stoker.model.Event;
 import io.stoker.protocol.net.FreePorts;

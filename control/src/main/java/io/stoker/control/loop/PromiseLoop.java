@@ -25,7 +25,7 @@ public final class PromiseLoop implements Loop {
 
     @Override
     public void subscribe(Subscriptions on) {
-        for (var type :
+        for (Class<? extends Event> type :
                 List.of(
                         Event.NodeLost.class,
                         Event.NodeDrained.class,
@@ -45,7 +45,8 @@ public final class PromiseLoop implements Loop {
                         }
                     });
         }
-        for (var type : List.of(Event.DeadlinePromised.class, Event.DeadlineAtRisk.class)) {
+        for (Class<? extends Event> type :
+                List.of(Event.DeadlinePromised.class, Event.DeadlineAtRisk.class)) {
             on.event(type, (_, _, state, actions) -> askForNext(state, actions));
         }
     }
