@@ -10,7 +10,7 @@ import io.stoker.raft.api.JournalException;
 import io.stoker.server.ControllerProcess;
 import io.stoker.server.shell.LiveShell;
 import io.stoker.server.shell.ShellConfig;
-import io.stoker.server.shell.Views;
+import io.stoker.server.view.Views;
 import io.stoker.simulator.edge.live.WallClockDriver;
 import io.stoker.simulator.report.Measures;
 import io.stoker.simulator.report.RunTally;

@@ -5,7 +5,7 @@ import io.stoker.model.NodeSpec;
 import io.stoker.model.Realm;
 import io.stoker.server.http.FaultInjector;
 import io.stoker.server.shell.LiveShell;
-import io.stoker.server.shell.Views;
+import io.stoker.server.view.Views;
 import io.stoker.simulator.edge.live.WallClockDriver;
 import io.stoker.simulator.fleet.FleetModel;
 import java.util.ArrayList;

@@ -9,7 +9,7 @@ import io.stoker.model.QueueSpec;
 import io.stoker.model.ScheduleImage;
 import io.stoker.model.ScheduleSpec;
 import io.stoker.model.Workflow;
-import io.stoker.server.shell.Views;
+import io.stoker.server.view.Views;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.regex.Pattern;

@@ -4,11 +4,11 @@ import io.stoker.control.Outcome;
 import io.stoker.model.Command;
 import io.stoker.model.JobImage;
 import io.stoker.model.StateImage;
-import io.stoker.server.shell.Controller;
-import io.stoker.server.shell.LeaderLookout;
-import io.stoker.server.shell.Members;
-import io.stoker.server.shell.Views;
-import io.stoker.server.shell.WorkerLines;
+import io.stoker.server.port.Controller;
+import io.stoker.server.port.LeaderLookout;
+import io.stoker.server.port.Members;
+import io.stoker.server.port.WorkerLines;
+import io.stoker.server.view.Views;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongFunction;
 

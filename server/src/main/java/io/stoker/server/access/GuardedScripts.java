@@ -1,8 +1,8 @@
 package io.stoker.server.access;
 
 import io.stoker.model.JobImage;
-import io.stoker.server.shell.Controller;
-import io.stoker.server.shell.ScriptCommands;
+import io.stoker.server.port.Controller;
+import io.stoker.server.port.ScriptCommands;
 import java.util.function.Function;
 
 /// Answers what batch scripts ask, each as its job's own user.

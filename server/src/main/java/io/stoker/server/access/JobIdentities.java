@@ -3,7 +3,7 @@ package io.stoker.server.access;
 import io.stoker.model.AccessRole;
 import io.stoker.model.AccessToken;
 import io.stoker.model.JobImage;
-import io.stoker.server.shell.AccessBook;
+import io.stoker.server.view.AccessBook;
 import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.stoker.server.access;
 
 import io.stoker.model.AccessToken;
-import io.stoker.server.shell.AccessBook;
+import io.stoker.server.view.AccessBook;
 import java.util.Optional;
 
 /// Tokens of browsers that are signed in to the dashboard. Their notes tell them from others, and

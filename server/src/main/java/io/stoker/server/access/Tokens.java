@@ -1,8 +1,8 @@
 package io.stoker.server.access;
 
 import io.stoker.model.AccessToken;
-import io.stoker.server.shell.AccessBook;
-import io.stoker.server.shell.Controller;
+import io.stoker.server.port.Controller;
+import io.stoker.server.view.AccessBook;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.time.Instant;

@@ -3,7 +3,7 @@ package io.stoker.server.http;
 import io.stoker.control.Outcome;
 import io.stoker.model.Command;
 import io.stoker.raft.api.JournalException;
-import io.stoker.server.shell.Controller;
+import io.stoker.server.port.Controller;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;

@@ -2,7 +2,7 @@ package io.stoker.server.http;
 
 import io.stoker.model.JobSpec;
 import io.stoker.model.Workflow;
-import io.stoker.server.shell.Views;
+import io.stoker.server.view.Views;
 import io.stoker.spec.document.Fields;
 import io.stoker.spec.document.FileProblem;
 import io.stoker.spec.document.Format;

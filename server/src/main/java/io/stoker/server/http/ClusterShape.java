@@ -10,8 +10,8 @@ import io.stoker.model.NodeImage;
 import io.stoker.model.NodeState;
 import io.stoker.model.Realm;
 import io.stoker.raft.api.JournalStatus;
-import io.stoker.server.shell.Controller;
-import io.stoker.server.shell.Views;
+import io.stoker.server.port.Controller;
+import io.stoker.server.view.Views;
 import java.util.EnumMap;
 import java.util.Map;
 

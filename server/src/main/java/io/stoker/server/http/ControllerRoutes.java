@@ -5,7 +5,7 @@ import io.stoker.raft.api.Admission;
 import io.stoker.raft.api.JournalException;
 import io.stoker.raft.api.JournalMember;
 import io.stoker.raft.api.JournalStatus;
-import io.stoker.server.shell.Controller;
+import io.stoker.server.port.Controller;
 import io.stoker.spec.document.Fields;
 import java.util.List;
 import java.util.Optional;

@@ -5,8 +5,8 @@ import io.stoker.model.Eviction;
 import io.stoker.model.GangPlacement;
 import io.stoker.model.Plan;
 import io.stoker.model.Resize;
-import io.stoker.server.shell.DecisionId;
-import io.stoker.server.shell.PlanRecord;
+import io.stoker.server.view.DecisionId;
+import io.stoker.server.view.PlanRecord;
 import java.util.List;
 import java.util.Optional;
 

@@ -1,8 +1,8 @@
 package io.stoker.server.http;
 
-import io.stoker.server.shell.DecisionId;
-import io.stoker.server.shell.PlanRecord;
-import io.stoker.server.shell.Views;
+import io.stoker.server.view.DecisionId;
+import io.stoker.server.view.PlanRecord;
+import io.stoker.server.view.Views;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

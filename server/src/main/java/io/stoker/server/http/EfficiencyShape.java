@@ -6,7 +6,7 @@ import io.stoker.model.Cause;
 import io.stoker.model.Checkpoints;
 import io.stoker.model.JobImage;
 import io.stoker.model.WorkerImage;
-import io.stoker.server.shell.WorkerUse;
+import io.stoker.server.view.WorkerUse;
 import java.util.List;
 import java.util.Optional;
 

@@ -12,7 +12,7 @@ import io.stoker.model.NodeImage;
 import io.stoker.model.Rejection;
 import io.stoker.model.StateImage;
 import io.stoker.scheduler.explain.Standing;
-import io.stoker.server.shell.Controller;
+import io.stoker.server.port.Controller;
 import java.util.List;
 import java.util.Optional;
 

@@ -3,10 +3,10 @@ package io.stoker.server.http;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.stoker.model.Event;
 import io.stoker.model.JobState;
-import io.stoker.server.shell.DecisionId;
-import io.stoker.server.shell.EventJobs;
-import io.stoker.server.shell.Views;
-import io.stoker.server.shell.Views.Recorded;
+import io.stoker.server.view.DecisionId;
+import io.stoker.server.view.EventJobs;
+import io.stoker.server.view.Views;
+import io.stoker.server.view.Views.Recorded;
 import java.time.Instant;
 
 /// Events as JSON, with a sentence for people.

@@ -6,7 +6,7 @@ import io.stoker.model.Command;
 import io.stoker.model.GeneratorSpec;
 import io.stoker.model.NodeImage;
 import io.stoker.model.Realm;
-import io.stoker.server.shell.Views;
+import io.stoker.server.view.Views;
 import io.stoker.spec.document.Fields;
 import java.util.LinkedHashMap;
 import java.util.List;

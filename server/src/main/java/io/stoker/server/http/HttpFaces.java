@@ -10,7 +10,7 @@ import io.stoker.server.access.SignInCodes;
 import io.stoker.server.access.Tokens;
 import io.stoker.server.listener.HttpListener;
 import io.stoker.server.metrics.Metrics;
-import io.stoker.server.shell.Controller;
+import io.stoker.server.port.Controller;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

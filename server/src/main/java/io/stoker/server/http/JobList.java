@@ -2,7 +2,7 @@ package io.stoker.server.http;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.stoker.model.JobImage;
-import io.stoker.server.shell.Views;
+import io.stoker.server.view.Views;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;

@@ -3,7 +3,7 @@ package io.stoker.server.http;
 import io.stoker.model.ArrayRules;
 import io.stoker.model.ArrayTask;
 import io.stoker.model.JobImage;
-import io.stoker.server.shell.Views;
+import io.stoker.server.view.Views;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;

@@ -1,6 +1,6 @@
 package io.stoker.server.http;
 
-import io.stoker.server.shell.WorkerLines;
+import io.stoker.server.port.WorkerLines;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.stoker.server.http;
 
 import io.stoker.server.metrics.Metrics;
-import io.stoker.server.shell.Controller;
+import io.stoker.server.port.Controller;
 import java.util.List;
 import java.util.Map;
 

@@ -3,7 +3,7 @@ package io.stoker.server.http;
 import io.stoker.model.AttemptImage;
 import io.stoker.model.JobImage;
 import io.stoker.model.WorkerImage;
-import io.stoker.server.shell.Views;
+import io.stoker.server.view.Views;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

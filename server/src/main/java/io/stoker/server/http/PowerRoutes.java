@@ -3,7 +3,7 @@ package io.stoker.server.http;
 import io.stoker.model.Command;
 import io.stoker.model.Level;
 import io.stoker.model.PowerBudget;
-import io.stoker.server.shell.Views;
+import io.stoker.server.view.Views;
 import io.stoker.spec.document.Fields;
 import java.util.List;
 import java.util.Optional;

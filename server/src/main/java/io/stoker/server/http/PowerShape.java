@@ -11,7 +11,7 @@ import io.stoker.model.NodeSpec;
 import io.stoker.model.PowerBudget;
 import io.stoker.model.Realm;
 import io.stoker.model.WorkerImage;
-import io.stoker.server.shell.Views;
+import io.stoker.server.view.Views;
 import java.util.HashMap;
 import java.util.Map;
 

@@ -2,7 +2,7 @@ package io.stoker.server.http;
 
 import io.stoker.model.JobImage;
 import io.stoker.model.PendingReason;
-import io.stoker.server.shell.Views;
+import io.stoker.server.view.Views;
 
 /// Looks pending reasons up.
 final class Reasons {

@@ -1,8 +1,8 @@
 package io.stoker.server.http;
 
 import io.stoker.raft.api.JournalMember;
-import io.stoker.server.shell.Controller;
-import io.stoker.server.shell.LeaderLookout;
+import io.stoker.server.port.Controller;
+import io.stoker.server.port.LeaderLookout;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;

@@ -1,9 +1,9 @@
 package io.stoker.server.http;
 
-import io.stoker.server.shell.WorkerLines;
-import io.stoker.server.shell.WorkerLines.Line;
-import io.stoker.server.shell.WorkerLines.Question;
-import io.stoker.server.shell.WorkerLines.Worker;
+import io.stoker.server.port.WorkerLines;
+import io.stoker.server.port.WorkerLines.Line;
+import io.stoker.server.port.WorkerLines.Question;
+import io.stoker.server.port.WorkerLines.Worker;
 import io.stoker.spec.document.BoundedPattern;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

@@ -1,10 +1,10 @@
 package io.stoker.server.http;
 
-import io.stoker.server.shell.Controller;
-import io.stoker.server.shell.ScriptCommands.Question;
-import io.stoker.server.shell.ScriptCommands.Reply.Answer;
-import io.stoker.server.shell.ScriptCommands.Reply.Later;
-import io.stoker.server.shell.ScriptCommands.Reply.Wants;
+import io.stoker.server.port.Controller;
+import io.stoker.server.port.ScriptCommands.Question;
+import io.stoker.server.port.ScriptCommands.Reply.Answer;
+import io.stoker.server.port.ScriptCommands.Reply.Later;
+import io.stoker.server.port.ScriptCommands.Reply.Wants;
 import io.stoker.server.slurm.SlurmCommands;
 import java.util.List;
 import java.util.Optional;

@@ -3,7 +3,7 @@ package io.stoker.server.http;
 import io.stoker.model.StateImage;
 import io.stoker.protocol.SnapshotCodec;
 import io.stoker.raft.Backup;
-import io.stoker.server.shell.Controller;
+import io.stoker.server.port.Controller;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;

@@ -9,7 +9,7 @@ import io.stoker.server.access.Identity;
 import io.stoker.server.access.Sessions;
 import io.stoker.server.access.TokenText;
 import io.stoker.server.access.Tokens;
-import io.stoker.server.shell.Views;
+import io.stoker.server.view.Views;
 import io.stoker.spec.document.Fields;
 import java.security.SecureRandom;
 import java.util.Comparator;

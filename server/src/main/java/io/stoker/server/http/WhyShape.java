@@ -7,9 +7,9 @@ import io.stoker.model.AttemptImage;
 import io.stoker.model.JobImage;
 import io.stoker.model.PendingReason;
 import io.stoker.model.PolicySpec;
-import io.stoker.server.shell.Controller;
-import io.stoker.server.shell.DecisionId;
-import io.stoker.server.shell.Views;
+import io.stoker.server.port.Controller;
+import io.stoker.server.view.DecisionId;
+import io.stoker.server.view.Views;
 import java.util.Optional;
 
 /// Why a job waits, or where it stands.

@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.stoker.model.Command;
 import io.stoker.model.Workflow;
-import io.stoker.server.shell.Controller;
+import io.stoker.server.port.Controller;
 import io.stoker.spec.document.Tree;
 import java.util.List;
 

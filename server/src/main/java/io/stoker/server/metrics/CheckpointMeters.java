@@ -5,7 +5,7 @@ import io.prometheus.metrics.core.metrics.Gauge;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import io.prometheus.metrics.model.snapshots.Unit;
 import io.stoker.protocol.proto.StoreTraffic;
-import io.stoker.server.shell.Views;
+import io.stoker.server.view.Views;
 import java.util.Map;
 import java.util.function.ToLongFunction;
 

@@ -5,8 +5,8 @@ import io.prometheus.metrics.core.metrics.Gauge;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import io.prometheus.metrics.model.snapshots.Unit;
 import io.stoker.scheduler.CycleReport;
-import io.stoker.server.shell.Controller;
-import io.stoker.server.shell.Controller.JournalStats;
+import io.stoker.server.port.Controller;
+import io.stoker.server.port.Controller.JournalStats;
 import java.util.Optional;
 
 /// Reads the views at each scrape. One scrape at a time.

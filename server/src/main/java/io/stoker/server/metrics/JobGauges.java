@@ -8,7 +8,7 @@ import io.stoker.model.JobImage;
 import io.stoker.model.JobState;
 import io.stoker.model.QueueSpec;
 import io.stoker.model.WorkerImage;
-import io.stoker.server.shell.Views;
+import io.stoker.server.view.Views;
 import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;

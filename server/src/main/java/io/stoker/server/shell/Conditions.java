@@ -3,6 +3,7 @@ package io.stoker.server.shell;
 import io.stoker.model.GpuPower;
 import io.stoker.model.NodeCondition;
 import io.stoker.model.NodeSpec;
+import io.stoker.server.view.Views;
 import java.util.List;
 
 /// A node's telemetry as placements see it.

@@ -1,7 +1,7 @@
 package io.stoker.server.shell;
 
 import io.stoker.model.Command;
-import io.stoker.server.shell.Controller.OverloadedException;
+import io.stoker.server.port.Controller.OverloadedException;
 import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryPoolMXBean;
 import java.util.function.LongSupplier;

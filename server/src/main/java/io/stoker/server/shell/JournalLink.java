@@ -8,6 +8,8 @@ import io.stoker.raft.RatisJournal;
 import io.stoker.raft.api.JournalConfig;
 import io.stoker.raft.api.JournalException;
 import io.stoker.raft.api.JournalListener;
+import io.stoker.server.port.JournalPort;
+import io.stoker.server.port.Members;
 import io.stoker.trust.UntrustedException;
 import java.io.IOException;
 import java.util.List;

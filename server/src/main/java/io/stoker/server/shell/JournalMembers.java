@@ -6,6 +6,7 @@ import io.stoker.raft.api.Admission;
 import io.stoker.raft.api.JournalException;
 import io.stoker.raft.api.JournalMember;
 import io.stoker.raft.api.JournalStatus;
+import io.stoker.server.port.Members;
 import io.stoker.trust.Refusal;
 import io.stoker.trust.UntrustedException;
 import java.util.Optional;

@@ -17,6 +17,15 @@ import io.stoker.model.Order;
 import io.stoker.model.StateImage;
 import io.stoker.raft.api.JournalException;
 import io.stoker.scheduler.explain.PlanNotes;
+import io.stoker.server.port.Controller;
+import io.stoker.server.port.JournalPort;
+import io.stoker.server.port.LeadListener;
+import io.stoker.server.port.LeaderLookout;
+import io.stoker.server.port.Members;
+import io.stoker.server.port.NodeLogs;
+import io.stoker.server.port.WorkerLines;
+import io.stoker.server.view.ViewStore;
+import io.stoker.server.view.Views;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
@@ -167,7 +176,7 @@ public final class LiveShell implements Controller, FleetInbox, AutoCloseable {
     }
 
     /// {@return completes when a majority has agreed, after this call, that this controller leads}
-    CompletableFuture<Void> confirmLead() {
+    public CompletableFuture<Void> confirmLead() {
         return journal.confirmLead();
     }
 
@@ -202,7 +211,7 @@ public final class LiveShell implements Controller, FleetInbox, AutoCloseable {
     }
 
     /// Runs a short read of the state on the brain's thread.
-    void read(Consumer<ClusterState> reader) {
+    public void read(Consumer<ClusterState> reader) {
         inbox.add(new Message.Run(() -> reader.accept(core.state())));
     }
 

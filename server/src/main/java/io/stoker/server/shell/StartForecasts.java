@@ -3,6 +3,7 @@ package io.stoker.server.shell;
 import io.stoker.control.forecast.Forecast;
 import io.stoker.model.JobState;
 import io.stoker.model.StateImage;
+import io.stoker.server.view.ViewStore;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;

@@ -2,7 +2,7 @@ package io.stoker.server.slurm;
 
 import io.stoker.model.HostList;
 import io.stoker.model.JobImage;
-import io.stoker.server.shell.Views;
+import io.stoker.server.view.Views;
 import java.util.List;
 
 /// `scontrol show job`: one job as `Name=value` pairs.

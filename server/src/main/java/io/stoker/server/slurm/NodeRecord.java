@@ -2,7 +2,7 @@ package io.stoker.server.slurm;
 
 import io.stoker.model.HostList;
 import io.stoker.model.NodeImage;
-import io.stoker.server.shell.Views;
+import io.stoker.server.view.Views;
 import java.util.List;
 import java.util.Locale;
 

@@ -1,7 +1,7 @@
 package io.stoker.server.slurm;
 
 import io.stoker.model.JobImage;
-import io.stoker.server.shell.Views;
+import io.stoker.server.view.Views;
 import io.stoker.spec.document.Suggestions;
 import io.stoker.spec.sbatch.SlurmTimes;
 import java.time.Instant;

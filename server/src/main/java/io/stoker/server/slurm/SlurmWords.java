@@ -6,7 +6,7 @@ import io.stoker.model.Cause;
 import io.stoker.model.HostList;
 import io.stoker.model.JobImage;
 import io.stoker.model.JobState;
-import io.stoker.server.shell.Views;
+import io.stoker.server.view.Views;
 import java.time.Instant;
 import java.time.LocalDateTime;
 import java.time.ZoneId;

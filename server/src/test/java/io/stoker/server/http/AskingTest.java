@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.stoker.control.Outcome;
 import io.stoker.model.Command;
 import io.stoker.model.JobSpec;
-import io.stoker.server.shell.JournalPort;
+import io.stoker.server.port.JournalPort;
 import io.stoker.server.shell.LiveShell;
 import io.stoker.server.shell.ShellConfig;
 import java.time.InstantSource;

@@ -6,7 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.stoker.model.Realm;
 import io.stoker.protocol.net.FreePorts;
 import io.stoker.server.http.TestServer.Got;
-import io.stoker.server.shell.WorkerUse;
+import io.stoker.server.view.WorkerUse;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

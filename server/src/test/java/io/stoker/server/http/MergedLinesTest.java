@@ -2,8 +2,8 @@ package io.stoker.server.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.stoker.server.shell.WorkerLines;
-import io.stoker.server.shell.WorkerLines.Line;
+import io.stoker.server.port.WorkerLines;
+import io.stoker.server.port.WorkerLines.Line;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;

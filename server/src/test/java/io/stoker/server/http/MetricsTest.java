@@ -7,7 +7,7 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.stoker.model.Realm;
 import io.stoker.protocol.net.FreePorts;
 import io.stoker.server.http.TestServer.Got;
-import io.stoker.server.shell.Views;
+import io.stoker.server.view.Views;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.URI;

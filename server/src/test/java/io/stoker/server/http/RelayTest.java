@@ -7,7 +7,7 @@ import io.stoker.raft.api.Admission;
 import io.stoker.raft.api.JournalException;
 import io.stoker.raft.api.JournalMember;
 import io.stoker.raft.api.JournalStatus;
-import io.stoker.server.shell.Members;
+import io.stoker.server.port.Members;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;

@@ -2,10 +2,10 @@ package io.stoker.server.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.stoker.server.shell.WorkerLines;
-import io.stoker.server.shell.WorkerLines.Line;
-import io.stoker.server.shell.WorkerLines.Question;
-import io.stoker.server.shell.WorkerLines.Worker;
+import io.stoker.server.port.WorkerLines;
+import io.stoker.server.port.WorkerLines.Line;
+import io.stoker.server.port.WorkerLines.Question;
+import io.stoker.server.port.WorkerLines.Worker;
 import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.Test;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.stoker.model.Command;
 import io.stoker.model.JobSpec;
+import io.stoker.server.port.Controller;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 

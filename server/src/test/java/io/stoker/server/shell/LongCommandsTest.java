@@ -6,6 +6,7 @@ import io.stoker.control.BrainConfig;
 import io.stoker.control.Outcome;
 import io.stoker.model.Command;
 import io.stoker.model.GeneratorSpec;
+import io.stoker.server.port.JournalPort;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;

@@ -1,0 +1,529 @@
+package io.stoker.server.agents;
+
+import com.google.protobuf.ByteString;
+import io.grpc.stub.StreamObserver;
+import io.stoker.control.Outcome;
+import io.stoker.control.replica.AgentProtocol;
+import io.stoker.model.CheckpointReport;
+import io.stoker.model.Command;
+import io.stoker.model.FaultReport;
+import io.stoker.model.FeatureLevel;
+import io.stoker.model.NodeImage;
+import io.stoker.model.NodeSpec;
+import io.stoker.model.Order;
+import io.stoker.model.Rejection;
+import io.stoker.model.RunningWorker;
+import io.stoker.model.WorkerExit;
+import io.stoker.protocol.CheckpointCodec;
+import io.stoker.protocol.MalformedException;
+import io.stoker.protocol.Seal;
+import io.stoker.protocol.WordsCodec;
+import io.stoker.protocol.proto.AcceptWitnesses;
+import io.stoker.protocol.proto.Bundle;
+import io.stoker.protocol.proto.CheckpointPlaces;
+import io.stoker.protocol.proto.CheckpointSeen;
+import io.stoker.protocol.proto.CheckpointsKept;
+import io.stoker.protocol.proto.EndedJobs;
+import io.stoker.protocol.proto.FaultSeen;
+import io.stoker.protocol.proto.FromAgent;
+import io.stoker.protocol.proto.Heartbeat;
+import io.stoker.protocol.proto.HeartbeatSeen;
+import io.stoker.protocol.proto.PlannedStop;
+import io.stoker.protocol.proto.Refused;
+import io.stoker.protocol.proto.Register;
+import io.stoker.protocol.proto.Registered;
+import io.stoker.protocol.proto.ReportSeen;
+import io.stoker.protocol.proto.Sealed;
+import io.stoker.protocol.proto.StopStrays;
+import io.stoker.protocol.proto.ToAgent;
+import io.stoker.protocol.proto.WitnessAnswer;
+import io.stoker.protocol.proto.WorkerExited;
+import io.stoker.protocol.proto.WorkerStarted;
+import io.stoker.server.shell.LiveShell;
+import io.stoker.server.trust.Peer;
+import io.stoker.server.view.CheckpointCopies;
+import io.stoker.trust.Holder;
+import io.stoker.trust.Refusal;
+import io.stoker.trust.Revocations;
+import io.stoker.trust.UntrustedException;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// One agent's stream. gRPC calls it from one thread at a time; sending is locked, because orders
+/// and answers come from the brain's thread. Heartbeats also come on an aggregator's thread.
+final class AgentSession implements StreamObserver<FromAgent> {
+
+    private static final Logger LOG = LoggerFactory.getLogger(AgentSession.class);
+
+    /// Beyond it, times in merged logs and ends that workers are told of mislead.
+    private static final long MOST_SKEW_MILLIS = 300_000;
+
+    private final AgentsEndpoint endpoint;
+    private final LiveShell shell;
+    private final AgentProtocol protocol;
+    private final NodeNews news;
+    private final StreamObserver<ToAgent> toAgent;
+    private final long heartbeatMillis;
+    private final Optional<Peer> peer = Peer.current();
+    private final Object sending = new Object();
+    private final AtomicLong newestHeartbeat = new AtomicLong();
+    private volatile Optional<Seal> seal = Optional.empty();
+
+    private volatile Revocations told = Revocations.NONE;
+    private boolean ended;
+    private volatile List<String> toldControllers = List.of();
+
+    AgentSession(
+            AgentsEndpoint endpoint,
+            LiveShell shell,
+            StreamObserver<ToAgent> toAgent,
+            long heartbeatMillis) {
+        this.endpoint = endpoint;
+        this.shell = shell;
+        this.protocol = new AgentProtocol(new ShellController(shell), new Outbound());
+        this.news = new NodeNews(shell);
+        this.toAgent = toAgent;
+        this.heartbeatMillis = heartbeatMillis;
+    }
+
+    @Override
+    public void onNext(FromAgent message) {
+        if (peer.isPresent() && !believed(peer.get())) {
+            return;
+        }
+        try {
+            switch (message.getMessageCase()) {
+                case REGISTER -> register(message.getRegister());
+                case HEARTBEAT -> heartbeat(message.getHeartbeat());
+                case HEARTBEATS -> bundle(message.getHeartbeats());
+                case STARTED -> started(message.getStarted());
+                case EXITED -> exited(message.getExited());
+                case CHECKPOINT -> checkpoint(message.getCheckpoint());
+                case FAULT -> fault(message.getFault());
+                case ACCEPT_WITNESSES -> acceptWitnesses(message.getAcceptWitnesses());
+                case WITNESS_ANSWER -> {
+                    WitnessAnswer m = message.getWitnessAnswer();
+                    protocol.witnessAnswered(m.getSubject(), m.getAskedAt(), m.getLeftMillis());
+                }
+                case PLANNED_STOP -> protocol.plannedStop();
+                case LOG -> endpoint.answered(message.getLog());
+                case LINES -> endpoint.answered(message.getLines());
+                case GANG_WORD -> endpoint.passOn(protocol.nodeId(), message.getGangWord());
+                case CHECKPOINTS_KEPT -> kept(message.getCheckpointsKept());
+                case JOB_FOLDERS -> folders(message.getJobFolders().getJobIdsList());
+                case SLURM_ASK -> endpoint.asked(protocol.nodeId(), this, message.getSlurmAsk());
+                case MESSAGE_NOT_SET ->
+                        end("empty_message", "a message of a kind this controller does not know");
+            }
+        } catch (MalformedException | IllegalArgumentException misuse) {
+            LOG.warn("node {}: {}", protocol.nodeId(), misuse.getMessage());
+            end("malformed", String.valueOf(misuse.getMessage()));
+        }
+    }
+
+    private void register(Register message) throws MalformedException {
+        NodeLimits.require(message);
+        NodeSpec spec = WordsCodec.decode(message.getNode());
+        if (peer.isPresent() && !isFor(peer.get(), spec.name())) {
+            end("wrong_name", peer.get().refuseToBe(Holder.node(spec.name())));
+            return;
+        }
+        try {
+            requireClock(spec.name(), message);
+            endpoint.requireFree(spec.name(), message.getIncarnation());
+        } catch (UntrustedException refused) {
+            endpoint.refused(refused);
+            end(refused.refusal().word(), String.valueOf(refused.getMessage()));
+            return;
+        }
+
+        List<RunningWorker> running =
+                message.getRunningList().stream().map(WordsCodec::decode).toList();
+        // Older agents do not say which of their workers have ended.
+        boolean current = message.getFeatureLevel() >= FeatureLevel.WITNESSES;
+        List<RunningWorker> live = new ArrayList<>(current ? running : List.of());
+        live.removeAll(
+                message.getEndedList().stream()
+                        .map(WordsCodec::decode)
+                        .collect(Collectors.toSet()));
+        protocol.register(
+                new AgentProtocol.Hello(
+                        spec,
+                        message.getIncarnation(),
+                        message.getNumber(),
+                        running,
+                        live,
+                        current));
+    }
+
+    /// A node that has workers is let in with any clock: leases do not depend on it, and it may be
+    /// that of a new leader which is wrong.
+    private void requireClock(String node, Register message) throws UntrustedException {
+        long aheadMillis = message.getClockMillis() - shell.now();
+        if (message.getClockMillis() == 0 || Math.abs(aheadMillis) <= MOST_SKEW_MILLIS) {
+            return;
+        }
+        String why =
+                "clock of node %s: expected at most %d s from the controller's, found %d s %s; set both by NTP"
+                        .formatted(
+                                node,
+                                MOST_SKEW_MILLIS / 1_000,
+                                Math.abs(aheadMillis) / 1_000,
+                                aheadMillis > 0 ? "ahead" : "behind");
+        if (message.getRunningCount() == 0) {
+            throw new UntrustedException(Refusal.CLOCK_SKEW, why);
+        }
+        LOG.warn(why);
+    }
+
+    /// Sends the agent away.
+    ///
+    /// @param leader where it is taken, empty when nobody knows
+    void notLeader(String leader) {
+        protocol.redirect(leader);
+    }
+
+    private void acceptWitnesses(AcceptWitnesses m) {
+        NodeLimits.require(m, protocol.nodeId());
+        protocol.acceptWitnesses(m.getReplaces(), m.getContact(), m.getWitnessesList());
+    }
+
+    /// Encodes what the protocol has decided.
+    private final class Outbound implements AgentProtocol.Agent {
+        @Override
+        public boolean registered(int id, NodeSpec spec) {
+            ByteString key = Seal.newKey();
+            seal = Optional.of(new Seal(id, key));
+            toldControllers = endpoint.controllers();
+            send(
+                    ToAgent.newBuilder()
+                            .setRegistered(
+                                    Registered.newBuilder()
+                                            .setNodeId(id)
+                                            .setLeaseMillis(spec.leaseMillis())
+                                            .setHeartbeatMillis(heartbeatMillis)
+                                            .setPeerSecret(endpoint.peerSecret())
+                                            .setCluster(endpoint.cluster())
+                                            .setSealKey(key)
+                                            .setFeatureLevel(FeatureLevel.NEWEST)
+                                            .addAllControllers(toldControllers))
+                            .build());
+            endpoint.opened(id, AgentSession.this);
+            if (over()) {
+                forget(); // Its agent went while it was being registered.
+                return false;
+            }
+            shell.viewStore().heard(id, shell.now());
+            LOG.info(
+                    "node {} registered as number {} with {} GPUs",
+                    spec.name(),
+                    id,
+                    spec.gpus().size());
+            return true;
+        }
+
+        @Override
+        public void stopStrays(List<RunningWorker> strays) {
+            var stop = StopStrays.newBuilder().setCluster(endpoint.cluster());
+            strays.forEach(one -> stop.addWorkers(WordsCodec.encode(one)));
+            send(ToAgent.newBuilder().setStopStrays(stop).build());
+        }
+
+        @Override
+        public void reportSeen(long number, Outcome outcome) {
+            if (outcome instanceof Outcome.Refused(Rejection.StaleEpoch stale)) {
+                endpoint.refused(
+                        new UntrustedException(
+                                Refusal.OLD_EPOCH,
+                                "a report of node %d: %s"
+                                        .formatted(protocol.nodeId(), stale.message())));
+            }
+            send(
+                    ToAgent.newBuilder()
+                            .setReportSeen(ReportSeen.newBuilder().setReport(number))
+                            .build());
+        }
+
+        @Override
+        public void plannedStopSeen() {
+            send(ToAgent.newBuilder().setPlannedStopSeen(PlannedStop.getDefaultInstance()).build());
+        }
+
+        @Override
+        public void refuse(String code, String message, String leader) {
+            AgentSession.this.refuse(
+                    Refused.newBuilder().setCode(code).setMessage(message).setLeader(leader));
+        }
+    }
+
+    /// The node's lease hangs on the answer: only a leader that has not been replaced may give it.
+    private void heartbeat(Heartbeat message) {
+        newestHeartbeat.accumulateAndGet(message.getSequence(), Math::max);
+        endpoint.countDirect();
+        hear(message).ifPresent(seen -> endpoint.proof().then(() -> send(withControllers(seen))));
+    }
+
+    /// Takes a heartbeat of this node that an aggregator brought. Each counts once: who repeats an
+    /// old one keeps no dead node alive.
+    ///
+    /// @return the answer, to be given once the lead is proved; empty when it does not count
+    Optional<Sealed> carried(Sealed sealed) {
+        if (seal.isEmpty() || (peer.isPresent() && !believed(peer.get()))) {
+            return Optional.empty();
+        }
+        Optional<Heartbeat> said = seal.get().open(Seal.From.NODE, sealed, Heartbeat.parser());
+        if (said.isEmpty()) {
+            endpoint.refused(
+                    new UntrustedException(
+                            Refusal.BAD_SEAL,
+                            "an aggregator brought a heartbeat of node %d without its present seal"
+                                    .formatted(protocol.nodeId())));
+            return Optional.empty();
+        }
+        long sequence = said.get().getSequence();
+        if (newestHeartbeat.getAndAccumulate(sequence, Math::max) >= sequence) {
+            return Optional.empty();
+        }
+        // It may be lost on the way, so only an answer on the stream counts as having told of them.
+        List<String> controllers = endpoint.controllers();
+        List<String> changed = controllers.equals(toldControllers) ? List.of() : controllers;
+        try {
+            return hear(said.get())
+                    .map(seen ->
+                            ToAgent.newBuilder().setHeartbeatSeen(seen.addAllControllers(changed)))
+                    .map(answer ->
+                            seal.get()
+                                    .close(Seal.From.LEADER, answer.setTerm(shell.term()).build()));
+        } catch (IllegalArgumentException misuse) {
+            end("malformed", String.valueOf(misuse.getMessage()));
+            return Optional.empty();
+        }
+    }
+
+    private void bundle(Bundle heartbeats) {
+        if (protocol.nodeId() != AgentProtocol.NOT_REGISTERED) {
+            ToAgent answer =
+                    ToAgent.newBuilder().setHeartbeatsSeen(endpoint.carried(heartbeats)).build();
+            endpoint.proof().then(() -> send(answer));
+        }
+    }
+
+    private Optional<HeartbeatSeen.Builder> hear(Heartbeat message) {
+        Optional<NodeImage> node = protocol.heartbeat();
+        if (node.isEmpty()) {
+            return Optional.empty();
+        }
+        int id = node.get().id();
+        peer.ifPresent(this::tellRevocations);
+        shell.viewStore().heard(id, shell.now());
+        news.hear(id, message);
+        HeartbeatSeen.Builder seen = HeartbeatSeen.newBuilder().setSequence(message.getSequence());
+        return Optional.of(
+                switch (endpoint.duty(node.get(), message)) {
+                    case RackGroups.Direct() -> seen;
+                    case RackGroups.Aggregate() -> seen.setAggregate(true);
+                    case RackGroups.Through(String aggregator) -> seen.setAggregator(aggregator);
+                });
+    }
+
+    /// Controllers that came or went since the agent was told of them last are named too: it must
+    /// know whom to ask when this one is gone.
+    private ToAgent withControllers(HeartbeatSeen.Builder seen) {
+        List<String> controllers = endpoint.controllers();
+        if (!controllers.equals(toldControllers)) {
+            toldControllers = controllers;
+            seen.addAllControllers(controllers);
+        }
+        return ToAgent.newBuilder().setHeartbeatSeen(seen).build();
+    }
+
+    /// {@return whether an agent may speak for a node: that of its certificate. An agent in the
+    /// process of a controller shows the controller's, and its node has the same name}
+    private static boolean isFor(Peer agent, String node) {
+        return agent.holder().name().equals(node);
+    }
+
+    /// A stream may last longer than its agent's certificate counts.
+    private boolean believed(Peer agent) {
+        try {
+            agent.require(Instant.ofEpochMilli(shell.now()));
+        } catch (UntrustedException over) {
+            end("not_trusted", String.valueOf(over.getMessage()));
+            return false;
+        }
+        return true;
+    }
+
+    /// What is revoked of others the agent learns here, within a heartbeat.
+    private void tellRevocations(Peer agent) {
+        Revocations now = agent.revocations();
+        if (now != told) {
+            told = now;
+            send(ToAgent.newBuilder().setRevocations(agent.signedRevocations()).build());
+        }
+    }
+
+    /// {@return whether a worker is that of another node than the agent's certificate names, as far
+    /// as is known here. Of such workers it has nothing to say: else one stolen certificate could
+    /// end every job}
+    private boolean elsewhere(long jobId, long epoch, int rank) {
+        if (peer.isEmpty()) {
+            return false;
+        }
+        Optional<Holder> owner =
+                shell.views().job(jobId).stream()
+                        .flatMap(job -> job.attempts().stream())
+                        .filter(attempt -> attempt.epoch() == epoch)
+                        .flatMap(attempt -> attempt.workers().stream().skip(Math.max(0, rank)))
+                        .findFirst()
+                        .flatMap(worker -> shell.views().node(worker.allocation().nodeId()))
+                        .map(node -> node.spec().name())
+                        .filter(name -> !isFor(peer.get(), name))
+                        .map(Holder::node);
+        owner.ifPresent(peer.get()::refuseToBe);
+        return owner.isPresent();
+    }
+
+    private void checkpoint(CheckpointSeen m) throws MalformedException {
+        if (elsewhere(m.getJobId(), m.getEpoch(), m.getRank())) {
+            return;
+        }
+        CheckpointReport report = CheckpointCodec.decode(m.getReport());
+        protocol.report(
+                m.getNumber(),
+                at ->
+                        new Command.ReportCheckpoint(
+                                at,
+                                m.getJobId(),
+                                m.getEpoch(),
+                                m.getRank(),
+                                m.getNumber(),
+                                report));
+    }
+
+    private void started(WorkerStarted m) {
+        if (elsewhere(m.getJobId(), m.getEpoch(), m.getRank())) {
+            return;
+        }
+        protocol.report(
+                m.getReport(),
+                at -> new Command.ReportWorkerStarted(at, m.getJobId(), m.getEpoch(), m.getRank()));
+    }
+
+    private void exited(WorkerExited m) throws MalformedException {
+        if (elsewhere(m.getJobId(), m.getEpoch(), m.getRank())) {
+            return;
+        }
+        var exit =
+                new WorkerExit(
+                        m.getCode(),
+                        WordsCodec.cause(m.getCause()),
+                        NodeLimits.brief(m.getMessage()));
+        protocol.report(
+                m.getReport(),
+                at ->
+                        new Command.ReportWorkerExited(
+                                at, m.getJobId(), m.getEpoch(), m.getRank(), exit));
+    }
+
+    private void kept(CheckpointsKept m) {
+        Optional<NodeImage> node = shell.views().node(protocol.nodeId());
+        if (node.isPresent()) {
+            NodeSpec spec = node.get().spec();
+            endpoint.kept(
+                    new CheckpointCopies.Shelf(
+                            protocol.nodeId(),
+                            spec.name(),
+                            spec.rack(),
+                            m.getEndpoint(),
+                            m.getTraffic()),
+                    m.getKeptList());
+        }
+    }
+
+    private void folders(List<Long> jobs) {
+        if (protocol.nodeId() != AgentProtocol.NOT_REGISTERED && shell.views().ready()) {
+            var ended = EndedJobs.newBuilder().addAllJobs(Unneeded.among(jobs, shell.views()));
+            send(ToAgent.newBuilder().setEndedJobs(ended).build());
+        }
+    }
+
+    private void fault(FaultSeen m) throws MalformedException {
+        var report =
+                new FaultReport(
+                        WordsCodec.faultKind(m.getKind()),
+                        m.getGpu(),
+                        m.getInjected(),
+                        NodeLimits.brief(m.getMessage()));
+        protocol.fault(m.getReport(), report);
+    }
+
+    /// @param resume the parts of the checkpoint that a worker which is started goes on from
+    void order(Order order, List<CheckpointPlaces> resume) {
+        protocol.ordered(order);
+        send(OrderWire.encode(order, resume, shell.views().access()));
+    }
+
+    void send(ToAgent message) {
+        synchronized (sending) {
+            if (!ended) {
+                try {
+                    toAgent.onNext(message.toBuilder().setTerm(shell.term()).build());
+                } catch (IllegalStateException | io.grpc.StatusRuntimeException gone) {
+                    ended = true; // What it misses is repeated when the agent connects again.
+                }
+            }
+        }
+    }
+
+    private boolean over() {
+        synchronized (sending) {
+            return ended;
+        }
+    }
+
+    void end(String code, String message) {
+        refuse(Refused.newBuilder().setCode(code).setMessage(message));
+    }
+
+    private void refuse(Refused.Builder refused) {
+        send(ToAgent.newBuilder().setRefused(refused).build());
+        synchronized (sending) {
+            if (!ended) {
+                ended = true;
+                try {
+                    toAgent.onCompleted();
+                } catch (IllegalStateException | io.grpc.StatusRuntimeException gone) {
+                    LOG.debug("the stream of node {} was gone already", protocol.nodeId());
+                }
+            }
+        }
+        forget();
+    }
+
+    @Override
+    public void onError(Throwable failure) {
+        LOG.info("node {}: its agent's stream broke: {}", protocol.nodeId(), failure.getMessage());
+        synchronized (sending) {
+            ended = true;
+        }
+        forget();
+    }
+
+    @Override
+    public void onCompleted() {
+        end("closed", "the agent closed its stream");
+    }
+
+    private void forget() {
+        if (protocol.nodeId() != AgentProtocol.NOT_REGISTERED) {
+            endpoint.closed(protocol.nodeId(), this);
+        }
+    }
+}

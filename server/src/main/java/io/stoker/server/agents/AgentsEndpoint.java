@@ -1,0 +1,392 @@
+package io.stoker.server.agents;
+
+import io.grpc.stub.StreamObserver;
+import io.prometheus.metrics.core.metrics.CounterWithCallback;
+import io.prometheus.metrics.core.metrics.GaugeWithCallback;
+import io.prometheus.metrics.model.registry.PrometheusRegistry;
+import io.stoker.control.Fleet;
+import io.stoker.control.Input;
+import io.stoker.control.decide.Registration;
+import io.stoker.model.AttemptImage;
+import io.stoker.model.JobImage;
+import io.stoker.model.NodeImage;
+import io.stoker.model.NodeState;
+import io.stoker.model.Order;
+import io.stoker.protocol.proto.AgentsGrpc;
+import io.stoker.protocol.proto.Bundle;
+import io.stoker.protocol.proto.FromAgent;
+import io.stoker.protocol.proto.GangWord;
+import io.stoker.protocol.proto.Heartbeat;
+import io.stoker.protocol.proto.KeptCheckpoint;
+import io.stoker.protocol.proto.LogChunk;
+import io.stoker.protocol.proto.LogLines;
+import io.stoker.protocol.proto.Pair;
+import io.stoker.protocol.proto.Sealed;
+import io.stoker.protocol.proto.SlurmAnswer;
+import io.stoker.protocol.proto.SlurmAsk;
+import io.stoker.protocol.proto.ToAgent;
+import io.stoker.raft.api.JournalMember;
+import io.stoker.raft.api.JournalStatus;
+import io.stoker.server.port.Controller;
+import io.stoker.server.port.LeadListener;
+import io.stoker.server.port.LeaderLookout;
+import io.stoker.server.port.NodeLogs;
+import io.stoker.server.port.ScriptCommands;
+import io.stoker.server.port.WorkerLines;
+import io.stoker.server.shell.LiveShell;
+import io.stoker.server.trust.Refusals;
+import io.stoker.server.view.CheckpointCopies;
+import io.stoker.trust.Refusal;
+import io.stoker.trust.UntrustedException;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/// The fleet of real agents: one gRPC stream each. What agents say becomes inputs and commands;
+/// orders go out on the stream of the node they are for.
+public final class AgentsEndpoint extends AgentsGrpc.AgentsImplBase
+        implements Fleet, NodeLogs, LeadListener {
+
+    private static final long LOOK_NANOS = 1_000_000_000;
+    private static final Pattern PORT = Pattern.compile("\\d{1,5}");
+
+    private final LiveShell shell;
+    private final ScriptCommands scripts;
+    private final long heartbeatMillis;
+    private final Map<Integer, AgentSession> sessions = new ConcurrentHashMap<>();
+    private final LogQuestions logs = new LogQuestions(sessions);
+    private final CheckpointDispatch checkpoints;
+    private final LeaderLookout lookout;
+    private final LeadProof proof;
+    private final RackGroups racks;
+    private final Refusals refusals;
+    private final LongAdder directHeartbeats = new LongAdder();
+    private final LongAdder carriedHeartbeats = new LongAdder();
+    private volatile List<String> controllers = List.of();
+    private volatile long lookedAt = System.nanoTime() - 2 * LOOK_NANOS;
+
+    /// @param shell whom agents speak to
+    /// @param heartbeatMillis how often agents shall speak
+    /// @param aggregateFrom so many nodes of one block have an aggregator
+    /// @param scripts answers what batch scripts ask
+    /// @param refusals hears of who is not let in
+    public AgentsEndpoint(
+            LiveShell shell,
+            long heartbeatMillis,
+            int aggregateFrom,
+            ScriptCommands scripts,
+            Refusals refusals) {
+        this.racks = new RackGroups(aggregateFrom, heartbeatMillis);
+        this.refusals = refusals;
+        this.shell = shell;
+        this.scripts = scripts;
+        this.heartbeatMillis = heartbeatMillis;
+        this.checkpoints = new CheckpointDispatch(shell, sessions);
+        this.lookout = shell.lookout();
+        this.proof = new LeadProof(shell::confirmLead);
+    }
+
+    /// Agents of a controller that does not lead any more are told where to go.
+    @Override
+    public void leads(boolean leads) {
+        if (!leads) {
+            String leader =
+                    lookout.now() instanceof LeaderLookout.There(var other) ? other.agents() : "";
+            sessions.values().forEach(session -> session.notLeader(leader));
+        }
+    }
+
+    /// {@return who acknowledges nothing before it is sure that this controller leads}
+    LeadProof proof() {
+        return proof;
+    }
+
+    /// {@return id of the cluster}
+    String cluster() {
+        return shell.members().status().cluster().toString();
+    }
+
+    /// {@return where agents reach each controller, this one first; nothing where there is one,
+    /// which they have reached in their own way. Looked up once a second}
+    List<String> controllers() {
+        long now = System.nanoTime();
+        if (now - lookedAt > LOOK_NANOS) {
+            controllers = lookUp();
+            lookedAt = now;
+        }
+        return controllers;
+    }
+
+    private List<String> lookUp() {
+        JournalStatus status = shell.members().status();
+        if (status.members().size() < 2) {
+            return List.of();
+        }
+        return status.members().stream()
+                .map(JournalStatus.Seen::member)
+                .sorted(Comparator.comparing(one -> !one.name().equals(status.self())))
+                .map(JournalMember::agents)
+                .filter(address -> !address.isEmpty())
+                .toList();
+    }
+
+    @Override
+    public StreamObserver<FromAgent> connect(StreamObserver<ToAgent> toAgent) {
+        return new AgentSession(this, shell, toAgent, heartbeatMillis);
+    }
+
+    /// A second agent under one name would end the jobs of the first, which still run.
+    ///
+    /// @throws UntrustedException while the lease of another one lasts that is connected or has
+    ///   work
+    void requireFree(String name, String incarnation) throws UntrustedException {
+        Optional<NodeImage> node =
+                shell.views().nodeByName(name).filter(one -> one.state() != NodeState.LOST);
+        if (node.isPresent()
+                && inUse(node.get())
+                && !Registration.read(node.get().incarnation())
+                        .sameLife(new Registration(incarnation, 0))) {
+            throw new UntrustedException(
+                    Refusal.NAME_TAKEN,
+                    "nodeName: another agent speaks for %s; stop it, or choose another name with --name. If that agent and its workers are gone, run `stoker mark-lost %s`"
+                            .formatted(name, name));
+        }
+    }
+
+    private boolean inUse(NodeImage node) {
+        boolean works =
+                node.heldCpuMilli() > 0
+                        || node.heldMemoryMib() > 0
+                        || node.heldMilli().stream().anyMatch(milli -> milli > 0);
+        return sessions.containsKey(node.id()) || (works && node.spec().leaseMillis() > 0);
+    }
+
+    void refused(UntrustedException why) {
+        refusals.accept(why);
+    }
+
+    void countDirect() {
+        directHeartbeats.increment();
+    }
+
+    /// {@return what a node does with heartbeats after this one}
+    RackGroups.Duty duty(NodeImage node, Heartbeat heartbeat) {
+        // Others will call it: a node names a port of its own address, and nothing else.
+        String at = heartbeat.getAggregatesAt();
+        int colon = at.lastIndexOf(':');
+        boolean own =
+                colon > 0
+                        && at.substring(0, colon).equals(node.spec().address())
+                        && PORT.matcher(at.substring(colon + 1)).matches();
+        return heartbeat.hasAggregatesAt()
+                ? racks.heard(
+                        node.id(),
+                        node.spec(),
+                        own ? at : "",
+                        TimeUnit.NANOSECONDS.toMillis(System.nanoTime()))
+                : new RackGroups.Direct();
+    }
+
+    /// Takes the heartbeats that an aggregator brought.
+    ///
+    /// @return their answers, to be given once the lead is proved
+    Bundle carried(Bundle heartbeats) {
+        if (heartbeats.getItemsCount() > RackGroups.MOST_NODES) {
+            throw new IllegalArgumentException(
+                    "heartbeats: expected at most %d, found %d"
+                            .formatted(RackGroups.MOST_NODES, heartbeats.getItemsCount()));
+        }
+        Bundle.Builder answers = Bundle.newBuilder().setNumber(heartbeats.getNumber());
+        for (Sealed one : heartbeats.getItemsList()) {
+            AgentSession session = sessions.get(one.getNodeId());
+            Optional<Sealed> answer = session == null ? Optional.empty() : session.carried(one);
+            answer.ifPresent(_ -> carriedHeartbeats.increment());
+            answers.addItems(answer.orElse(Sealed.getDefaultInstance()));
+        }
+        return answers.build();
+    }
+
+    /// {@return numbers of the nodes that are aggregators now}
+    public List<Integer> aggregators() {
+        return racks.aggregators();
+    }
+
+    /// {@return how many heartbeats aggregators have brought that counted}
+    public long carriedHeartbeats() {
+        return carriedHeartbeats.sum();
+    }
+
+    /// Shows how nodes are heard, and who was not let in.
+    public void register(PrometheusRegistry registry) {
+        refusals.register(registry);
+        GaugeWithCallback.builder()
+                .name("stoker_aggregators")
+                .help("Nodes that carry the heartbeats of their neighbours")
+                .callback(callback -> callback.call(aggregators().size()))
+                .register(registry);
+        CounterWithCallback.builder()
+                .name("stoker_heartbeats_total")
+                .help("Heartbeats of nodes, by the way they came")
+                .labelNames("way")
+                .callback(callback -> {
+                    callback.call(directHeartbeats.sum(), "direct");
+                    callback.call(carriedHeartbeats(), "aggregator");
+                })
+                .register(registry);
+    }
+
+    void opened(int nodeId, AgentSession session) {
+        @Nullable AgentSession old = sessions.put(nodeId, session);
+        if (old != null && old != session) {
+            racks.gone(nodeId);
+            old.end("replaced", "the node registered again on another stream");
+        }
+    }
+
+    void closed(int nodeId, AgentSession session) {
+        if (sessions.remove(nodeId, session)) {
+            checkpoints.gone(nodeId);
+            shell.tell(new Input.WorkersSilent(nodeId, List.of()));
+            racks.gone(nodeId);
+        }
+    }
+
+    /// {@return what nodes show each other to read checkpoints}
+    String peerSecret() {
+        return checkpoints.secret();
+    }
+
+    void kept(CheckpointCopies.Shelf shelf, List<KeptCheckpoint> kept) {
+        checkpoints.kept(shelf, kept);
+    }
+
+    @Override
+    public CompletableFuture<Controller.LogPiece> piece(
+            int nodeId, long jobId, long epoch, int rank, long offset, int mostBytes) {
+        return logs.piece(nodeId, jobId, epoch, rank, offset, mostBytes);
+    }
+
+    @Override
+    public CompletableFuture<WorkerLines> lines(WorkerLines.Question question) {
+        return logs.lines(question);
+    }
+
+    void answered(LogChunk piece) {
+        logs.answered(piece);
+    }
+
+    void answered(LogLines lines) {
+        logs.answered(lines);
+    }
+
+    /// Answers what a batch script on this node asks, on a thread of its own: it may wait for the
+    /// journal.
+    ///
+    /// @param fromNode negative for an agent that has not registered: nobody's script is there
+    void asked(int fromNode, AgentSession session, SlurmAsk ask) {
+        Optional<JobImage> job = shell.views().job(ask.getJobId());
+        boolean there =
+                fromNode >= 0
+                        && job.stream()
+                                .flatMap(one -> one.attempts().stream())
+                                .filter(one -> one.epoch() == ask.getEpoch())
+                                .anyMatch(one -> nodeOf(one, ask.getRank()) == fromNode);
+        if (!there) {
+            return;
+        }
+        var question =
+                new ScriptCommands.Question(
+                        job.get().spec().user(),
+                        ask.getCommand(),
+                        map(ask.getOptionsList()),
+                        ask.getWordsList(),
+                        ask.hasScript() ? Optional.of(ask.getScript()) : Optional.empty(),
+                        map(ask.getEnvironmentList()),
+                        ask.getDirectory(),
+                        ask.getKey(),
+                        ask.getSubmitted() > 0
+                                ? OptionalLong.of(ask.getSubmitted())
+                                : OptionalLong.empty());
+        Thread.startVirtualThread(() -> {
+            SlurmAnswer.Builder answer = SlurmAnswer.newBuilder().setRequest(ask.getRequest());
+            switch (scripts.answer(job.get(), question)) {
+                case ScriptCommands.Reply.Answer(int code, String output, String errors) ->
+                        answer.setCode(code).setOutput(output).setErrors(errors);
+                case ScriptCommands.Reply.Wants(String file) -> answer.setWantedFile(file);
+                case ScriptCommands.Reply.Later(long submitted, String output, String errors) -> {
+                    if (!ask.hasSubmitted()) {
+                        return; // An older agent asks again until the job has ended.
+                    }
+                    answer.setSubmitted(submitted).setOutput(output).setErrors(errors);
+                }
+            }
+            session.send(ToAgent.newBuilder().setSlurmAnswer(answer).build());
+        });
+    }
+
+    private static SortedMap<String, String> map(List<Pair> pairs) {
+        SortedMap<String, String> map = new TreeMap<>();
+        pairs.forEach(pair -> map.put(pair.getName(), pair.getValue()));
+        return map;
+    }
+
+    /// Passes on what the agent of one worker tells the agent of another one of the same gang. What
+    /// cannot be passed on is dropped: agents repeat themselves.
+    void passOn(int fromNode, GangWord word) {
+        Optional<AttemptImage> attempt =
+                shell.views().job(word.getJobId()).stream()
+                        .flatMap(job -> job.attempts().stream())
+                        .filter(one -> one.epoch() == word.getEpoch())
+                        .findFirst();
+        if (fromNode < 0
+                || attempt.isEmpty()
+                || nodeOf(attempt.get(), word.getFromRank()) != fromNode) {
+            return;
+        }
+        AgentSession session = sessions.get(nodeOf(attempt.get(), word.getToRank()));
+        if (session != null) {
+            session.send(ToAgent.newBuilder().setGangWord(word).build());
+        }
+    }
+
+    /// {@return the node that a rank holds a place on, -1 for none}
+    private static int nodeOf(AttemptImage attempt, int rank) {
+        boolean there = rank >= 0 && rank < attempt.workers().size();
+        return there && attempt.workers().get(rank).holding()
+                ? attempt.workers().get(rank).allocation().nodeId()
+                : -1;
+    }
+
+    @Override
+    public boolean owns(int nodeId) {
+        return sessions.containsKey(nodeId);
+    }
+
+    @Override
+    public void carryOut(Order order) {
+        if (order instanceof Order.StartWorker start) {
+            checkpoints.start(start);
+            return;
+        }
+        AgentSession session = sessions.get(order.nodeId());
+        if (session != null) {
+            session.order(order, List.of());
+        }
+    }
+
+    @Override
+    public void close() {
+        checkpoints.close();
+        sessions.values().forEach(session -> session.end("closing", "the controller stops"));
+    }
+}

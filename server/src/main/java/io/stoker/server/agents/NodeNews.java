@@ -1,0 +1,110 @@
+package io.stoker.server.agents;
+
+import io.stoker.control.Input;
+import io.stoker.control.loop.SilentWorker;
+import io.stoker.model.RunningWorker;
+import io.stoker.protocol.proto.Heartbeat;
+import io.stoker.protocol.proto.WorkerProgress;
+import io.stoker.server.shell.LiveShell;
+import io.stoker.server.view.JobProgress;
+import io.stoker.server.view.StepTimes;
+import io.stoker.server.view.Views.GpuReading;
+import io.stoker.server.view.WorkerUse;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/// Takes what rides along with a heartbeat to where it is shown and watched: readings of GPUs, and
+/// what workers say and use.
+final class NodeNews {
+
+    private final LiveShell shell;
+    private volatile boolean hadSilent;
+
+    NodeNews(LiveShell shell) {
+        this.shell = shell;
+    }
+
+    void hear(int id, Heartbeat message) {
+        if (message.getGpusCount() > 0) {
+            shell.telemetry(
+                    id,
+                    message.getGpusList().stream()
+                            .map(gpu ->
+                                    new GpuReading(
+                                            gpu.getIndex(),
+                                            gpu.getAvailable(),
+                                            false,
+                                            gpu.getUtilizationRatio(),
+                                            gpu.getMemoryUsedBytes(),
+                                            gpu.getTemperatureCelsius(),
+                                            gpu.getPowerWatts(),
+                                            gpu.getEnergyMillijoules(),
+                                            gpu.getXid(),
+                                            gpu.getEccUncorrected()))
+                            .toList());
+        }
+        for (WorkerProgress progress : message.getProgressList()) {
+            JobProgress.Words words = words(progress);
+            shell.viewStore().progress(shell.now(), words);
+            JobProgress.StepValue time = words.scalars().get(StepTimes.NAME);
+            if (time != null) {
+                shell.tell(
+                        new Input.StepTimed(
+                                words.jobId(), words.epoch(), words.rank(), time.value()));
+            }
+        }
+        if (hadSilent || message.getSilentCount() > 0) {
+            hadSilent = message.getSilentCount() > 0;
+            shell.tell(
+                    new Input.WorkersSilent(
+                            id,
+                            message.getSilentList().stream()
+                                    .map(one ->
+                                            new SilentWorker(
+                                                    new RunningWorker(
+                                                            one.getJobId(),
+                                                            one.getEpoch(),
+                                                            one.getRank()),
+                                                    one.getSilentMillis()))
+                                    .toList()));
+        }
+        message.getUseList().forEach(use -> shell.viewStore().use(look(id, use)));
+    }
+
+    /// A worker's GPUs are measured by its node, not by itself.
+    private WorkerUse.Look look(int nodeId, io.stoker.protocol.proto.WorkerUse m) {
+        long gpuMask =
+                shell.views().job(m.getJobId()).stream()
+                        .flatMap(job -> job.attempts().stream())
+                        .filter(attempt -> attempt.epoch() == m.getEpoch())
+                        .flatMap(attempt -> attempt.workers().stream())
+                        .filter(worker -> worker.allocation().rank() == m.getRank())
+                        .mapToLong(worker -> worker.allocation().gpuMask())
+                        .findFirst()
+                        .orElse(0);
+        List<GpuReading> gpus =
+                shell.views().telemetry(nodeId).stream()
+                        .filter(gpu -> gpu.available() && (gpuMask >>> gpu.index() & 1) == 1)
+                        .toList();
+        return new WorkerUse.Look(
+                shell.now(),
+                m.getJobId(),
+                m.getEpoch(),
+                m.getRank(),
+                m.getCpuMillis(),
+                m.getMemoryBytes(),
+                !gpus.isEmpty(),
+                gpus.stream().mapToDouble(GpuReading::utilizationRatio).average().orElse(0),
+                gpus.stream().mapToLong(GpuReading::memoryUsedBytes).max().orElse(0));
+    }
+
+    private static JobProgress.Words words(WorkerProgress m) {
+        Map<String, JobProgress.StepValue> scalars = new LinkedHashMap<>();
+        for (WorkerProgress.Scalar one : m.getScalarsList()) {
+            scalars.put(one.getName(), new JobProgress.StepValue(one.getStep(), one.getValue()));
+        }
+        return new JobProgress.Words(
+                m.getJobId(), m.getEpoch(), m.getRank(), m.getStep(), m.getOf(), scalars);
+    }
+}

@@ -1,0 +1,106 @@
+package io.stoker.server.agents;
+
+import io.stoker.model.Order;
+import io.stoker.protocol.CheckpointCodec;
+import io.stoker.protocol.WitnessContact;
+import io.stoker.protocol.WordsCodec;
+import io.stoker.protocol.proto.AskToSave;
+import io.stoker.protocol.proto.CheckpointPlaces;
+import io.stoker.protocol.proto.Recovery;
+import io.stoker.protocol.proto.StartWorker;
+import io.stoker.protocol.proto.StopWorker;
+import io.stoker.protocol.proto.TellGang;
+import io.stoker.protocol.proto.ToAgent;
+import io.stoker.protocol.proto.Witness;
+import io.stoker.server.view.AccessBook;
+import java.util.List;
+
+/// Orders as agents read them.
+final class OrderWire {
+
+    private OrderWire() {}
+
+    /// @param resume the parts of the checkpoint that a worker which is started goes on from
+    /// @param access signs the token by which such a worker reaches the API
+    static ToAgent encode(Order order, List<CheckpointPlaces> resume, AccessBook access) {
+        ToAgent.Builder out = ToAgent.newBuilder();
+        switch (order) {
+            case Order.StartWorker o -> {
+                StartWorker.Builder start = start(o).addAllResume(resume);
+                access.jobToken(o.jobId(), o.epoch()).ifPresent(start::setApiToken);
+                out.setStart(start);
+            }
+            case Order.AssignWitnesses o ->
+                    out.getAssignWitnessesBuilder()
+                            .setVersion(o.version())
+                            .setContact(o.contact())
+                            .addAllCurrent(witnesses(o.current(), o.nodeId()))
+                            .addAllProposed(witnesses(o.proposed(), o.nodeId()));
+            case Order.QueryWitness o ->
+                    out.getQueryWitnessBuilder()
+                            .setSubject(o.subject())
+                            .setAskedAt(o.askedAt())
+                            .setRevoke(o.revoke());
+            case Order.TellGang o ->
+                    out.setTellGang(
+                            TellGang.newBuilder()
+                                    .setJobId(o.jobId())
+                                    .setEpoch(o.epoch())
+                                    .setRank(o.rank())
+                                    .addAllGangNodes(o.gang().nodes())
+                                    .setMasterAddress(o.gang().masterAddress())
+                                    .setMasterPort(o.gang().masterPort())
+                                    .addAllGangRanks(o.gang().ranks()));
+            case Order.AskToSave o ->
+                    out.setAskToSave(
+                            AskToSave.newBuilder()
+                                    .setJobId(o.jobId())
+                                    .setEpoch(o.epoch())
+                                    .setRank(o.rank())
+                                    .setWhy(CheckpointCodec.encode(o.why()))
+                                    .setLeftMillis(o.leftMillis()));
+            case Order.StopWorker o ->
+                    out.setStop(
+                            StopWorker.newBuilder()
+                                    .setJobId(o.jobId())
+                                    .setEpoch(o.epoch())
+                                    .setRank(o.rank())
+                                    .setCause(o.cause().name())
+                                    .setGraceMillis(o.graceMillis()));
+        }
+        return out.build();
+    }
+
+    /// A node never sees a witness's own key.
+    private static List<Witness> witnesses(List<Order.Witness> witnesses, int nodeId) {
+        return witnesses.stream()
+                .map(one ->
+                        WitnessContact.encode(one).toBuilder()
+                                .setContact(
+                                        WitnessContact.parse(one.contact())
+                                                .map(own -> own.forNode(nodeId).text())
+                                                .orElse(""))
+                                .build())
+                .toList();
+    }
+
+    private static StartWorker.Builder start(Order.StartWorker o) {
+        return StartWorker.newBuilder()
+                .setJobId(o.jobId())
+                .setAttempt(o.attempt())
+                .setEpoch(o.epoch())
+                .setAllocation(WordsCodec.encode(o.allocation()))
+                .setSpec(WordsCodec.encode(o.spec()))
+                .addAllGangNodes(o.gang().nodes())
+                .setMasterAddress(o.gang().masterAddress())
+                .setMasterPort(o.gang().masterPort())
+                .addAllGangRanks(o.gang().ranks())
+                .setRecovery(
+                        Recovery.newBuilder()
+                                .setPath(o.recovery().path())
+                                .setNode(o.recovery().node())
+                                .setStep(o.recovery().step())
+                                .setSaveMillis(o.recovery().saveMillis())
+                                .setFailureMillis(o.recovery().failureMillis()));
+    }
+}

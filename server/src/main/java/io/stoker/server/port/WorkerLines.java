@@ -1,0 +1,63 @@
+package io.stoker.server.port;
+
+import java.util.List;
+
+/// Lines of one worker's log, as its node gave them.
+///
+/// @param known false when the node has no such log
+/// @param lines the lines that were asked for, oldest first
+/// @param nextOffset where reading goes on
+/// @param reachedAt when what stands before it was written, epoch milliseconds
+/// @param more whether there is more to read at once
+/// @param problem why lines may be missing, empty when none are
+public record WorkerLines(
+        boolean known,
+        List<Line> lines,
+        long nextOffset,
+        long reachedAt,
+        boolean more,
+        String problem) {
+
+    public WorkerLines {
+        lines = List.copyOf(lines);
+    }
+
+    /// {@return no lines, and why}
+    public static WorkerLines missing(Question question, String problem) {
+        return new WorkerLines(false, List.of(), question.offset(), 0, false, problem);
+    }
+
+    /// One line.
+    ///
+    /// @param offset where it begins in the log
+    /// @param at when it was written, epoch milliseconds on its node's clock
+    /// @param open whether the next one goes on with it: it was too long, or has no end yet
+    public record Line(long offset, long at, String text, boolean open) {}
+
+    /// A worker of an attempt.
+    public record Worker(long jobId, long epoch, int rank) {}
+
+    /// What is asked of a node.
+    ///
+    /// @param offset from the start of the log
+    /// @param sinceAt only what was written then or later, epoch milliseconds; 0 for all
+    /// @param pattern only lines in which this regular expression is found; empty for all
+    /// @param tail only so many from the end; 0 for all
+    /// @param mostBytes most bytes wanted, at most 1 MiB
+    /// @param whole whether a last line that has no end yet is left for later
+    public record Question(
+            int nodeId,
+            Worker worker,
+            long offset,
+            long sinceAt,
+            String pattern,
+            int tail,
+            int mostBytes,
+            boolean whole) {
+
+        /// {@return whether every line is wanted from the first answered one on}
+        public boolean everything() {
+            return pattern.isEmpty();
+        }
+    }
+}

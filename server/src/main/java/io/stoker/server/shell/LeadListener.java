@@ -1,9 +1,0 @@
-package io.stoker.server.shell;
-
-/// Hears when a controller begins and ends to lead, on the brain's thread, after the views show it.
-@FunctionalInterface
-public interface LeadListener {
-
-    /// @param leads whether it leads now
-    void leads(boolean leads);
-}

@@ -1,0 +1,69 @@
+package io.stoker.server.view;
+
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/// What a running job says about itself, now and since it began to speak.
+///
+/// @param workers the newest words of each worker of its newest attempt, by rank
+/// @param series numbers by name, as the worker with the lowest rank said them
+public record JobProgress(SortedMap<Integer, Worker> workers, SortedMap<String, Series> series) {
+
+    /// The series of steps.
+    public static final String STEP = "step";
+
+    public JobProgress {
+        workers = new TreeMap<>(workers);
+        series = new TreeMap<>(series);
+    }
+
+    /// What one worker said last.
+    ///
+    /// @param epoch the attempt
+    /// @param at when it was heard, epoch milliseconds
+    /// @param step the step it is at, -1 when it did not say
+    /// @param of steps in all, 0 when it did not say
+    /// @param scalars its numbers by name
+    public record Worker(
+            long epoch, long at, long step, long of, SortedMap<String, Double> scalars) {
+        public Worker {
+            scalars = new TreeMap<>(scalars);
+        }
+
+        /// {@return the same and what is newer}
+        Worker with(Worker newer) {
+            SortedMap<String, Double> all = new TreeMap<>(scalars);
+            all.putAll(newer.scalars);
+            return new Worker(
+                    newer.epoch,
+                    newer.at,
+                    newer.step < 0 ? step : newer.step,
+                    newer.of == 0 ? of : newer.of,
+                    all);
+        }
+    }
+
+    /// Numbers over time, oldest first; at most one in `everyMillis`.
+    public record Series(long everyMillis, List<Point> points) {
+        public Series {
+            points = List.copyOf(points);
+        }
+    }
+
+    /// One number.
+    ///
+    /// @param at when it was heard, epoch milliseconds
+    /// @param step the step it belongs to, -1 when nobody said
+    public record Point(long at, long step, double value) {}
+
+    /// Words of one worker as they arrive.
+    ///
+    /// @param scalars its numbers by name, each with its step
+    public record Words(
+            long jobId, long epoch, int rank, long step, long of, Map<String, StepValue> scalars) {}
+
+    /// A number and the step it belongs to.
+    public record StepValue(long step, double value) {}
+}

@@ -1,0 +1,125 @@
+package io.stoker.server.view;
+
+import io.stoker.server.view.JobProgress.Point;
+import io.stoker.server.view.JobProgress.Series;
+import io.stoker.server.view.JobProgress.StepValue;
+import io.stoker.server.view.JobProgress.Words;
+import io.stoker.server.view.JobProgress.Worker;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/// Progress of jobs over time. Soft state, bounded: a series that is full keeps every second point
+/// and takes half as many from then on; the job that was silent longest is forgotten first. Safe
+/// for use by several threads.
+final class ProgressHistory {
+
+    static final int MOST_POINTS = 600;
+    static final int MOST_SERIES = 32;
+
+    private static final int MOST_WORKERS = 4_096;
+    private static final int MOST_JOBS = 2_000;
+    private static final int MOST_POINTS_IN_ALL = 2_000_000;
+
+    private static final class Line {
+        final List<Point> points = new ArrayList<>();
+        long everyMillis;
+
+        /// {@return by how much the line grew}
+        int add(Point point) {
+            int before = points.size();
+            if (before > 0 && point.at() - points.getLast().at() < everyMillis) {
+                return 0;
+            }
+            points.add(point);
+            if (points.size() > MOST_POINTS) {
+                long span = point.at() - points.getFirst().at();
+                everyMillis = Math.max(everyMillis, 2 * span / MOST_POINTS);
+                for (int i = points.size() - 2; i > 0; i -= 2) {
+                    points.remove(i);
+                }
+            }
+            return points.size() - before;
+        }
+    }
+
+    private static final class Job {
+        final TreeMap<Integer, Worker> workers = new TreeMap<>();
+        final TreeMap<String, Line> lines = new TreeMap<>();
+        long epoch;
+        int points;
+    }
+
+    /// Least recently heard first.
+    private final LinkedHashMap<Long, Job> jobs = new LinkedHashMap<>();
+
+    private int points;
+
+    /// Takes what a worker said.
+    synchronized void hear(long at, Words words) {
+        Job job = Optional.ofNullable(jobs.remove(words.jobId())).orElseGet(Job::new);
+        jobs.putLast(words.jobId(), job);
+        if (words.epoch() < job.epoch) {
+            return;
+        }
+        if (words.epoch() > job.epoch) {
+            job.epoch = words.epoch();
+            job.workers.clear();
+        }
+        if (job.workers.size() >= MOST_WORKERS && !job.workers.containsKey(words.rank())) {
+            return;
+        }
+        TreeMap<String, Double> values = new TreeMap<>();
+        words.scalars().forEach((name, one) -> values.put(name, one.value()));
+        job.workers.merge(
+                words.rank(),
+                new Worker(words.epoch(), at, words.step(), words.of(), values),
+                Worker::with);
+        if (job.workers.firstKey() == words.rank()) {
+            draw(at, job, words);
+        }
+        while (jobs.size() > MOST_JOBS || points > MOST_POINTS_IN_ALL) {
+            points -= jobs.pollFirstEntry().getValue().points;
+        }
+    }
+
+    private void draw(long at, Job job, Words words) {
+        int grown = 0;
+        if (words.step() >= 0) {
+            grown += add(job, JobProgress.STEP, new Point(at, words.step(), words.step()));
+        }
+        for (Map.Entry<String, StepValue> one : words.scalars().entrySet()) {
+            StepValue value = one.getValue();
+            grown += add(job, one.getKey(), new Point(at, value.step(), value.value()));
+        }
+        job.points += grown;
+        points += grown;
+    }
+
+    private static int add(Job job, String name, Point point) {
+        if (job.lines.size() >= MOST_SERIES && !job.lines.containsKey(name)) {
+            return 0;
+        }
+        return job.lines.computeIfAbsent(name, _ -> new Line()).add(point);
+    }
+
+    synchronized Optional<JobProgress> of(long jobId) {
+        return Optional.ofNullable(jobs.get(jobId))
+                .map(job -> {
+                    SortedMap<String, Series> series = new TreeMap<>();
+                    job.lines.forEach((name, line) ->
+                            series.put(name, new Series(line.everyMillis, line.points)));
+                    return new JobProgress(job.workers, series);
+                });
+    }
+
+    /// {@return the newest words of a job's workers, without its series}
+    synchronized SortedMap<Integer, Worker> workers(long jobId) {
+        Job job = jobs.get(jobId);
+        return job == null ? new TreeMap<>() : new TreeMap<>(job.workers);
+    }
+}
