@@ -6,33 +6,12 @@ import { router } from './core/router.js';
 import { live, subscribe } from './core/live.js';
 import { smallFleet } from './core/fleet.js';
 import { begin, session } from './core/session.js';
+import { screenNamed } from './screens.js';
 import './parts/side-nav.js';
 import './parts/top-bar.js';
 import './parts/cli-footer.js';
 import './parts/dialogs.js';
 import './parts/sign-in.js';
-
-// A large fleet is asked for what is shown instead of streamed whole.
-const nodes = () => (smallFleet() ? ['nodes'] : []);
-
-// Each screen: its element, its title, the topics it draws, and the command that shows the same.
-const SCREENS = {
-  overview: { view: () => html`<overview-screen></overview-screen>`, file: 'overview', title: 'Overview', topics: () => [...nodes(), 'events', 'heatmap'], cli: 'stoker status' },
-  jobs: { view: () => html`<jobs-screen></jobs-screen>`, file: 'jobs', title: 'Jobs', topics: ['jobs'], cli: (_, filters) => jobsCommand(filters) },
-  job: { view: (id) => html`<job-screen .jobId=${id}></job-screen>`, file: 'job', title: 'Job', topics: (id) => [`job:${id}`, 'events'], cli: (id) => `stoker job ${id}` },
-  nodes: { view: () => html`<nodes-screen></nodes-screen>`, file: 'nodes', title: 'Nodes', topics: nodes, cli: 'stoker nodes' },
-  gpus: { view: () => html`<gpus-screen></gpus-screen>`, file: 'gpus', title: 'GPUs', topics: ['heatmap'], cli: 'stoker gpus' },
-  queues: { view: () => html`<queues-screen></queues-screen>`, file: 'queues', title: 'Queues', topics: [], cli: 'stoker queues' },
-  faults: { view: () => html`<faults-screen></faults-screen>`, file: 'faults', title: 'Faults', topics: () => [...nodes(), 'faults', 'events'], cli: 'stoker fault ls' },
-  simulator: { view: () => html`<simulator-screen></simulator-screen>`, file: 'simulator', title: 'Simulator', topics: () => [...nodes(), 'events'], cli: 'stoker sim status' },
-};
-
-// The same filters as flags; a value is quoted where a shell would misread it.
-function jobsCommand({ state, queue, realm, q }) {
-  const quoted = (text) => (/^[\w./,-]+$/.test(text) ? text : `'${text.replaceAll("'", "'\\''")}'`);
-  const flags = [['--state', state === 'active' ? '' : state], ['--queue', queue], ['--realm', realm], ['--grep', q]];
-  return ['stoker jobs', state ? '' : '--all', ...flags.map(([flag, value]) => (value ? `${flag} ${quoted(value)}` : ''))].filter(Boolean).join(' ');
-}
 
 class App extends Part {
   static properties = { loaded: { state: true }, failed: { state: true } };
@@ -68,13 +47,13 @@ class App extends Part {
       return;
     }
     const { screen, argument } = router.route;
-    const known = SCREENS[screen];
+    const known = screenNamed(screen);
     if (known) {
-      subscribe(typeof known.topics === 'function' ? known.topics(argument) : known.topics);
-      document.title = `${screen === 'job' ? `Job ${argument}` : known.title} · Stoker`;
+      subscribe(known.topics(argument));
+      document.title = `${known.parent ? `${known.title} ${argument}` : known.title} · Stoker`;
       if (!this.loaded.has(screen)) {
         try {
-          await import(`./screens/${known.file}.js`);
+          await import(`./screens/${known.name}.js`);
           this.loaded = new Set([...this.loaded, screen]);
           this.failed = undefined;
         } catch (failure) {
@@ -87,9 +66,9 @@ class App extends Part {
 
   render() {
     const { screen, argument, filters } = router.route;
-    const known = SCREENS[screen];
+    const known = screenNamed(screen);
     if (session.needed) return html`<div class="column"><main id="main" tabindex="-1"><sign-in></sign-in></main></div>`;
-    const cli = known && (typeof known.cli === 'function' ? known.cli(argument, filters) : known.cli);
+    const cli = known?.cli(argument, filters);
     return html`
       <side-nav .screen=${screen}></side-nav>
       <div class="column">

@@ -1,12 +1,13 @@
 // Keyboard: two strokes to a screen, one to search or to get help. Never while a person types.
 import { go } from './router.js';
+import { NAVIGATION } from '../screens.js';
 
-const SCREENS = { o: 'overview', j: 'jobs', n: 'nodes', h: 'gpus', q: 'queues', f: 'faults', s: 'simulator' };
+const SCREENS = Object.fromEntries(NAVIGATION.map(({ key, name }) => [key, name]));
 export const keys = new EventTarget();
 
 export const SHORTCUTS = [
-  ['g o', 'overview'], ['g j', 'jobs'], ['g n', 'nodes'], ['g h', 'GPU heatmap'], ['g q', 'queues'],
-  ['g f', 'faults'], ['g s', 'simulator'], ['/', 'search jobs'], ['j k', 'next and previous row'],
+  ...NAVIGATION.map(({ key, name, help = name }) => [`g ${key}`, help]),
+  ['/', 'search jobs'], ['j k', 'next and previous row'],
   ['x', 'select the row'], ['Enter', 'open the row'], ['t', 'dark or light'], ['?', 'this help'], ['Esc', 'close'],
 ];
 

@@ -1,14 +1,9 @@
 // Line icons, drawn for this dashboard on a 16 x 16 grid.
 import { html, svg } from '../core/part.js';
+import { SCREENS } from '../screens.js';
 
 const PATHS = {
-  overview: 'M2 13V8m4 5V3m4 10V6m4 7V9',
-  jobs: 'M2.5 4h11M2.5 8h11M2.5 12h7',
-  nodes: 'M2.5 3h11v4h-11zM2.5 9h11v4h-11zM5 5h.01M5 11h.01',
-  gpus: 'M4.5 4.5h7v7h-7zM6.5 2v2.5M9.5 2v2.5M6.5 11.5V14M9.5 11.5V14M2 6.5h2.5M2 9.5h2.5M11.5 6.5H14M11.5 9.5H14',
-  queues: 'M2.5 3.5h11M4 8h8M5.5 12.5h5',
-  faults: 'M9 1.5L3 9h4.2L6.5 14.5 13 6.5H8.6z',
-  simulator: 'M2.5 5h6m3 0h2M2.5 11h2m3 0h6M10 3.5v3M6 9.5v3',
+  ...Object.fromEntries(SCREENS.map((screen) => [screen.name, screen.icon])),
   hold: 'M5.500 3.500v9M10.500 3.500v9',
   release: 'M5 3.500l7 4.500-7 4.500z',
   requeue: 'M3 8a5 5 0 105-5H4.500M6.500 1L4.500 3l2 2',

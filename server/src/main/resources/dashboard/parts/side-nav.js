@@ -1,11 +1,7 @@
 import { Part, Watch, html, nothing } from '../core/part.js';
 import { live } from '../core/live.js';
 import { icon, brandMark } from './icons.js';
-
-const LINKS = [
-  ['overview', 'Overview', 'g o'], ['jobs', 'Jobs', 'g j'], ['nodes', 'Nodes', 'g n'], ['gpus', 'GPUs', 'g h'],
-  ['queues', 'Queues', 'g q'], ['faults', 'Faults', 'g f'], ['simulator', 'Simulator', 'g s'],
-];
+import { NAVIGATION, screenNamed } from '../screens.js';
 
 // The way to every screen, with the counts that call for attention.
 class SideNav extends Part {
@@ -17,12 +13,12 @@ class SideNav extends Part {
   }
 
   render() {
-    const at = this.screen === 'job' ? 'jobs' : this.screen;
+    const at = screenNamed(this.screen)?.parent ?? this.screen;
     return html`
       <a class="brand" href="#/overview" aria-label="Stoker, overview">${brandMark()}<b>Stoker</b></a>
-      <nav aria-label="Screens">${LINKS.map(([name, label, keysText]) => html`
-        <a class="nav-link" href=${`#/${name}`} title=${`${label} (${keysText})`}
-          aria-current=${at === name ? 'page' : nothing}>${icon(name)}<span>${label}</span>${this.badge(name)}</a>`)}
+      <nav aria-label="Screens">${NAVIGATION.map(({ name, title, key }) => html`
+        <a class="nav-link" href=${`#/${name}`} title=${`${title} (g ${key})`}
+          aria-current=${at === name ? 'page' : nothing}>${icon(name)}<span>${title}</span>${this.badge(name)}</a>`)}
       </nav>
       <div class="nav-foot">
         <span>${live.cluster ? `v${live.cluster.version}` : ''}</span>

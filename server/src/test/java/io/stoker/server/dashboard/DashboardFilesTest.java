@@ -112,7 +112,8 @@ class DashboardFilesTest {
 
     @Test
     void everyScreenOfTheRouterHasItsFile() {
-        Matcher found = Pattern.compile("file: '([a-z]+)'").matcher(text(root.resolve("app.js")));
+        Matcher found =
+                Pattern.compile("name: '([a-z]+)'").matcher(text(root.resolve("screens.js")));
         List<String> screens = new ArrayList<>();
         while (found.find()) {
             screens.add(found.group(1));

@@ -1,0 +1,49 @@
+// The one list of screens. Routing, navigation, keyboard shortcuts and icons are derived from it,
+// so a new screen is a file screens/NAME.js and one line here.
+import { html } from 'lit';
+import { smallFleet } from './core/fleet.js';
+
+/**
+ * @typedef {object} Screen
+ * @property {string} name the route and the file name
+ * @property {string} title
+ * @property {string} [key] typed after `g`; a screen with a key appears in the navigation
+ * @property {string} [help] its label in the keyboard help; the name by default
+ * @property {string} [icon] an SVG path on a 16 x 16 grid
+ * @property {string} [parent] for a detail screen, the list that the navigation marks
+ * @property {(argument: string) => import('lit').TemplateResult} view
+ * @property {(argument: string) => string[]} topics the stream topics that it draws
+ * @property {(argument: string, filters: Record<string, string>) => string} cli the equivalent command
+ */
+
+// A large fleet is queried page by page instead of streamed.
+const nodes = () => (smallFleet() ? ['nodes'] : []);
+
+/** @type {Screen[]} */
+export const SCREENS = [
+  { name: 'overview', title: 'Overview', key: 'o', view: () => html`<overview-screen></overview-screen>`, topics: () => [...nodes(), 'events', 'heatmap'], cli: () => 'stoker status', icon: 'M2 13V8m4 5V3m4 10V6m4 7V9' },
+  { name: 'jobs', title: 'Jobs', key: 'j', view: () => html`<jobs-screen></jobs-screen>`, topics: () => ['jobs'], cli: (_, filters) => jobsCommand(filters), icon: 'M2.5 4h11M2.5 8h11M2.5 12h7' },
+  { name: 'job', title: 'Job', parent: 'jobs', view: (id) => html`<job-screen .jobId=${id}></job-screen>`, topics: (id) => [`job:${id}`, 'events'], cli: (id) => `stoker job ${id}` },
+  { name: 'nodes', title: 'Nodes', key: 'n', view: () => html`<nodes-screen></nodes-screen>`, topics: nodes, cli: () => 'stoker nodes', icon: 'M2.5 3h11v4h-11zM2.5 9h11v4h-11zM5 5h.01M5 11h.01' },
+  { name: 'gpus', title: 'GPUs', key: 'h', help: 'GPU heatmap', view: () => html`<gpus-screen></gpus-screen>`, topics: () => ['heatmap'], cli: () => 'stoker gpus', icon: 'M4.5 4.5h7v7h-7zM6.5 2v2.5M9.5 2v2.5M6.5 11.5V14M9.5 11.5V14M2 6.5h2.5M2 9.5h2.5M11.5 6.5H14M11.5 9.5H14' },
+  { name: 'queues', title: 'Queues', key: 'q', view: () => html`<queues-screen></queues-screen>`, topics: () => [], cli: () => 'stoker queues', icon: 'M2.5 3.5h11M4 8h8M5.5 12.5h5' },
+  { name: 'faults', title: 'Faults', key: 'f', view: () => html`<faults-screen></faults-screen>`, topics: () => [...nodes(), 'faults', 'events'], cli: () => 'stoker fault ls', icon: 'M9 1.5L3 9h4.2L6.5 14.5 13 6.5H8.6z' },
+  { name: 'simulator', title: 'Simulator', key: 's', view: () => html`<simulator-screen></simulator-screen>`, topics: () => [...nodes(), 'events'], cli: () => 'stoker sim status', icon: 'M2.5 5h6m3 0h2M2.5 11h2m3 0h6M10 3.5v3M6 9.5v3' },
+];
+
+export const NAVIGATION = SCREENS.filter((screen) => screen.key);
+
+/** @param {string} name */
+export const screenNamed = (name) => SCREENS.find((screen) => screen.name === name);
+
+/**
+ * Returns the filters as flags, quoted where a shell would misread a value.
+ * @param {Record<string, string>} filters
+ */
+function jobsCommand({ state, queue, realm, q }) {
+  /** @param {string} text */
+  const quoted = (text) => (/^[\w./,-]+$/.test(text) ? text : `'${text.replaceAll("'", "'\\''")}'`);
+  const flags = [['--state', state === 'active' ? '' : state], ['--queue', queue], ['--realm', realm], ['--grep', q]];
+  const words = flags.map(([flag, value]) => (value ? `${flag} ${quoted(value)}` : ''));
+  return ['stoker jobs', state ? '' : '--all', ...words].filter(Boolean).join(' ');
+}
