@@ -2,6 +2,7 @@ package io.stoker.server.http;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.stoker.api.cluster.Health;
 import java.net.URLEncoder;
 import java.util.ArrayList;
 import java.util.Base64;
@@ -42,7 +43,7 @@ public final class QueryReaders {
                 read.add(
                         text.startsWith("id")
                                 ? listing.afterId(0)
-                                : listing.page("List", 1, List.of(1, 2, 3), _ -> Json.object()));
+                                : listing.page("List", 1, List.of(1, 2, 3), _ -> new Health("ok")));
             } catch (ProblemException refused) {
                 read.add(refused.problem());
             }

@@ -92,27 +92,27 @@ final class GuardedViews implements Views {
                 .build();
     }
 
+    // No default branch: the author of a new family of events decides here who sees it.
     @Override
     public boolean shows(Event event) {
         Identity who = caller.identity();
-        if (event instanceof Event.TokenCreated
-                || event instanceof Event.TokenRevoked
-                || event instanceof Event.SigningKeySet) {
-            return who.unlimited();
-        }
-        long job = EventJobs.of(event);
-        return job < 0 ? who.everywhere() || concerns(who, event) : sees(job);
+        return switch (event) {
+            case Event.JobEvent _, Event.KeyEvent _, Event.QueueEvent _, Event.ScheduleEvent _ -> {
+                long job = EventJobs.of(event);
+                yield job < 0 ? inOwnQueue(who, event) : sees(job);
+            }
+            case Event.AccessEvent _ -> who.unlimited();
+            case Event.NodeEvent _,
+                    Event.FaultEvent _,
+                    Event.ReservationEvent _,
+                    Event.PowerEvent _,
+                    Event.ClusterEvent _ ->
+                    true;
+        };
     }
 
-    /// {@return whether what happened to no job is his to know, who is bound to queues}
-    private static boolean concerns(Identity who, Event event) {
-        return switch (event) {
-            case Event.QueueChanged e -> who.uses(e.queue().name());
-            case Event.QueueDeleted e -> who.uses(e.name());
-            case Event.ScheduleChanged e -> who.uses(e.schedule().job().queue());
-            case Event.ScheduleDeleted _, Event.ScheduleSkipped _, Event.KeyForgotten _ -> false;
-            default -> true;
-        };
+    private static boolean inOwnQueue(Identity who, Event event) {
+        return who.everywhere() || event.subject().queue().filter(who::uses).isPresent();
     }
 
     @Override

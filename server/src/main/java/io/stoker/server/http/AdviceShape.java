@@ -1,47 +1,45 @@
 package io.stoker.server.http;
 
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.stoker.api.explain.BlockingJob;
+import io.stoker.api.explain.EvaluatedNodes;
+import io.stoker.api.explain.Remedy;
+import io.stoker.api.explain.WaitReason;
 import io.stoker.control.advice.Advice;
-import java.util.Locale;
+import io.stoker.model.PendingReason;
+import java.util.List;
 
 /// What trying a job on a fork of the state found out, as JSON.
 final class AdviceShape {
-
     private AdviceShape() {}
 
-    /// Adds `startsNow`, `blockers`, `whatWouldHelp` and `evaluated`.
-    static void put(ObjectNode node, Advice advice) {
-        node.put("startsNow", !advice.startsNow().isEmpty());
-        ArrayNode blockers = node.putArray("blockers");
-        for (Advice.Blocker blocker : advice.blockers()) {
-            ObjectNode item =
-                    blockers.addObject()
-                            .put("job", blocker.jobId())
-                            .put("owner", blocker.user())
-                            .put("gpus", blocker.gpuMilli() / 1000.0);
-            if (blocker.expectedReleaseAt() == 0) {
-                item.putNull("expectedRelease");
-            } else {
-                Json.time(item, "expectedRelease", blocker.expectedReleaseAt());
-            }
-        }
-        ArrayNode help = node.putArray("whatWouldHelp");
-        for (Advice.Help each : advice.whatWouldHelp()) {
-            help.addObject()
-                    .put("change", each.change())
-                    .put(
-                            "startsIn",
-                            each.evictions() == 0
-                                    ? "now"
-                                    : "after %d evictions".formatted(each.evictions()))
-                    .put("who", each.who().name().toLowerCase(Locale.ROOT));
-        }
-        ObjectNode evaluated =
-                node.putObject("evaluated")
-                        .put("nodes", advice.nodes().nodes())
-                        .put("fitting", advice.nodes().fitting());
-        ObjectNode rejected = evaluated.putObject("rejected");
-        advice.nodes().rejected().forEach(rejected::put);
+    static WaitReason reason(PendingReason reason) {
+        return new WaitReason(reason.code(), reason.message());
+    }
+
+    static List<BlockingJob> blockers(Advice advice) {
+        return advice.blockers().stream().map(AdviceShape::blocker).toList();
+    }
+
+    private static BlockingJob blocker(Advice.Blocker job) {
+        return new BlockingJob(
+                job.jobId(),
+                job.user(),
+                job.gpuMilli() / 1000.0,
+                Json.time(job.expectedReleaseAt()));
+    }
+
+    static List<Remedy> remedies(Advice advice) {
+        return advice.whatWouldHelp().stream().map(AdviceShape::remedy).toList();
+    }
+
+    private static Remedy remedy(Advice.Help help) {
+        String startsIn =
+                help.evictions() == 0 ? "now" : "after %d evictions".formatted(help.evictions());
+        return new Remedy(help.change(), startsIn, Json.lower(help.who()));
+    }
+
+    static EvaluatedNodes evaluated(Advice advice) {
+        return new EvaluatedNodes(
+                advice.nodes().nodes(), advice.nodes().fitting(), advice.nodes().rejected());
     }
 }

@@ -1,15 +1,18 @@
 package io.stoker.server.http;
 
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import static io.stoker.api.ApiVersion.V1;
+
+import io.stoker.api.access.AuditList;
+import io.stoker.model.AccessRole;
 import io.stoker.server.access.AuditLog;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
 /// `/api/v1/audit`: who did what on this controller.
-final class AuditRoutes {
+final class AuditRoutes implements ResourceApi {
 
     private static final int USUAL = 100;
     private static final int MOST = 10_000;
@@ -20,16 +23,18 @@ final class AuditRoutes {
         this.audit = audit;
     }
 
-    List<Route> routes() {
+    @Override
+    public List<Route> routes() {
         return List.of(
                 Route.get(
                                 "/api/v1/audit",
                                 "access",
                                 "Who changed what here or was refused, the newest last",
                                 this::list)
+                        .needsClusterWide(AccessRole.ADMIN)
                         .query("limit", "integer", "most entries, default 100, at most 10000")
                         .from(Route.Source.SELF)
-                        .replies("AuditList"));
+                        .replies(AuditList.class));
     }
 
     private Reply list(Request request) {
@@ -37,16 +42,15 @@ final class AuditRoutes {
         if (limit < 1 || limit > MOST) {
             throw Problem.parameter("limit", "expected 1 to %d, found %d".formatted(MOST, limit));
         }
-        ObjectNode node = Json.ofKind("AuditList");
-        ArrayNode items = node.putArray("items");
+        List<AuditList.Entry> items = new ArrayList<>();
         try {
             for (String line :
                     audit.isEmpty() ? List.<String>of() : audit.get().newest((int) limit)) {
-                items.add(Json.read(line));
+                items.add(Json.read(line, AuditList.Entry.class));
             }
         } catch (IOException unreadable) {
             throw new UncheckedIOException("reading the audit log", unreadable);
         }
-        return Reply.json(node);
+        return Reply.json(new AuditList(V1, "AuditList", items));
     }
 }

@@ -9,6 +9,11 @@ import java.util.function.BooleanSupplier;
 /// Reads the bodies of requests within a bound of memory. Large ones need a token, and have a room
 /// of their own where no stranger takes their place. Safe for any thread.
 final class BodyReader {
+    /// Largest body that is read: 1 MiB, far above any job file.
+    static final int MAX_BODY_BYTES = 1 << 20;
+
+    /// Largest body of who shows no token: enough to sign in.
+    static final int MAX_STRANGER_BYTES = 32 << 10;
 
     /// Most bytes of a refused body that are read and thrown away, so that the caller, who is still
     /// sending, gets to read the refusal.
@@ -43,8 +48,8 @@ final class BodyReader {
     }
 
     private Optional<byte[]> keep(InputStream stream, BooleanSupplier known) throws IOException {
-        byte[] first = fill(stream, new byte[0], Front.MAX_STRANGER_BYTES, small);
-        if (first.length <= Front.MAX_STRANGER_BYTES) {
+        byte[] first = fill(stream, new byte[0], MAX_STRANGER_BYTES, small);
+        if (first.length <= MAX_STRANGER_BYTES) {
             return Optional.of(first);
         }
         if (!known.getAsBoolean()) {
@@ -52,8 +57,8 @@ final class BodyReader {
         }
         small.leave();
         try {
-            return Optional.of(fill(stream, first, Front.MAX_BODY_BYTES, large))
-                    .filter(all -> all.length <= Front.MAX_BODY_BYTES);
+            return Optional.of(fill(stream, first, MAX_BODY_BYTES, large))
+                    .filter(all -> all.length <= MAX_BODY_BYTES);
         } finally {
             large.leave();
         }
@@ -82,7 +87,7 @@ final class BodyReader {
 
     private void swallow(InputStream stream) throws IOException {
         byte[] waste = new byte[8 << 10];
-        small.hold(READER_BYTES + Front.MAX_STRANGER_BYTES);
+        small.hold(READER_BYTES + MAX_STRANGER_BYTES);
         long size = 0;
         for (int n = stream.read(waste);
                 n >= 0 && size < MAX_SWALLOWED_BYTES;

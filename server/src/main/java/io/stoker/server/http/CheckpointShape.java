@@ -1,80 +1,81 @@
 package io.stoker.server.http;
 
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import static io.stoker.api.ApiVersion.V1;
+
+import io.stoker.api.job.JobStatus;
+import io.stoker.api.job.SeriesList;
 import io.stoker.control.loop.Slowest;
 import io.stoker.model.AttemptImage;
 import io.stoker.model.CheckpointReport;
 import io.stoker.model.Checkpoints;
 import io.stoker.model.JobImage;
-import io.stoker.server.view.CheckpointCopies;
 import io.stoker.server.view.JobProgress;
 import io.stoker.server.view.StepTimes;
+import io.stoker.server.view.Views;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
-import java.util.function.IntFunction;
+import org.jspecify.annotations.Nullable;
 
 /// What a job has saved and how far it is, as JSON.
 final class CheckpointShape {
-
     private CheckpointShape() {}
 
-    /// Adds `checkpoint` (the newest whole one), `checkpointAsked` (what is waited for) and
-    /// `checkpoints` (the newest reports).
-    ///
-    /// @param copies which nodes keep which checkpoints
-    static void put(
-            ObjectNode status,
-            JobImage job,
-            IntFunction<String> nodeName,
-            CheckpointCopies copies) {
-        Optional<Checkpoints.Saved> newest = job.checkpoints().newest();
-        if (newest.isPresent()) {
-            Checkpoints.Saved saved = newest.get();
-            ObjectNode node = status.putObject("checkpoint");
-            put(node, saved.step(), saved.path(), saved.bytes(), saved.tookMillis());
-            Json.time(node, "at", saved.at());
-            node.put("node", nodeName.apply(saved.nodeId()))
-                    .put("attempt", attempt(job, saved.epoch()));
-            ArrayNode kept = node.putArray("keptOn");
-            copies.nodes(job.id(), saved.epoch(), saved.step()).forEach(kept::add);
-        } else {
-            status.putNull("checkpoint");
+    /// {@return the newest complete checkpoint}
+    static JobStatus.@Nullable Checkpoint newest(JobImage job, Views views) {
+        Checkpoints.Saved saved = job.checkpoints().newest().orElse(null);
+        if (saved == null) {
+            return null;
         }
-        Optional<Checkpoints.Asked> asked = job.checkpoints().asked();
-        if (asked.isPresent()) {
-            put(status.putObject("checkpointAsked"), asked.get());
-        } else {
-            status.putNull("checkpointAsked");
-        }
-        ArrayNode all = status.putArray("checkpoints");
-        for (Checkpoints.Heard one : job.checkpoints().heard()) {
-            ObjectNode node =
-                    all.addObject()
-                            .put("outcome", JobShape.lower(one.report().outcome()))
-                            .put("why", JobShape.lower(one.why()))
-                            .put("attempt", attempt(job, one.epoch()));
-            Json.numberOrNull(node, "rank", one.rank(), one.rank() != Checkpoints.GANG);
-            Json.time(node, "at", one.at());
-            CheckpointReport report = one.report();
-            put(node, report.step(), report.path(), report.bytes(), report.tookMillis());
-            node.put("message", report.message());
-        }
+        return new JobStatus.Checkpoint(
+                step(saved.step()),
+                Json.orNull(saved.path()),
+                saved.bytes(),
+                Json.secondsOrNull(saved.tookMillis()),
+                Json.time(saved.at()),
+                Names.node(views, saved.nodeId()),
+                attempt(job, saved.epoch()),
+                views.copies().nodes(job.id(), saved.epoch(), saved.step()));
     }
 
-    /// Adds fields that a checkpoint has everywhere.
-    static void put(ObjectNode node, long step, String path, long bytes, long tookMillis) {
-        Json.numberOrNull(node, "step", step, step >= 0);
-        Json.textOrNull(node, "path", path);
-        node.put("bytes", bytes);
-        Json.secondsOrNull(node, "tookSeconds", tookMillis);
+    static JobStatus.@Nullable AwaitedCheckpoint awaited(JobImage job) {
+        Checkpoints.Asked asked = job.checkpoints().asked().orElse(null);
+        if (asked == null) {
+            return null;
+        }
+        return new JobStatus.AwaitedCheckpoint(
+                Json.lower(asked.why()),
+                asked.by(),
+                Json.time(asked.at()),
+                Json.time(asked.untilAt()));
     }
 
-    static void put(ObjectNode node, Checkpoints.Asked asked) {
-        node.put("why", JobShape.lower(asked.why())).put("by", asked.by());
-        Json.time(node, "at", asked.at());
-        Json.time(node, "until", asked.untilAt());
+    /// {@return the newest reports}
+    static List<JobStatus.CheckpointOutcome> outcomes(JobImage job) {
+        return job.checkpoints().heard().stream().map(one -> outcome(job, one)).toList();
+    }
+
+    private static JobStatus.CheckpointOutcome outcome(JobImage job, Checkpoints.Heard one) {
+        CheckpointReport report = one.report();
+        return new JobStatus.CheckpointOutcome(
+                Json.lower(report.outcome()),
+                Json.lower(one.why()),
+                attempt(job, one.epoch()),
+                one.rank() == Checkpoints.GANG ? null : one.rank(),
+                Json.time(one.at()),
+                step(report.step()),
+                Json.orNull(report.path()),
+                report.bytes(),
+                Json.secondsOrNull(report.tookMillis()),
+                report.message());
+    }
+
+    /// {@return a step, or null for the -1 of a worker that named none}
+    static @Nullable Long step(long step) {
+        return step < 0 ? null : step;
     }
 
     /// {@return the number of the attempt, 0 for one that is not kept any more}
@@ -86,56 +87,48 @@ final class CheckpointShape {
                 .orElse(0);
     }
 
-    /// Adds `progress`: what the worker with the lowest rank said last.
-    static void put(ObjectNode status, SortedMap<Integer, JobProgress.Worker> workers) {
+    /// {@return what the worker with the lowest rank said last}
+    static JobStatus.@Nullable Progress progress(SortedMap<Integer, JobProgress.Worker> workers) {
         if (workers.isEmpty()) {
-            status.putNull("progress");
-            return;
+            return null;
         }
         JobProgress.Worker first = workers.values().iterator().next();
-        ObjectNode node = status.putObject("progress").put("rank", workers.firstKey());
-        Json.time(node, "at", first.at());
-        Json.numberOrNull(node, "step", first.step(), first.step() >= 0);
-        Json.numberOrNull(node, "of", first.of(), first.of() > 0);
-        ObjectNode scalars = node.putObject("scalars");
-        first.scalars().forEach((name, value) -> put(scalars, name, value));
-        Optional<Slowest> slowest = StepTimes.slowest(workers);
-        if (slowest.isPresent()) {
-            node.putObject("slowest")
-                    .put("rank", slowest.get().rank())
-                    .put("stepSeconds", slowest.get().seconds())
-                    .put("medianSeconds", slowest.get().medianSeconds())
-                    .put("slow", slowest.get().slow());
-        } else {
-            node.putNull("slowest");
-        }
+        Map<String, @Nullable Double> scalars = new LinkedHashMap<>();
+        first.scalars().forEach((name, value) -> scalars.put(name, finite(value)));
+        return new JobStatus.Progress(
+                workers.firstKey(),
+                Json.time(first.at()),
+                step(first.step()),
+                first.of() > 0 ? first.of() : null,
+                scalars,
+                StepTimes.slowest(workers).map(CheckpointShape::slowest).orElse(null));
+    }
+
+    private static JobStatus.SlowestWorker slowest(Slowest worker) {
+        return new JobStatus.SlowestWorker(
+                worker.rank(), worker.seconds(), worker.medianSeconds(), worker.slow());
     }
 
     /// JSON has no word for what is no number.
-    private static void put(ObjectNode node, String name, double value) {
-        if (Double.isFinite(value)) {
-            node.put(name, value);
-        } else {
-            node.putNull(name);
-        }
+    private static @Nullable Double finite(double value) {
+        return Double.isFinite(value) ? value : null;
     }
 
     /// {@return the series of a job, each point as its time, step and value}
-    static ObjectNode series(long jobId, Optional<JobProgress> progress) {
-        ObjectNode reply = Json.ofKind("SeriesList").put("job", jobId);
-        ArrayNode items = reply.putArray("items");
-        if (progress.isPresent()) {
-            for (Map.Entry<String, JobProgress.Series> one : progress.get().series().entrySet()) {
-                ObjectNode item = items.addObject().put("name", one.getKey());
-                ArrayNode points = item.putArray("points");
-                for (JobProgress.Point point : one.getValue().points()) {
-                    ObjectNode node = points.addObject();
-                    Json.time(node, "at", point.at());
-                    Json.numberOrNull(node, "step", point.step(), point.step() >= 0);
-                    put(node, "value", point.value());
-                }
-            }
-        }
-        return reply;
+    static SeriesList series(long jobId, Optional<JobProgress> progress) {
+        List<SeriesList.Series> items = new ArrayList<>();
+        progress.ifPresent(
+                known -> known.series().forEach((name, series) -> items.add(series(name, series))));
+        return new SeriesList(V1, "SeriesList", jobId, items);
+    }
+
+    private static SeriesList.Series series(String name, JobProgress.Series series) {
+        return new SeriesList.Series(
+                name, series.points().stream().map(CheckpointShape::point).toList());
+    }
+
+    private static SeriesList.Point point(JobProgress.Point point) {
+        return new SeriesList.Point(
+                Json.time(point.at()), step(point.step()), finite(point.value()));
     }
 }

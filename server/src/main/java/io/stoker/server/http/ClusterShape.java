@@ -1,8 +1,8 @@
 package io.stoker.server.http;
 
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.stoker.model.FaultImage;
+import static io.stoker.api.ApiVersion.V1;
+
+import io.stoker.api.cluster.Cluster;
 import io.stoker.model.GpuTime;
 import io.stoker.model.JobImage;
 import io.stoker.model.JobState;
@@ -12,8 +12,7 @@ import io.stoker.model.Realm;
 import io.stoker.raft.api.JournalStatus;
 import io.stoker.server.port.Controller;
 import io.stoker.server.view.Views;
-import java.util.EnumMap;
-import java.util.Map;
+import java.util.Arrays;
 
 /// The whole cluster in numbers. Safe for any thread.
 final class ClusterShape {
@@ -34,124 +33,122 @@ final class ClusterShape {
         this.startedAt = controller.now();
     }
 
-    ObjectNode cluster() {
+    Cluster cluster() {
         long now = controller.now();
-        ObjectNode node = Json.ofKind("Cluster").put("version", version);
-        Json.time(node, "time", now);
-        Json.time(node, "startedAt", startedAt);
-        node.put("uptimeSeconds", (now - startedAt) / 1000.0)
-                .put("ready", views.ready())
-                .put("index", views.index());
-        Map<Realm, RealmCount> realms = new EnumMap<>(Realm.class);
-        for (Realm realm : Realm.values()) {
-            realms.put(realm, new RealmCount());
-        }
+        Totals totals = new Totals();
         NodeShape.Readings readings = new NodeShape.Readings();
-        nodes(node, realms, readings);
-        GpuTime account = jobs(node, realms);
-        pulse.put(node, now);
-        node.set("gpuSeconds", JobShape.gpuSeconds(account));
-        ObjectNode telemetry =
-                node.putObject("telemetry")
-                        .put("gpus", readings.count())
-                        .put("simulatedGpus", readings.simulated());
-        readings.put(telemetry);
-        long open = 0;
-        for (FaultImage fault : views.faults()) {
-            open += fault.closedAt() == 0 ? 1 : 0;
+        for (NodeImage node : views.nodes()) {
+            totals.add(node);
+            readings.add(views.telemetry(node.id()));
         }
-        node.put("openFaults", open);
-        ObjectNode realmNode = node.putObject("realms");
-        realms.forEach((realm, count) -> realmNode.set(JobShape.lower(realm), count.json()));
+        views.jobs().forEach(totals::add);
         Controller.JournalStats journal = controller.journalStats();
-        node.putObject("journal")
-                .put("appliedIndex", journal.appliedIndex())
-                .put("sizeBytes", journal.sizeBytes())
-                .put("appends", journal.appends())
-                .put("commands", journal.commands());
-        node.putObject("scheduler")
-                .put("order", views.policy().order())
-                .put("place", views.policy().place())
-                .put("strict", views.policy().strict());
-        node.set("generator", generator.spec());
         JournalStatus members = controller.members().status();
-        ArrayNode controllers = node.putArray("controllers");
-        members.members().forEach(one -> controllers.add(ControllerRoutes.shape(members, one)));
-        return node;
+        return new Cluster(
+                V1,
+                "Cluster",
+                version,
+                Json.time(now),
+                Json.time(startedAt),
+                (now - startedAt) / 1000.0,
+                views.ready(),
+                views.index(),
+                totals.nodes(),
+                totals.gpus(),
+                totals.jobs(),
+                pulse.rates(now),
+                pulse.waits(),
+                JobShape.gpuSeconds(totals.account),
+                readings.total(),
+                views.faults().stream().filter(fault -> fault.closedAt() == 0).count(),
+                new Cluster.Realms(totals.real.json(), totals.simulated.json()),
+                new Cluster.Journal(
+                        journal.appliedIndex(),
+                        journal.sizeBytes(),
+                        journal.appends(),
+                        journal.commands()),
+                WhyShape.policy(views.policy()),
+                generator.spec(),
+                members.members().stream()
+                        .map(one -> ControllerRoutes.shape(members, one))
+                        .toList());
     }
 
-    private void nodes(
-            ObjectNode node, Map<Realm, RealmCount> realms, NodeShape.Readings readings) {
-        int[] states = new int[NodeState.values().length];
-        int[] gpus = new int[NodeShape.GpuState.values().length];
-        int total = 0;
-        int drained = 0;
-        int virtual = 0;
-        int gpuTotal = 0;
-        long held = 0;
-        for (NodeImage image : views.nodes()) {
-            total++;
-            states[image.state().ordinal()]++;
+    /// Counts nodes, GPUs and jobs in one pass.
+    private static final class Totals {
+        private final int[] nodes = new int[NodeState.values().length];
+        private final int[] gpus = new int[NodeShape.GpuState.values().length];
+        private final int[] jobs = new int[JobState.values().length];
+        private final RealmCount real = new RealmCount();
+        private final RealmCount simulated = new RealmCount();
+        private int drained;
+        private long heldMilli;
+        private int heldJobs;
+        private GpuTime account = GpuTime.ZERO;
+
+        void add(NodeImage image) {
+            nodes[image.state().ordinal()]++;
             drained += image.drained() ? 1 : 0;
-            RealmCount realm = realms.getOrDefault(image.spec().realm(), new RealmCount());
+            RealmCount realm = image.spec().realm() == Realm.REAL ? real : simulated;
             realm.nodes++;
-            readings.add(views.telemetry(image.id()));
             for (int i = 0; i < image.spec().gpus().size(); i++) {
-                NodeShape.GpuState state = NodeShape.gpuState(image, i);
-                gpus[state.ordinal()]++;
-                gpuTotal++;
+                gpus[NodeShape.gpuState(image, i).ordinal()]++;
+                heldMilli += NodeShape.heldMilli(image, i);
                 realm.gpus++;
                 realm.allocated += NodeShape.heldMilli(image, i) > 0 ? 1 : 0;
-                held += NodeShape.heldMilli(image, i);
-                boolean none = image.spec().gpus().get(i).virtual();
-                virtual += none ? 1 : 0;
-                realm.virtual += none ? 1 : 0;
+                realm.virtual += image.spec().gpus().get(i).virtual() ? 1 : 0;
             }
         }
-        node.putObject("nodes")
-                .put("total", total)
-                .put("up", states[NodeState.UP.ordinal()])
-                .put("suspect", states[NodeState.SUSPECT.ordinal()])
-                .put("lost", states[NodeState.LOST.ordinal()])
-                .put("drained", drained)
-                .put("real", realms.getOrDefault(Realm.REAL, new RealmCount()).nodes)
-                .put("simulated", realms.getOrDefault(Realm.SIMULATED, new RealmCount()).nodes);
-        ObjectNode gpuNode = node.putObject("gpus").put("total", gpuTotal);
-        for (NodeShape.GpuState state : NodeShape.GpuState.values()) {
-            gpuNode.put(JobShape.lower(state), gpus[state.ordinal()]);
-        }
-        gpuNode.put("virtual", virtual)
-                .put("heldMilli", held)
-                .put("allocatedRatio", gpuTotal == 0 ? 0.0 : held / 1000.0 / gpuTotal);
-    }
 
-    private GpuTime jobs(ObjectNode node, Map<Realm, RealmCount> realms) {
-        int[] states = new int[JobState.values().length];
-        int total = 0;
-        int held = 0;
-        GpuTime account = GpuTime.ZERO;
-        for (JobImage job : views.jobs()) {
-            total++;
-            states[job.state().ordinal()]++;
-            held += job.state() == JobState.PENDING && !job.heldBy().isEmpty() ? 1 : 0;
+        void add(JobImage job) {
+            jobs[job.state().ordinal()]++;
+            heldJobs += job.state() == JobState.PENDING && !job.heldBy().isEmpty() ? 1 : 0;
             account = account.plus(job.account());
-            RealmCount realm = realms.getOrDefault(job.spec().realm(), new RealmCount());
+            RealmCount realm = job.spec().realm() == Realm.REAL ? real : simulated;
             realm.pending += job.state() == JobState.PENDING ? 1 : 0;
             realm.running += job.state() == JobState.RUNNING ? 1 : 0;
         }
-        node.putObject("jobs")
-                .put("total", total)
-                .put("pending", states[JobState.PENDING.ordinal()])
-                .put("scheduled", states[JobState.SCHEDULED.ordinal()])
-                .put("running", states[JobState.RUNNING.ordinal()])
-                .put("completed", states[JobState.COMPLETED.ordinal()])
-                .put("failed", states[JobState.FAILED.ordinal()])
-                .put("cancelled", states[JobState.CANCELLED.ordinal()])
-                .put("timedOut", states[JobState.TIMED_OUT.ordinal()])
-                .put("deadlineMissed", states[JobState.DEADLINE_MISSED.ordinal()])
-                .put("rejected", states[JobState.REJECTED.ordinal()])
-                .put("held", held);
-        return account;
+
+        Cluster.NodeCounts nodes() {
+            return new Cluster.NodeCounts(
+                    real.nodes + simulated.nodes,
+                    nodes[NodeState.UP.ordinal()],
+                    nodes[NodeState.SUSPECT.ordinal()],
+                    nodes[NodeState.LOST.ordinal()],
+                    drained,
+                    real.nodes,
+                    simulated.nodes);
+        }
+
+        Cluster.GpuCounts gpus() {
+            int total = real.gpus + simulated.gpus;
+            return new Cluster.GpuCounts(
+                    total,
+                    gpus[NodeShape.GpuState.IDLE.ordinal()],
+                    gpus[NodeShape.GpuState.ALLOCATED.ordinal()],
+                    gpus[NodeShape.GpuState.DRAINING.ordinal()],
+                    gpus[NodeShape.GpuState.FAULTED.ordinal()],
+                    gpus[NodeShape.GpuState.SUSPECT.ordinal()],
+                    gpus[NodeShape.GpuState.DOWN.ordinal()],
+                    real.virtual + simulated.virtual,
+                    heldMilli,
+                    total == 0 ? 0.0 : heldMilli / 1000.0 / total);
+        }
+
+        Cluster.JobCounts jobs() {
+            return new Cluster.JobCounts(
+                    Arrays.stream(jobs).sum(),
+                    jobs[JobState.PENDING.ordinal()],
+                    jobs[JobState.SCHEDULED.ordinal()],
+                    jobs[JobState.RUNNING.ordinal()],
+                    jobs[JobState.COMPLETED.ordinal()],
+                    jobs[JobState.FAILED.ordinal()],
+                    jobs[JobState.CANCELLED.ordinal()],
+                    jobs[JobState.TIMED_OUT.ordinal()],
+                    jobs[JobState.DEADLINE_MISSED.ordinal()],
+                    jobs[JobState.REJECTED.ordinal()],
+                    heldJobs);
+        }
     }
 
     private static final class RealmCount {
@@ -162,14 +159,8 @@ final class ClusterShape {
         private int pending;
         private int running;
 
-        ObjectNode json() {
-            return Json.object()
-                    .put("nodes", nodes)
-                    .put("gpus", gpus)
-                    .put("gpusAllocated", allocated)
-                    .put("virtual", virtual)
-                    .put("pending", pending)
-                    .put("running", running);
+        Cluster.RealmCounts json() {
+            return new Cluster.RealmCounts(nodes, gpus, allocated, virtual, pending, running);
         }
     }
 }

@@ -1,18 +1,25 @@
 package io.stoker.server.http;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import static io.stoker.api.ApiVersion.V1;
+
+import io.stoker.api.cluster.ControllerAdmission;
+import io.stoker.api.cluster.ControllerMember;
+import io.stoker.api.cluster.NewController;
+import io.stoker.model.AccessRole;
 import io.stoker.raft.api.Admission;
 import io.stoker.raft.api.JournalException;
 import io.stoker.raft.api.JournalMember;
 import io.stoker.raft.api.JournalStatus;
 import io.stoker.server.port.Controller;
 import io.stoker.spec.document.Fields;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /// `/api/v1/controllers`: who the controllers of this cluster are, how another one comes in, and
 /// how one goes.
-final class ControllerRoutes {
+final class ControllerRoutes implements ResourceApi {
 
     private static final String TAG = "controllers";
     private static final String PATH = "/api/v1/controllers";
@@ -23,63 +30,58 @@ final class ControllerRoutes {
         this.controller = controller;
     }
 
-    List<Route> routes() {
+    @Override
+    public List<Route> routes() {
         return List.of(
                 Route.get(
                                 PATH,
                                 TAG,
                                 "The controllers, which of them leads and how far each is",
                                 this::list)
-                        .replies("ControllerList"),
+                        .needs(AccessRole.VIEWER)
+                        .lists(ControllerMember.class),
                 Route.post(
                                 PATH,
                                 TAG,
                                 "Lets a controller in that is about to start, and tells it with whom it will be",
                                 this::admit)
+                        .needsClusterWide(AccessRole.ADMIN)
                         .query("clock", "integer", "what its clock shows, epoch milliseconds")
-                        .takes("NewController")
-                        .replies("Admission"),
-                Route.get(
+                        .takes(NewController.class)
+                        .replies(ControllerAdmission.class),
+                Route.delete(
                                 PATH + "/{name}",
                                 TAG,
                                 "Removes a controller; the others go on without it",
                                 this::remove)
-                        .as("DELETE")
-                        .replies("ControllerList"));
+                        .needsClusterWide(AccessRole.ADMIN)
+                        .lists(ControllerMember.class));
     }
 
     private Reply list(Request request) {
         JournalStatus status = controller.members().status();
-        return Reply.json(
-                Listing.of(request.query())
-                        .page(
-                                "ControllerList",
-                                controller.views().index(),
-                                status.members(),
-                                one -> shape(status, one)));
+        return Listing.of(request.query())
+                .page(
+                        "ControllerList",
+                        controller.views().index(),
+                        status.members(),
+                        one -> shape(status, one));
     }
 
     /// {@return one of them, as lists and the live stream show it}
-    static ObjectNode shape(JournalStatus status, JournalStatus.Seen seen) {
+    static ControllerMember shape(JournalStatus status, JournalStatus.Seen seen) {
         JournalMember member = seen.member();
-        ObjectNode node = Json.object();
-        node.putObject("metadata").put("name", member.name());
-        node.putObject("spec")
-                .put("http", member.http())
-                .put("raft", member.raft())
-                .put("agents", member.agents());
         boolean leads = status.leader().filter(member.name()::equals).isPresent();
-        ObjectNode now =
-                node.putObject("status")
-                        .put("role", leads ? "leader" : "follower")
-                        .put("answers", member.name().equals(status.self()))
-                        .put("entriesBehind", seen.behind());
-        if (seen.silentMillis().isPresent()) {
-            now.put("silentSeconds", seen.silentMillis().getAsLong() / 1_000.0);
-        } else {
-            now.putNull("silentSeconds");
-        }
-        return node;
+        return new ControllerMember(
+                new ControllerMember.Metadata(member.name()),
+                new ControllerMember.Addresses(member.http(), member.raft(), member.agents()),
+                new ControllerMember.Status(
+                        leads ? "leader" : "follower",
+                        member.name().equals(status.self()),
+                        seen.behind(),
+                        seen.silentMillis().isPresent()
+                                ? seen.silentMillis().getAsLong() / 1_000.0
+                                : null));
     }
 
     /// Who wants to come in.
@@ -95,18 +97,22 @@ final class ControllerRoutes {
                                     newcomer.member(),
                                     newcomer.seat(),
                                     request.query().number("clock"));
-            ObjectNode node = Json.ofKind("Admission");
-            node.put("cluster", admission.cluster().toString()).put("seat", admission.seat());
-            ObjectNode members = node.putObject("members");
+            Map<String, ControllerAdmission.Member> members = new LinkedHashMap<>();
             admission
                     .members()
                     .forEach((seat, one) ->
-                            members.putObject(seat)
-                                    .put("name", one.name())
-                                    .put("http", one.http())
-                                    .put("raft", one.raft())
-                                    .put("agents", one.agents()));
-            return Reply.json(201, node);
+                            members.put(
+                                    seat,
+                                    new ControllerAdmission.Member(
+                                            one.name(), one.http(), one.raft(), one.agents())));
+            return Reply.json(
+                    201,
+                    new ControllerAdmission(
+                            V1,
+                            "Admission",
+                            admission.cluster().toString(),
+                            admission.seat(),
+                            members));
         } catch (JournalException refused) {
             throw refused(refused);
         }

@@ -1,5 +1,8 @@
 package io.stoker.server.http;
 
+import io.stoker.api.explain.Decision;
+import io.stoker.api.explain.SchedulingPlan;
+import io.stoker.model.AccessRole;
 import io.stoker.server.view.DecisionId;
 import io.stoker.server.view.PlanRecord;
 import io.stoker.server.view.Views;
@@ -8,38 +11,42 @@ import java.util.List;
 import java.util.Optional;
 
 /// `/api/v1/decisions`: what the scheduler decided, and why.
-final class DecisionRoutes {
+final class DecisionRoutes implements ResourceApi {
 
     private static final String TAG = "decisions";
     private static final String PATH = "/api/v1/decisions";
 
     private final Views views;
 
-    DecisionRoutes(Asking asking) {
-        this.views = asking.controller().views();
+    DecisionRoutes(Views views) {
+        this.views = views;
     }
 
-    List<Route> routes() {
+    @Override
+    public List<Route> routes() {
         return List.of(
                 Route.get(PATH, TAG, "What the scheduler decided, newest first", this::list)
+                        .needsClusterWide(AccessRole.VIEWER)
                         .query("limit", "integer", "page size, 1 to 1000, default 100")
                         .query("continue", "string", "token of the page before")
-                        .query("fields", "string", "only these fields, with commas between")
+                        .fields()
                         .query("job", "string", "only decisions about this job")
                         .from(Route.Source.LEADER)
-                        .replies("DecisionList"),
+                        .lists(Decision.class),
                 Route.get(PATH + "/{id}", TAG, "One decision, such as 1234.5", this::one)
-                        .query("fields", "string", "only these fields, with commas between")
+                        .needsClusterWide(AccessRole.VIEWER)
+                        .fields()
                         .from(Route.Source.LEADER)
-                        .replies("Decision"),
+                        .replies(Decision.class),
                 Route.get(
                                 "/api/v1/plans/{id}",
                                 TAG,
                                 "All that one plan decided, such as 1234",
                                 this::plan)
-                        .query("fields", "string", "only these fields, with commas between")
+                        .needsClusterWide(AccessRole.VIEWER)
+                        .fields()
                         .from(Route.Source.LEADER)
-                        .replies("Plan"));
+                        .replies(SchedulingPlan.class));
     }
 
     private Reply list(Request request) {
@@ -59,9 +66,7 @@ final class DecisionRoutes {
             }
         }
         DecisionShape shape = new DecisionShape(views);
-        return Reply.json(
-                Listing.of(request.query())
-                        .page("DecisionList", views.index(), parts, shape::brief));
+        return Listing.of(request.query()).page("DecisionList", views.index(), parts, shape::brief);
     }
 
     private Reply one(Request request) {

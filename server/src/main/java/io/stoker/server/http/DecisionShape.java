@@ -1,12 +1,17 @@
 package io.stoker.server.http;
 
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import static io.stoker.api.ApiVersion.V1;
+
+import io.stoker.api.explain.Decision;
+import io.stoker.api.explain.PassedOverJobs;
+import io.stoker.api.explain.PlanInput;
+import io.stoker.api.explain.PlanPolicy;
+import io.stoker.api.explain.SchedulingPlan;
 import io.stoker.model.Allocation;
 import io.stoker.model.Eviction;
-import io.stoker.model.JobImage;
 import io.stoker.model.PolicySpec;
 import io.stoker.model.Realm;
+import io.stoker.model.Rejection;
 import io.stoker.scheduler.CycleReport;
 import io.stoker.scheduler.explain.Choice;
 import io.stoker.scheduler.explain.PlanNotes;
@@ -15,10 +20,11 @@ import io.stoker.server.view.PlanRecord;
 import io.stoker.server.view.Views;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /// Recorded decisions as JSON.
 final class DecisionShape {
@@ -32,93 +38,101 @@ final class DecisionShape {
     }
 
     /// {@return a decision as in lists}
-    ObjectNode brief(DecisionPart part) {
-        ObjectNode node = Json.ofKind("Decision").put("id", part.id().toString());
-        Json.time(node, "time", part.plan().at());
-        node.put("action", part.action()).put("job", part.jobId()).put("message", message(part));
-        Json.textOrNull(
-                node,
-                "refused",
-                Optional.ofNullable(part.plan().refused().get(part.jobId()))
-                        .map(why -> why.message()));
-        return node;
+    Decision brief(DecisionPart part) {
+        return new Decision(
+                V1,
+                "Decision",
+                part.id().toString(),
+                Json.time(part.plan().at()),
+                part.action(),
+                part.jobId(),
+                message(part),
+                refused(part),
+                null,
+                null,
+                null,
+                null,
+                null,
+                null,
+                null,
+                null,
+                null,
+                null,
+                null);
+    }
+
+    private static @Nullable String refused(DecisionPart part) {
+        return Optional.ofNullable(part.plan().refused().get(part.jobId()))
+                .map(Rejection::message)
+                .orElse(null);
     }
 
     /// {@return a decision with what it was made from}
-    ObjectNode full(DecisionPart part) {
-        ObjectNode node = brief(part);
-        places(node, part.workers());
-        Optional<PlanNotes> notes = part.plan().seen().map(PlanRecord.Seen::notes);
-        Choice choice = notes.map(known -> known.choices().get(part.jobId())).orElse(null);
-        if (choice == null) {
-            node.putNull("choice");
-        } else {
-            node.set("choice", choice(choice, part));
-        }
-        ArrayNode victims = node.putArray("victims");
-        for (Eviction eviction : part.plan().plan().evictions()) {
-            if (part.action().equals("claim") && eviction.forJobId() == part.jobId()) {
-                victims.add(victim(part.plan(), eviction));
-            }
-        }
-        if (part.eviction().isPresent()) {
-            node.set("eviction", eviction(part, part.eviction().get()));
-        } else {
-            node.putNull("eviction");
-        }
-        circumstances(node, part.plan());
-        return node;
+    Decision full(DecisionPart part) {
+        PlanRecord plan = part.plan();
+        Map<Integer, Integer> byNode = new TreeMap<>();
+        part.workers().forEach(worker -> byNode.merge(worker.nodeId(), 1, Integer::sum));
+        List<Decision.NodeWorkers> nodes =
+                byNode.entrySet().stream()
+                        .limit(MOST_NODES)
+                        .map(each ->
+                                new Decision.NodeWorkers(nodeName(each.getKey()), each.getValue()))
+                        .toList();
+        Optional<Choice> choice = plan.seen().map(seen -> seen.notes().choices().get(part.jobId()));
+        List<Decision.Victim> victims =
+                plan.plan().evictions().stream()
+                        .filter(one ->
+                                part.action().equals("claim") && one.forJobId() == part.jobId())
+                        .map(one -> victim(plan, one))
+                        .toList();
+        return new Decision(
+                V1,
+                "Decision",
+                part.id().toString(),
+                Json.time(plan.at()),
+                part.action(),
+                part.jobId(),
+                message(part),
+                refused(part),
+                part.workers().size(),
+                part.workers().stream().mapToLong(Allocation::gpuMilli).sum() / 1000.0,
+                byNode.size(),
+                nodes,
+                choice.map(one -> choice(one, part)).orElse(null),
+                victims,
+                part.eviction().map(one -> eviction(plan, one)).orElse(null),
+                policy(plan.policy()),
+                plan.seen().map(DecisionShape::input).orElse(null),
+                passedOver(plan),
+                plan.seen().map(PlanRecord.Seen::moreRefusals).orElse(0));
     }
 
     /// {@return all that one plan decided}
-    ObjectNode plan(PlanRecord plan) {
-        ObjectNode node = Json.ofKind("Plan").put("id", Long.toString(plan.index()));
-        Json.time(node, "time", plan.at());
-        ArrayNode decisions = node.putArray("decisions");
-        for (int place = 1; place <= plan.size(); place++) {
-            decisions.add(brief(DecisionPart.of(plan, place)));
-        }
-        circumstances(node, plan);
-        return node;
+    SchedulingPlan plan(PlanRecord plan) {
+        return new SchedulingPlan(
+                V1,
+                "Plan",
+                Long.toString(plan.index()),
+                Json.time(plan.at()),
+                IntStream.rangeClosed(1, plan.size())
+                        .mapToObj(place -> brief(DecisionPart.of(plan, place)))
+                        .toList(),
+                policy(plan.policy()),
+                plan.seen().map(DecisionShape::input).orElse(null),
+                passedOver(plan),
+                plan.seen().map(PlanRecord.Seen::moreRefusals).orElse(0));
     }
 
-    private void places(ObjectNode node, List<Allocation> workers) {
-        Map<Integer, Integer> byNode = new TreeMap<>();
-        workers.forEach(worker -> byNode.merge(worker.nodeId(), 1, Integer::sum));
-        node.put("workers", workers.size())
-                .put("gpus", workers.stream().mapToLong(Allocation::gpuMilli).sum() / 1000.0)
-                .put("nodeCount", byNode.size());
-        ArrayNode nodes = node.putArray("nodes");
-        byNode.entrySet().stream()
-                .limit(MOST_NODES)
-                .forEach(each ->
-                        nodes.addObject()
-                                .put("node", nodeName(each.getKey()))
-                                .put("workers", each.getValue()));
-    }
-
-    private ObjectNode choice(Choice choice, DecisionPart part) {
-        ObjectNode node = Json.object().put("by", choice.by().name().toLowerCase(Locale.ROOT));
-        Json.textOrNull(node, "placement", choice.placement());
-        if (choice.room() == 0) {
-            node.putNull("roomFor");
-        } else {
-            node.put("roomFor", choice.room());
-        }
-        String first = nodeName(part.workers().getFirst().nodeId());
-        if (choice.score().isPresent()) {
-            node.put("score", choice.score().getAsInt());
-        } else {
-            node.putNull("score");
-        }
-        choice.next()
-                .ifPresentOrElse(
-                        next ->
-                                node.putObject("next")
-                                        .put("node", nodeName(next.nodeId()))
-                                        .put("score", next.score()),
-                        () -> node.putNull("next"));
-        return node.put("message", because(choice, first));
+    private Decision.NodeChoice choice(Choice choice, DecisionPart part) {
+        return new Decision.NodeChoice(
+                Json.lower(choice.by()),
+                Json.orNull(choice.placement()),
+                choice.room() == 0 ? null : choice.room(),
+                choice.score().isPresent() ? choice.score().getAsInt() : null,
+                choice.next()
+                        .map(next -> new Decision.RunnerUp(nodeName(next.nodeId()), next.score()))
+                        .orElse(null),
+                because(choice, nodeName(part.workers().getFirst().nodeId())));
     }
 
     private String because(Choice choice, String first) {
@@ -149,82 +163,71 @@ final class DecisionShape {
         };
     }
 
-    private ObjectNode victim(PlanRecord plan, Eviction eviction) {
+    private static Decision.Victim victim(PlanRecord plan, Eviction eviction) {
         DecisionId id = new DecisionId(plan.index(), plan.placeOf(eviction.jobId()));
-        ObjectNode node = Json.object().put("job", eviction.jobId()).put("decision", id.toString());
-        lost(node, plan, eviction.jobId());
-        return node;
+        return new Decision.Victim(eviction.jobId(), id.toString(), lost(plan, eviction.jobId()));
     }
 
-    private ObjectNode eviction(DecisionPart part, Eviction eviction) {
-        DecisionId claim =
-                new DecisionId(part.plan().index(), part.plan().claimOf(eviction.forJobId()));
-        ObjectNode node =
-                Json.object()
-                        .put("why", eviction.why().name().toLowerCase(Locale.ROOT))
-                        .put("forJob", eviction.forJobId())
-                        .put("forDecision", claim.toString());
-        lost(node, part.plan(), eviction.jobId());
-        return node;
+    private static Decision.EvictionCause eviction(PlanRecord plan, Eviction eviction) {
+        DecisionId claim = new DecisionId(plan.index(), plan.claimOf(eviction.forJobId()));
+        return new Decision.EvictionCause(
+                Json.lower(eviction.why()),
+                eviction.forJobId(),
+                claim.toString(),
+                lost(plan, eviction.jobId()));
     }
 
-    private static void lost(ObjectNode node, PlanRecord plan, long jobId) {
-        Long lost = plan.seen().map(seen -> seen.notes().lostGpuMillis().get(jobId)).orElse(null);
-        if (lost == null) {
-            node.putNull("lostGpuSeconds");
-        } else {
-            node.put("lostGpuSeconds", lost / 1000.0);
-        }
+    private static @Nullable Double lost(PlanRecord plan, long jobId) {
+        return plan.seen()
+                .map(seen -> seen.notes().lostGpuMillis().get(jobId))
+                .map(millis -> millis / 1000.0)
+                .orElse(null);
     }
 
-    /// Adds the policy, what the cluster looked like, and who was passed over.
-    private void circumstances(ObjectNode node, PlanRecord plan) {
-        PolicySpec policy = plan.policy();
-        node.putObject("policy")
-                .put("order", policy.order())
-                .put("place", policy.place())
-                .put("backfill", policy.backfill())
-                .put("preemption", policy.preemption())
-                .put("elastic", policy.elastic())
-                .put("strict", policy.strict());
-        ArrayNode passedOver = node.arrayNode();
-        if (plan.seen().isEmpty()) {
-            node.putNull("seen");
-            node.set("passedOver", passedOver);
-            node.put("morePassedOver", 0);
-            return;
+    private static PlanPolicy policy(PolicySpec policy) {
+        return new PlanPolicy(
+                policy.order(),
+                policy.place(),
+                policy.backfill(),
+                policy.preemption(),
+                policy.elastic(),
+                policy.strict());
+    }
+
+    private static PlanInput input(PlanRecord.Seen seen) {
+        PlanNotes notes = seen.notes();
+        return new PlanInput(
+                notes.waiting(),
+                notes.running(),
+                capacity(notes, Realm.REAL),
+                capacity(notes, Realm.SIMULATED));
+    }
+
+    private static PlanInput.@Nullable Capacity capacity(PlanNotes notes, Realm realm) {
+        PlanNotes.Supply supply = notes.supply().get(realm);
+        if (supply == null) {
+            return null;
         }
-        PlanRecord.Seen seen = plan.seen().get();
-        ObjectNode cluster =
-                node.putObject("seen")
-                        .put("waiting", seen.notes().waiting())
-                        .put("running", seen.notes().running());
-        for (Realm realm : Realm.values()) {
-            PlanNotes.Supply supply = seen.notes().supply().get(realm);
-            String name = realm.name().toLowerCase(Locale.ROOT);
-            if (supply == null) {
-                cluster.putNull(name);
-            } else {
-                cluster.putObject(name)
-                        .put("freeGpus", supply.freeGpuMilli() / 1000.0)
-                        .put("gpus", supply.gpuMilli() / 1000.0)
-                        .put("openNodes", supply.openNodes());
-            }
-        }
-        for (CycleReport.Refusal refusal : seen.passedOver()) {
-            passedOver
-                    .addObject()
-                    .put("job", refusal.headJobId())
-                    .put("jobs", refusal.jobs())
-                    .put("reason", refusal.reason().code())
-                    .put("message", refusal.reason().message());
-        }
-        node.set("passedOver", passedOver);
-        node.put("morePassedOver", seen.moreRefusals());
+        return new PlanInput.Capacity(
+                supply.freeGpuMilli() / 1000.0, supply.gpuMilli() / 1000.0, supply.openNodes());
+    }
+
+    private static List<PassedOverJobs> passedOver(PlanRecord plan) {
+        return plan.seen().map(PlanRecord.Seen::passedOver).orElse(List.of()).stream()
+                .map(DecisionShape::passedOver)
+                .toList();
+    }
+
+    private static PassedOverJobs passedOver(CycleReport.Refusal refusal) {
+        return new PassedOverJobs(
+                refusal.headJobId(),
+                refusal.jobs(),
+                refusal.reason().code(),
+                refusal.reason().message());
     }
 
     private String message(DecisionPart part) {
-        String job = jobName(part.jobId());
+        String job = Names.job(views, part.jobId());
         String where = where(part.workers());
         return switch (part.action()) {
             case "placement" ->
@@ -242,7 +245,7 @@ final class DecisionShape {
     }
 
     private String stopped(String job, Eviction eviction) {
-        String winner = jobName(eviction.forJobId());
+        String winner = Names.job(views, eviction.forJobId());
         return switch (eviction.why()) {
             case PREEMPTION -> "%s is stopped to make room for %s".formatted(job, winner);
             case RECLAIM ->
@@ -267,13 +270,7 @@ final class DecisionShape {
         return String.join(", ", names);
     }
 
-    private String jobName(long id) {
-        return views.job(id)
-                .map((JobImage image) -> "job %d (%s)".formatted(id, image.spec().name()))
-                .orElse("job " + id);
-    }
-
     private String nodeName(int id) {
-        return views.node(id).map(node -> node.spec().name()).orElse("node-" + id);
+        return Names.node(views, id);
     }
 }

@@ -1,15 +1,17 @@
 package io.stoker.server.http;
 
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.stoker.api.ProblemType;
+import io.stoker.api.ProblemTypeList;
+import io.stoker.api.cluster.ApiIndex;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
 /// `/`, `/docs`, `/redoc`, `/openapi.json` and `/problems/{code}`: what tells people how to use the
 /// server.
-final class DocsRoutes {
+final class DocsRoutes implements ResourceApi {
 
     static final String SWAGGER = "/webjars/swagger-ui/5.34.1/";
     static final String REDOC = "/webjars/redoc/2.5.1/redoc.standalone.js";
@@ -62,13 +64,15 @@ final class DocsRoutes {
         this.files = files;
     }
 
-    List<Route> routes() {
+    @Override
+    public List<Route> routes() {
         return List.of(
                 Route.get(
                                 "/",
                                 "docs",
                                 "Endpoints as JSON; a browser gets the dashboard",
                                 this::root)
+                        .replies(ApiIndex.class)
                         .open(),
                 Route.get("/docs", "docs", "Swagger UI", request -> page(SWAGGER_PAGE)).open(),
                 Route.get(
@@ -85,33 +89,35 @@ final class DocsRoutes {
                                 "This API as OpenAPI 3.1",
                                 request -> json(openApi))
                         .open(),
-                Route.get("/problems", "docs", "All kinds of errors", request -> problems()).open(),
+                Route.get("/problems", "docs", "All kinds of errors", request -> problems())
+                        .replies(ProblemTypeList.class)
+                        .open(),
                 Route.get("/problems/{code}", "docs", "What a kind of error means", this::problem)
+                        .replies(ProblemType.class)
                         .open());
     }
 
     /// Writes down what the table knows. Called once, before the port opens.
     void describe(RouteTable table) {
         openApi = Json.bytes(new OpenApi(version).describe(table.routes()));
-        ObjectNode node =
-                Json.object()
-                        .put("name", "stoker")
-                        .put("version", version)
-                        .put("dashboard", "/ui/")
-                        .put("docs", "/docs")
-                        .put("redoc", "/redoc")
-                        .put("openapi", "/openapi.json")
-                        .put("metrics", "/metrics");
-        ArrayNode list = node.putArray("endpoints");
-        for (Route route : table.routes()) {
-            if (!route.tag().isEmpty()) {
-                list.addObject()
-                        .put("method", route.method())
-                        .put("path", route.template())
-                        .put("summary", route.summary());
-            }
-        }
-        endpoints = Json.bytes(node);
+        List<ApiIndex.Endpoint> list =
+                table.routes().stream()
+                        .filter(route -> !route.tag().isEmpty())
+                        .map(route ->
+                                new ApiIndex.Endpoint(
+                                        route.method(), route.template(), route.summary()))
+                        .toList();
+        endpoints =
+                Json.bytes(
+                        new ApiIndex(
+                                "stoker",
+                                version,
+                                "/ui/",
+                                "/docs",
+                                "/redoc",
+                                "/openapi.json",
+                                "/metrics",
+                                list));
     }
 
     private Reply root(Request request) {
@@ -132,13 +138,9 @@ final class DocsRoutes {
     }
 
     private static Reply problems() {
-        ArrayNode list = Json.array();
-        for (ProblemCode code : ProblemCode.values()) {
-            list.add(describe(code));
-        }
-        ObjectNode node = Json.object();
-        node.set("problems", list);
-        return Reply.json(node);
+        return Reply.json(
+                new ProblemTypeList(
+                        Arrays.stream(ProblemCode.values()).map(DocsRoutes::describe).toList()));
     }
 
     private Reply problem(Request request) {
@@ -169,13 +171,13 @@ final class DocsRoutes {
                 StaticFiles.policyFor(html));
     }
 
-    private static ObjectNode describe(ProblemCode code) {
-        return Json.object()
-                .put("code", code.code())
-                .put("type", "/problems/" + code.code())
-                .put("status", code.status())
-                .put("title", code.title())
-                .put("help", code.wayOut());
+    private static ProblemType describe(ProblemCode code) {
+        return new ProblemType(
+                code.code(),
+                "/problems/" + code.code(),
+                code.status(),
+                code.title(),
+                code.wayOut());
     }
 
     private static String escaped(String text) {

@@ -1,6 +1,8 @@
 package io.stoker.server.http;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import static io.stoker.api.ApiVersion.V1;
+
+import io.stoker.api.job.Efficiency;
 import io.stoker.model.AttemptImage;
 import io.stoker.model.Cause;
 import io.stoker.model.Checkpoints;
@@ -26,22 +28,22 @@ final class EfficiencyShape {
 
     private EfficiencyShape() {}
 
-    static ObjectNode of(JobImage job, List<WorkerUse> uses, long now) {
+    static Efficiency of(JobImage job, List<WorkerUse> uses, long now) {
         EfficiencyShape sums = new EfficiencyShape();
         for (WorkerUse use : uses) {
             worker(job, use).ifPresent(worker -> sums.add(worker, use, now));
         }
-        ObjectNode node =
-                Json.ofKind("Efficiency")
-                        .put("job", job.id())
-                        .put("name", job.spec().name())
-                        .put("state", job.state().name())
-                        .put("workersMeasured", sums.measured);
-        time(node.putObject("time"), job, now);
-        sums.gpu(node.putObject("gpu"), job);
-        sums.cpu(node.putObject("cpu"));
-        sums.memory(node.putObject("memory"));
-        return node;
+        return new Efficiency(
+                V1,
+                "Efficiency",
+                job.id(),
+                job.spec().name(),
+                job.state().name(),
+                sums.measured,
+                time(job, now),
+                sums.gpu(job),
+                sums.cpu(),
+                sums.memory());
     }
 
     private static Optional<WorkerImage> worker(JobImage job, WorkerUse use) {
@@ -68,9 +70,9 @@ final class EfficiencyShape {
         gpuMemoryPeakBytes = Math.max(gpuMemoryPeakBytes, use.gpuMemoryPeakBytes());
     }
 
-    /// Adds where the job's time went: total = waiting + starting + running; saving and lost time
-    /// are parts of running.
-    private static void time(ObjectNode node, JobImage job, long now) {
+    /// Where the job's time went: total = waiting + starting + running; saving and lost time are
+    /// parts of running.
+    private static Efficiency.Times time(JobImage job, long now) {
         long end = job.finishedAt() == 0 ? now : job.finishedAt();
         long starting = 0;
         long running = 0;
@@ -90,35 +92,37 @@ final class EfficiencyShape {
                         .mapToLong(report -> report.tookMillis())
                         .sum();
         long total = end - job.submittedAt();
-        node.put("totalSeconds", total / 1000.0)
-                .put("waitingSeconds", Math.max(0, total - starting - running) / 1000.0)
-                .put("startingSeconds", starting / 1000.0)
-                .put("runningSeconds", running / 1000.0)
-                .put("savingSeconds", saving / 1000.0)
-                .put("lostSeconds", lost / 1000.0);
+        return new Efficiency.Times(
+                total / 1000.0,
+                Math.max(0, total - starting - running) / 1000.0,
+                starting / 1000.0,
+                running / 1000.0,
+                saving / 1000.0,
+                lost / 1000.0);
     }
 
-    private void gpu(ObjectNode node, JobImage job) {
-        node.put("count", job.spec().totalGpuMilli() / 1000.0);
-        node.set("accounted", JobShape.gpuSeconds(job.account()));
-        Json.numberOrNull(node, "busyRatio", gpuBusyMillis / gpuMillis, gpuMillis > 0);
-        Json.numberOrNull(node, "memoryPeakBytes", gpuMemoryPeakBytes, gpuMillis > 0);
+    private Efficiency.GpuUse gpu(JobImage job) {
+        return new Efficiency.GpuUse(
+                job.spec().totalGpuMilli() / 1000.0,
+                JobShape.gpuSeconds(job.account()),
+                gpuMillis > 0 ? gpuBusyMillis / gpuMillis : null,
+                gpuMillis > 0 ? gpuMemoryPeakBytes : null);
     }
 
-    private void cpu(ObjectNode node) {
-        Json.numberOrNull(node, "usedSeconds", coreMillisUsed / 1000.0, measured > 0);
-        Json.numberOrNull(node, "coresUsed", coreMillisUsed / workerMillis, workerMillis > 0);
-        Json.numberOrNull(node, "heldSeconds", coreMillisHeld / 1000.0, coreMillisHeld > 0);
-        Json.numberOrNull(node, "usedRatio", coreMillisUsed / coreMillisHeld, coreMillisHeld > 0);
+    private Efficiency.CpuUse cpu() {
+        return new Efficiency.CpuUse(
+                measured > 0 ? coreMillisUsed / 1000.0 : null,
+                workerMillis > 0 ? coreMillisUsed / workerMillis : null,
+                coreMillisHeld > 0 ? coreMillisHeld / 1000.0 : null,
+                coreMillisHeld > 0 ? coreMillisUsed / coreMillisHeld : null);
     }
 
-    private void memory(ObjectNode node) {
-        Json.numberOrNull(node, "peakBytes", memoryPeakBytes, memoryPeakBytes > 0);
-        Json.numberOrNull(node, "heldBytes", memoryHeldBytes, memoryHeldBytes > 0);
-        Json.numberOrNull(
-                node,
-                "usedRatio",
-                (double) memoryPeakBytes / memoryHeldBytes,
-                memoryHeldBytes > 0 && memoryPeakBytes > 0);
+    private Efficiency.MemoryUse memory() {
+        return new Efficiency.MemoryUse(
+                memoryPeakBytes > 0 ? memoryPeakBytes : null,
+                memoryHeldBytes > 0 ? memoryHeldBytes : null,
+                memoryHeldBytes > 0 && memoryPeakBytes > 0
+                        ? (double) memoryPeakBytes / memoryHeldBytes
+                        : null);
     }
 }

@@ -1,59 +1,77 @@
 package io.stoker.server.http;
 
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import static io.stoker.api.ApiVersion.V1;
+
+import io.stoker.api.explain.Estimate;
+import io.stoker.api.explain.EstimateCalibration;
+import io.stoker.api.explain.Why;
+import io.stoker.api.job.EstimatedStart;
+import io.stoker.api.job.JobSubmission;
 import io.stoker.control.advice.Advice;
 import io.stoker.control.advice.Advisor;
+import io.stoker.control.forecast.Calibration;
 import io.stoker.control.forecast.Forecast;
 import io.stoker.control.forecast.StartEstimate;
+import io.stoker.model.AccessRole;
 import io.stoker.model.Allocation;
+import io.stoker.model.JobImage;
 import io.stoker.model.JobSpec;
 import io.stoker.model.NodeImage;
 import io.stoker.model.Rejection;
 import io.stoker.model.StateImage;
 import io.stoker.scheduler.explain.Standing;
 import io.stoker.server.port.Controller;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/// `/api/v1/estimates`: what would happen to a job, tried on a fork of the state. Nothing is
+/// Why a job waits and what would happen to a new one, tried on a fork of the state. Nothing is
 /// submitted, and the work is done on the request's own thread.
-final class EstimateRoutes {
+final class EstimateRoutes implements ResourceApi {
 
     private static final String TAG = "Estimates";
 
     private final Controller controller;
-    private final ForkTurns turns;
+    private final ForkTurns turns = new ForkTurns();
 
-    EstimateRoutes(Asking asking, ForkTurns turns) {
-        this.turns = turns;
-        this.controller = asking.controller();
+    EstimateRoutes(Controller controller) {
+        this.controller = controller;
     }
 
-    List<Route> routes() {
+    @Override
+    public List<Route> routes() {
         return List.of(
+                Route.get(
+                                "/api/v1/jobs/{id}/why",
+                                "jobs",
+                                "Why a job waits, or where it stands",
+                                this::why)
+                        .needs(AccessRole.VIEWER)
+                        .query("quick", "boolean", "only what is known without trying changes")
+                        .from(Route.Source.LEADER)
+                        .replies(Why.class),
                 Route.post(
                                 "/api/v1/estimates",
                                 TAG,
                                 "What would happen to a job file, without submitting it",
                                 request -> turns.take(request, () -> estimate(request)))
+                        .needs(AccessRole.VIEWER)
                         .query("user", "string", "who would submit, when the file names nobody")
-                        .takes("JobFile")
-                        .replies("Estimate"),
+                        .takesFile(JobSubmission.class)
+                        .idempotency(Route.Idempotency.BY_HANDLER)
+                        .replies(Estimate.class),
                 Route.get(
                                 "/api/v1/estimates/calibration",
                                 TAG,
                                 "How estimated starts compare with the real ones",
-                                _ ->
-                                        Reply.json(
-                                                EstimateShape.calibration(
-                                                        controller.views().calibration())))
+                                _ -> Reply.json(calibration(controller.views().calibration())))
+                        .needs(AccessRole.VIEWER)
                         .from(Route.Source.LEADER)
-                        .replies("EstimateCalibration"));
+                        .replies(EstimateCalibration.class));
     }
 
     /// {@return when a waiting job is expected to start: the newest estimate, or one made now}
-    Optional<StartEstimate> start(long jobId) {
+    private Optional<StartEstimate> start(long jobId) {
         Optional<StartEstimate> known = controller.views().estimate(jobId);
         if (known.isPresent()) {
             return known;
@@ -62,20 +80,49 @@ final class EstimateRoutes {
         return Forecast.over(image, controller.now(), Forecast.DEFAULT_STEPS).waiting(jobId);
     }
 
-    /// What a fork of the state says about a waiting job.
-    ///
-    /// @param advice what keeps it and what would help
-    /// @param standing where it stands, and what its priority is made of
-    record Found(Optional<Advice> advice, Optional<Standing> standing) {
-        static final Found NOTHING = new Found(Optional.empty(), Optional.empty());
+    private Reply why(Request request) {
+        JobImage job = JobNumbers.job(request, controller.views());
+        return JobShape.waits(job) && !request.query().flag("quick")
+                ? turns.take(request, () -> whyOnFork(request))
+                : quickWhy(job);
     }
 
-    /// {@return what a fork of the state says about a waiting job}
-    Found look(long jobId) {
-        StateImage image = Asking.await(controller.image());
-        Advisor advisor = Advisor.over(image, controller.now());
-        Optional<Standing> standing = advisor.standing(jobId);
-        return new Found(advisor.waiting(jobId), standing);
+    private Reply quickWhy(JobImage job) {
+        return Reply.json(
+                new WhyShape(controller)
+                        .why(job, Optional.empty(), Optional.empty(), Optional.empty()));
+    }
+
+    private Reply whyOnFork(Request request) {
+        // The job may have started while the request waited for its turn.
+        JobImage job = JobNumbers.job(request, controller.views());
+        if (!JobShape.waits(job)) {
+            return quickWhy(job);
+        }
+        Advisor advisor = Advisor.over(Asking.await(controller.image()), controller.now());
+        Optional<Standing> standing = advisor.standing(job.id());
+        Optional<Advice> advice = advisor.waiting(job.id());
+        Optional<StartEstimate> start = start(job.id());
+        return Reply.json(new WhyShape(controller).why(job, advice, standing, start));
+    }
+
+    private static EstimateCalibration calibration(Calibration known) {
+        boolean any = known.starts() > 0;
+        return new EstimateCalibration(
+                V1,
+                "EstimateCalibration",
+                known.starts(),
+                known.open(),
+                known.before(),
+                known.byMedian(),
+                known.after(),
+                any ? known.insideRatio() : null,
+                any
+                        ? new EstimateCalibration.PinballLoss(
+                                known.meanSeconds(known.pinball10Millis()),
+                                known.meanSeconds(known.pinball50Millis()),
+                                known.meanSeconds(known.pinball90Millis()))
+                        : null);
     }
 
     private Reply estimate(Request request) {
@@ -88,25 +135,34 @@ final class EstimateRoutes {
             throw new ProblemException(Problem.of(refusal.get()));
         }
         Advice advice = advisor.estimate(spec);
-        ObjectNode node = Json.ofKind("Estimate").put("name", spec.name());
-        AdviceShape.put(node, advice);
-        advice.reason().ifPresent(reason -> node.set("primary", WhyShape.reason(reason)));
-        ArrayNode all = node.putArray("all");
-        advice.reasons().forEach(reason -> all.add(WhyShape.reason(reason)));
-        if (advice.startsNow().isEmpty()) {
-            EstimateShape.put(
-                    node, Forecast.over(image, now, Forecast.DEFAULT_STEPS).submitted(spec), now);
-        } else {
-            node.putNull("estimate");
-        }
-        ArrayNode place = node.putArray("place");
+        boolean startsNow = !advice.startsNow().isEmpty();
+        EstimatedStart start =
+                startsNow
+                        ? null
+                        : JobShape.estimate(
+                                Forecast.over(image, now, Forecast.DEFAULT_STEPS).submitted(spec),
+                                now);
+        List<Estimate.WorkerPlace> place = new ArrayList<>();
         for (Allocation worker : advice.startsNow()) {
-            place.addObject()
-                    .put("rank", worker.rank())
-                    .put("node", name(image, worker.nodeId()))
-                    .put("gpus", worker.gpuMilli() / 1000.0);
+            place.add(
+                    new Estimate.WorkerPlace(
+                            worker.rank(),
+                            name(image, worker.nodeId()),
+                            worker.gpuMilli() / 1000.0));
         }
-        return Reply.json(node);
+        return Reply.json(
+                new Estimate(
+                        V1,
+                        "Estimate",
+                        spec.name(),
+                        startsNow,
+                        AdviceShape.blockers(advice),
+                        AdviceShape.remedies(advice),
+                        AdviceShape.evaluated(advice),
+                        advice.reason().map(AdviceShape::reason).orElse(null),
+                        advice.reasons().stream().map(AdviceShape::reason).toList(),
+                        start,
+                        place));
     }
 
     private static String name(StateImage image, int nodeId) {

@@ -1,9 +1,17 @@
 package io.stoker.server.http;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import static io.stoker.api.ApiVersion.V1;
+
+import io.stoker.api.node.Fault;
+import io.stoker.api.node.FaultInjection;
+import io.stoker.api.node.NewFault;
+import io.stoker.api.stream.FaultChanges;
+import io.stoker.model.AccessRole;
 import io.stoker.model.Command;
+import io.stoker.model.Event;
 import io.stoker.model.FaultImage;
 import io.stoker.model.FaultKind;
+import io.stoker.model.FaultReport;
 import io.stoker.model.NodeImage;
 import io.stoker.model.Realm;
 import io.stoker.model.Rejection;
@@ -13,13 +21,16 @@ import io.stoker.spec.document.Fields;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
 
 /// `/api/v1/faults`.
-final class FaultRoutes {
+final class FaultRoutes implements ResourceApi {
 
     private static final String TAG = "faults";
     private static final Map<String, FaultKind> KINDS = kinds();
@@ -36,36 +47,90 @@ final class FaultRoutes {
         this.injector = injector;
     }
 
-    List<Route> routes() {
+    @Override
+    public List<Route> routes() {
         return List.of(
                 Route.get(
                                 "/api/v1/faults",
                                 TAG,
                                 "Open faults and the newest closed ones, newest first",
                                 this::list)
+                        .needs(AccessRole.VIEWER)
                         .paged()
                         .query("state", "string", "open or closed")
                         .query("node", "string", "a node's number or name")
-                        .replies("FaultList"),
+                        .lists(Fault.class),
                 Route.post(
                                 "/api/v1/faults",
                                 TAG,
                                 "Injects a fault into a simulated node",
                                 this::inject)
-                        .takes("FaultInjection")
-                        .replies("FaultInjection"),
+                        .needsClusterWide(AccessRole.OPERATOR)
+                        .takes(NewFault.class)
+                        .replies(FaultInjection.class),
                 Route.get(
                                 "/api/v1/faults/{id}",
                                 TAG,
                                 "One fault",
                                 request -> Reply.json(shape(fault(request))))
-                        .replies("Fault"),
+                        .needs(AccessRole.VIEWER)
+                        .replies(Fault.class),
                 Route.post(
                                 "/api/v1/faults/{id}/clear",
                                 TAG,
                                 "Says that a fault is over",
                                 this::clear)
-                        .replies("Fault"));
+                        .needsClusterWide(AccessRole.OPERATOR)
+                        .replies(Fault.class));
+    }
+
+    @Override
+    public List<EventFamily<?>> events() {
+        return List.of(new EventFamily<>(Event.FaultEvent.class, this::describe));
+    }
+
+    private EventText describe(Event.FaultEvent event) {
+        return switch (event) {
+            case Event.FaultOpened(long id, int node, FaultReport fault, _) ->
+                    EventText.of(
+                                    "%s on node %s%s%s%s",
+                                    fault.kind(),
+                                    Names.node(views, node),
+                                    fault.gpu() < 0 ? "" : ", GPU " + fault.gpu(),
+                                    EventText.tail(fault.message()),
+                                    fault.injected() ? " (injected)" : "")
+                            .with("faultId", id)
+                            .with("faultKind", fault.kind().name())
+                            .with("gpu", fault.gpu())
+                            .with("injected", fault.injected())
+                            .error(true);
+            case Event.FaultClosed(long id, String by) ->
+                    EventText.of("fault %d is over, said %s", id, by)
+                            .with("faultId", id)
+                            .by(by)
+                            .about("Fault", id, "");
+        };
+    }
+
+    @Override
+    public List<Topic> topics() {
+        return List.of(Topic.of("faults", this::changed));
+    }
+
+    private Optional<Record> changed(Topic.Changes changes) {
+        Set<Long> ids = new LinkedHashSet<>();
+        for (Views.Recorded one : changes.events()) {
+            if (one.event() instanceof Event.FaultEvent event) {
+                ids.add(event.faultId());
+            }
+        }
+        if (ids.isEmpty() && !changes.needsAll()) {
+            return Optional.empty();
+        }
+        Predicate<FaultImage> wanted =
+                fault -> changes.needsAll() ? fault.closedAt() == 0 : ids.contains(fault.id());
+        return Optional.of(
+                new FaultChanges(views.faults().stream().filter(wanted).map(this::shape).toList()));
     }
 
     private FaultImage fault(Request request) {
@@ -108,13 +173,11 @@ final class FaultRoutes {
                                                         .contains(text.get()))
                                 .toList());
         Collections.reverse(wanted);
-        return Reply.json(Listing.of(query).page("FaultList", views.index(), wanted, this::shape));
+        return Listing.of(query).page("FaultList", views.index(), wanted, this::shape);
     }
 
     private String nodeName(FaultImage fault) {
-        return views.node(fault.nodeId())
-                .map(node -> node.spec().name())
-                .orElse("node-" + fault.nodeId());
+        return Names.node(views, fault.nodeId());
     }
 
     private Reply clear(Request request) {
@@ -141,15 +204,17 @@ final class FaultRoutes {
         if (refusal.isPresent()) {
             throw new ProblemException(Problem.of(ProblemCode.NO_FAULT_INJECTION, refusal.get()));
         }
-        ObjectNode node202 =
-                Json.ofKind("FaultInjection")
-                        .put("accepted", true)
-                        .put("node", node.spec().name())
-                        .put("nodeId", node.id());
-        putGpu(node202, injection.gpu());
-        node202.put("faultKind", injection.kind().name());
-        Json.secondsOrNull(node202, "durationSeconds", injection.durationMillis());
-        return Reply.json(202, node202);
+        return Reply.json(
+                202,
+                new FaultInjection(
+                        V1,
+                        "FaultInjection",
+                        true,
+                        node.spec().name(),
+                        node.id(),
+                        injection.gpu() < 0 ? null : injection.gpu(),
+                        injection.kind().name(),
+                        Json.secondsOrNull(injection.durationMillis())));
     }
 
     private FaultInjector.Injection injection(Fields fields) {
@@ -171,44 +236,28 @@ final class FaultRoutes {
                 node.map(NodeImage::id).orElse(-1), kind, gpu, duration, message);
     }
 
-    private static void putGpu(ObjectNode node, int gpu) {
-        if (gpu < 0) {
-            node.putNull("gpu");
-        } else {
-            node.put("gpu", gpu);
-        }
-    }
-
-    private ObjectNode shape(FaultImage fault) {
-        return shape(fault, views, controller.now());
-    }
-
-    /// {@return a fault as JSON}
-    static ObjectNode shape(FaultImage fault, Views views, long now) {
-        ObjectNode node = Json.ofKind("Fault");
-        ObjectNode metadata = node.putObject("metadata").put("id", fault.id());
-        Json.time(metadata, "creationTimestamp", fault.openedAt());
-        metadata.put("resourceVersion", Long.toString(views.index()));
-        ObjectNode spec =
-                node.putObject("spec")
-                        .put("kind", fault.report().kind().name())
-                        .put(
-                                "node",
-                                views.node(fault.nodeId())
-                                        .map(one -> one.spec().name())
-                                        .orElse("node-" + fault.nodeId()))
-                        .put("nodeId", fault.nodeId());
-        putGpu(spec, fault.report().gpu());
-        spec.put("injected", fault.report().injected()).put("message", fault.report().message());
-        ObjectNode status =
-                node.putObject("status")
-                        .put("state", fault.closedAt() == 0 ? "open" : "closed")
-                        .put("quarantined", fault.quarantined());
-        Json.time(status, "openedAt", fault.openedAt());
-        Json.time(status, "closedAt", fault.closedAt());
-        long end = fault.closedAt() == 0 ? now : fault.closedAt();
-        status.put("openSeconds", Math.max(0, end - fault.openedAt()) / 1000.0);
-        return node;
+    private Fault shape(FaultImage fault) {
+        FaultReport report = fault.report();
+        boolean open = fault.closedAt() == 0;
+        long end = open ? controller.now() : fault.closedAt();
+        return new Fault(
+                V1,
+                "Fault",
+                new Fault.Metadata(
+                        fault.id(), Json.time(fault.openedAt()), Long.toString(views.index())),
+                new Fault.Spec(
+                        report.kind().name(),
+                        nodeName(fault),
+                        fault.nodeId(),
+                        report.gpu() < 0 ? null : report.gpu(),
+                        report.injected(),
+                        report.message()),
+                new Fault.Status(
+                        open ? "open" : "closed",
+                        fault.quarantined(),
+                        Json.time(fault.openedAt()),
+                        Json.time(fault.closedAt()),
+                        Math.max(0, end - fault.openedAt()) / 1000.0));
     }
 
     private static Map<String, FaultKind> kinds() {

@@ -3,15 +3,9 @@ package io.stoker.server.http;
 import io.stoker.server.access.Identity;
 import io.stoker.server.access.TokenText;
 import io.stoker.server.access.Tokens;
-import java.util.Locale;
 import java.util.Optional;
 
-/// Decides who may call.
-///
-/// On a loopback address the `Host` must be a loopback name, so that a web page cannot reach the
-/// server by rebinding its own name; a request that changes something and names an `Origin` must
-/// come from this server's own pages, so that a page elsewhere cannot forge it. The public URL of a
-/// reverse proxy counts as this server's own name.
+/// Finds out who calls, from the bearer token or the cookie of a session.
 final class Gate {
 
     /// What a request that another controller passes on was called by. It only names a cookie.
@@ -25,45 +19,6 @@ final class Gate {
     Gate(HttpConfig config, Tokens tokens) {
         this.config = config;
         this.tokens = tokens;
-    }
-
-    /// {@return why the request is refused, empty when its names are right}
-    Optional<Problem> refusal(Request request) {
-        String host = request.header("host").orElse("");
-        if (config.onLoopback() && !isLoopbackName(withoutPort(host)) && !isPublicHost(host)) {
-            return Optional.of(
-                    Problem.of(
-                            ProblemCode.FOREIGN_HOST,
-                            "Host: expected localhost or a loopback address, found %s; bind another address with --http HOST:PORT, or name a reverse proxy with --public-url URL"
-                                    .formatted(host.isEmpty() ? "nothing" : host)));
-        }
-        Optional<String> origin = request.header("origin");
-        if (request.changes()
-                && origin.isPresent()
-                && !sameSite(origin.get(), host)
-                && !isPublicOrigin(origin.get())) {
-            return Optional.of(
-                    Problem.of(
-                            ProblemCode.FOREIGN_ORIGIN,
-                            "Origin: expected this server's own (%s), found %s; name a reverse proxy with --public-url URL"
-                                    .formatted(host, origin.get())));
-        }
-        return Optional.empty();
-    }
-
-    /// Proxies often pass the name on without its port.
-    private boolean isPublicHost(String host) {
-        return config.publicUrl()
-                .filter(url -> withoutPort(host).equalsIgnoreCase(url.getHost()))
-                .isPresent();
-    }
-
-    /// Browsers leave out the default port of a scheme.
-    private boolean isPublicOrigin(String origin) {
-        return config.publicUrl()
-                .map(url -> url.toString().replaceAll("^(https:.*):443$|^(http:.*):80$", "$1$2"))
-                .filter(origin::equalsIgnoreCase)
-                .isPresent();
     }
 
     /// {@return who calls}
@@ -159,24 +114,19 @@ final class Gate {
         };
     }
 
-    private static boolean sameSite(String origin, String host) {
-        int scheme = origin.indexOf("://");
-        return scheme > 0 && origin.substring(scheme + 3).equalsIgnoreCase(host);
-    }
-
-    private static String withoutPort(String host) {
+    static String withoutPort(String host) {
         int bracket = host.indexOf(']');
         int colon = host.indexOf(':', Math.max(bracket, 0));
         return colon < 0 ? host : host.substring(0, colon);
     }
 
-    /// {@return whether a name or address can only mean this machine}
-    static boolean isLoopbackName(String name) {
-        String host = name.toLowerCase(Locale.ROOT);
-        return host.equals("localhost")
-                || host.endsWith(".localhost")
-                || host.equals("::1")
-                || host.equals("[::1]")
-                || host.matches("127(\\.\\d{1,3}){3}");
+    /// {@return whether a request shows a token that counts}
+    boolean knows(Request request) {
+        try {
+            identify(request, false);
+            return true;
+        } catch (ProblemException stranger) {
+            return false;
+        }
     }
 }

@@ -1,13 +1,17 @@
 package io.stoker.server.http;
 
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import static io.stoker.api.ApiVersion.V1;
+
+import io.stoker.api.cluster.GeneratorSettings;
+import io.stoker.api.cluster.Simulation;
+import io.stoker.api.cluster.SimulationChange;
+import io.stoker.model.AccessRole;
 import io.stoker.model.Command;
 import io.stoker.model.GeneratorSpec;
-import io.stoker.model.NodeImage;
 import io.stoker.model.Realm;
 import io.stoker.server.view.Views;
 import io.stoker.spec.document.Fields;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -18,7 +22,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 
 /// `/api/v1/simulation`: the job generator's rate, presets and pause. Soft state: the rate before a
 /// pause.
-final class Generator {
+final class Generator implements ResourceApi {
 
     private static final int LEAST_MILLI = 100;
     private static final Map<String, Integer> PRESETS = presets();
@@ -35,30 +39,32 @@ final class Generator {
         this.faultInjection = faultInjection;
     }
 
-    List<Route> routes() {
+    @Override
+    public List<Route> routes() {
         return List.of(
                 Route.get(
                                 "/api/v1/simulation",
                                 "simulation",
                                 "The job generator",
                                 request -> Reply.json(json()))
-                        .replies("Simulation"),
-                Route.get(
+                        .needs(AccessRole.VIEWER)
+                        .replies(Simulation.class),
+                Route.patch(
                                 "/api/v1/simulation",
                                 "simulation",
                                 "Changes rate, preset, seed or pause",
                                 this::change)
-                        .as("PATCH")
-                        .takes("SimulationChange")
-                        .replies("Simulation"));
+                        .needsClusterWide(AccessRole.OPERATOR)
+                        .takes(SimulationChange.class)
+                        .replies(Simulation.class));
     }
 
     /// {@return the settings as shown below `spec`}
-    ObjectNode spec() {
+    GeneratorSettings spec() {
         GeneratorSpec now = views.generator();
-        ObjectNode node = Json.object().put("jobsPerMinute", now.milliJobsPerMinute() / 1000.0);
-        Json.textOrNull(node, "preset", presetOf(now.milliJobsPerMinute()));
-        return node.put("paused", now.milliJobsPerMinute() == 0).put("seed", now.seed());
+        int rate = now.milliJobsPerMinute();
+        return new GeneratorSettings(
+                rate / 1000.0, presetOf(rate).orElse(null), rate == 0, now.seed());
     }
 
     private static Optional<String> presetOf(int milliJobsPerMinute) {
@@ -68,22 +74,21 @@ final class Generator {
                 .findFirst();
     }
 
-    private ObjectNode json() {
-        ObjectNode node = Json.ofKind("Simulation");
-        node.set("spec", spec());
-        ArrayNode presets = node.putArray("presets");
-        PRESETS.forEach((name, rate) ->
-                presets.addObject().put("name", name).put("jobsPerMinute", rate / 1000.0));
-        node.put("minimum", LEAST_MILLI / 1000.0)
-                .put("maximum", GeneratorSpec.MAX_MILLI_JOBS_PER_MINUTE / 1000.0);
-        int simulated = 0;
-        for (NodeImage image : views.nodes()) {
-            simulated += image.spec().realm() == Realm.SIMULATED ? 1 : 0;
-        }
-        node.putObject("status")
-                .put("simulatedNodes", simulated)
-                .put("faultInjection", faultInjection);
-        return node;
+    private Simulation json() {
+        List<Simulation.Preset> presets = new ArrayList<>();
+        PRESETS.forEach((name, rate) -> presets.add(new Simulation.Preset(name, rate / 1000.0)));
+        long simulated =
+                views.nodes().stream()
+                        .filter(node -> node.spec().realm() == Realm.SIMULATED)
+                        .count();
+        return new Simulation(
+                V1,
+                "Simulation",
+                spec(),
+                presets,
+                LEAST_MILLI / 1000.0,
+                GeneratorSpec.MAX_MILLI_JOBS_PER_MINUTE / 1000.0,
+                new Simulation.Status((int) simulated, faultInjection));
     }
 
     private Reply change(Request request) {

@@ -1,7 +1,7 @@
 package io.stoker.server.http;
 
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.stoker.api.stream.HeatmapCells;
+import io.stoker.api.stream.HeatmapLayout;
 import io.stoker.model.NodeImage;
 import io.stoker.model.Realm;
 import io.stoker.server.view.Views;
@@ -76,10 +76,8 @@ final class Heatmap {
             layout = now;
             layoutVersion++;
         }
-        ObjectNode node =
-                Json.object()
-                        .put("gpus", gpus)
-                        .put("cells", Base64.getEncoder().encodeToString(bytes.toByteArray()));
+        HeatmapCells node =
+                new HeatmapCells(gpus, Base64.getEncoder().encodeToString(bytes.toByteArray()));
         cells = Optional.of(StreamClient.Message.of("heatmap", id, "", node));
     }
 
@@ -97,16 +95,6 @@ final class Heatmap {
     }
 
     private StreamClient.Message layoutMessage(String id) {
-        ObjectNode node = Json.object();
-        ArrayNode nodes = node.putArray("nodes");
-        for (NodeImage image : views.nodes()) {
-            nodes.addArray()
-                    .add(image.id())
-                    .add(image.spec().name())
-                    .add(image.spec().block())
-                    .add(image.spec().rack())
-                    .add(image.spec().gpus().size());
-        }
-        return StreamClient.Message.of("layout", id, "", node);
+        return StreamClient.Message.of("layout", id, "", new HeatmapLayout(layout));
     }
 }

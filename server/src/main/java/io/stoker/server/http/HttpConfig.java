@@ -2,6 +2,7 @@ package io.stoker.server.http;
 
 import io.stoker.server.access.AccessConfig;
 import java.net.URI;
+import java.util.Locale;
 import java.util.Optional;
 import javax.net.ssl.SSLContext;
 
@@ -33,7 +34,7 @@ public record HttpConfig(
             throw new IllegalArgumentException(
                     "--http: expected a port from 0 to 65535, found " + port);
         }
-        if (access.open() && !Gate.isLoopbackName(host)) {
+        if (access.open() && !isLoopbackName(host)) {
             throw new IllegalArgumentException(
                     "--insecure-loopback: expected a loopback address beside it, found --http "
                             + host);
@@ -72,6 +73,16 @@ public record HttpConfig(
 
     /// {@return whether only this machine can reach the port}
     public boolean onLoopback() {
-        return Gate.isLoopbackName(host);
+        return isLoopbackName(host);
+    }
+
+    /// {@return whether a name or address can only mean this machine}
+    static boolean isLoopbackName(String name) {
+        String host = name.toLowerCase(Locale.ROOT);
+        return host.equals("localhost")
+                || host.endsWith(".localhost")
+                || host.equals("::1")
+                || host.equals("[::1]")
+                || host.matches("127(\\.\\d{1,3}){3}");
     }
 }

@@ -80,14 +80,18 @@ final class HttpEdge implements HttpListener.Handler {
                                 stream.get(),
                                 () ->
                                         front.knows(
-                                                request(exchange, Request.Query.EMPTY, NONE, id)));
+                                                request(
+                                                        exchange,
+                                                        Request.Query.EMPTY,
+                                                        Optional.of(NONE),
+                                                        id)));
         Request.Query query = Request.Query.parse(exchange.query());
-        return front.answer(request(exchange, query, body.orElse(NONE), id), body.isEmpty());
+        return front.answer(request(exchange, query, body, id));
     }
 
-    private static Request request(Exchange exchange, Request.Query query, byte[] body, String id) {
-        return new Request(
-                exchange.method(), exchange.path(), query, exchange::header, body, id, Map.of());
+    private static Request request(
+            Exchange exchange, Request.Query query, Optional<byte[]> body, String id) {
+        return new Request(exchange.method(), exchange.path(), query, exchange::header, body, id);
     }
 
     private static void send(Exchange exchange, Reply reply, String id) throws IOException {

@@ -1,7 +1,6 @@
 package io.stoker.server.http;
 
 import io.stoker.model.AccessRole;
-import io.stoker.server.access.Allowances;
 import io.stoker.server.access.AuditLog;
 import io.stoker.server.access.Caller;
 import io.stoker.server.access.GuardedController;
@@ -16,32 +15,19 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Supplier;
 
 /// Everything that people and programs reach over HTTP, assembled. Start it last, close it first.
 public final class HttpFaces implements AutoCloseable {
-
-    private final HttpListener edge;
-    private final Stream stream;
-    private final Relay relay;
-    private final AutoCloseable pulse;
+    private final Controller whole;
+    private final Caller caller = new Caller();
+    private final SignInCodes codes = new SignInCodes();
+    private final Pulse pulse = new Pulse();
+    private final Tokens tokens;
     private final Optional<AuditLog> audit;
-    private final Supplier<String> links;
-
-    private HttpFaces(
-            HttpListener edge,
-            Stream stream,
-            Relay relay,
-            AutoCloseable pulse,
-            Optional<AuditLog> audit,
-            Supplier<String> links) {
-        this.audit = audit;
-        this.links = links;
-        this.relay = relay;
-        this.edge = edge;
-        this.stream = stream;
-        this.pulse = pulse;
-    }
+    private final Stream stream;
+    private final RouteTable table;
+    private final HttpListener edge;
+    private final AutoCloseable subscription;
 
     /// Opens the port.
     ///
@@ -52,82 +38,89 @@ public final class HttpFaces implements AutoCloseable {
     public static HttpFaces start(
             HttpConfig config, Controller whole, Optional<FaultInjector> injector, Metrics metrics)
             throws IOException {
-        Pulse pulse = new Pulse();
-        AutoCloseable subscription = whole.views().subscribe(pulse);
-        Caller caller = new Caller();
-        Controller controller = new GuardedController(whole, caller);
-        Tokens tokens = new Tokens(whole, config.access().issuer());
-        Asking asking = new Asking(controller);
-        Generator generator = new Generator(asking, injector.isPresent());
-        ClusterShape cluster = new ClusterShape(controller, pulse, generator, config.version());
-        Stream stream =
-                new Stream(
-                        controller,
-                        whole.views(),
-                        cluster,
-                        metrics.http(),
-                        caller,
-                        tokens::stillLetsIn);
-        ForkTurns turns = new ForkTurns();
-        JobRoutes jobs = new JobRoutes(asking, turns);
-        StaticFiles files = new StaticFiles();
-        DocsRoutes docs = new DocsRoutes(config.version(), files);
-        List<Route> routes = new ArrayList<>(jobs.routes());
-        routes.addAll(new EstimateRoutes(asking, turns).routes());
-        routes.addAll(new DecisionRoutes(asking).routes());
-        routes.addAll(new StateRoutes(asking).routes());
-        routes.addAll(new QueueRoutes(asking).routes());
-        routes.addAll(new SlurmRoutes(controller).routes());
-        routes.addAll(new ScheduleRoutes(asking).routes());
-        routes.addAll(new WorkflowRoutes(asking).routes());
-        routes.addAll(new PowerRoutes(asking).routes());
-        routes.addAll(new ReservationRoutes(asking).routes());
-        routes.addAll(new NodeRoutes(asking).routes());
-        routes.addAll(new FaultRoutes(asking, injector).routes());
-        routes.addAll(new ClusterRoutes(asking, cluster, config.version()).routes());
-        routes.addAll(new TokenRoutes(asking, tokens).routes());
-        Optional<Path> auditFolder = config.access().audit();
-        Optional<AuditLog> audit =
-                auditFolder.isPresent()
-                        ? Optional.of(AuditLog.open(auditFolder.get()))
-                        : Optional.empty();
-        routes.addAll(new AuditRoutes(audit).routes());
-        SignInCodes codes = new SignInCodes();
-        routes.addAll(
-                new SessionRoutes(asking, caller, tokens, codes, config.secureCookies()).routes());
-        routes.addAll(generator.routes());
-        routes.addAll(stream.routes());
-        routes.addAll(new SeedRoutes(controller, jobs, cluster).routes());
-        routes.addAll(new ControllerRoutes(whole).routes());
-        routes.addAll(new MetricsRoutes(whole, metrics).routes());
-        routes.addAll(docs.routes());
-        routes.addAll(files.routes());
-        Relay relay = new Relay(whole, config.others());
-        RouteTable table = new RouteTable(routes);
-        docs.describe(table);
-        Gate gate = new Gate(config, tokens);
-        Entrance entrance =
-                new Entrance(
-                        gate,
-                        caller,
-                        new Allowances(config.access().requestsPerSecond()),
-                        audit,
-                        metrics.http(),
-                        whole::now);
-        Front front = new Front(table, gate, entrance, relay, metrics.http());
-        try {
-            HttpListener edge = HttpEdge.open(config, front);
-            stream.start();
-            return new HttpFaces(
-                    edge, stream, relay, subscription, audit, () -> link(whole, codes));
-        } catch (IOException | RuntimeException cannotOpen) {
-            end(subscription);
-            relay.close();
-            throw cannotOpen;
-        }
+        return new HttpFaces(config, whole, injector, metrics);
     }
 
-    private static String link(Controller whole, SignInCodes codes) {
+    private HttpFaces(
+            HttpConfig config, Controller whole, Optional<FaultInjector> injector, Metrics metrics)
+            throws IOException {
+        this.whole = whole;
+        this.tokens = new Tokens(whole, config.access().issuer());
+        Optional<Path> folder = config.access().audit();
+        this.audit =
+                folder.isPresent() ? Optional.of(AuditLog.open(folder.get())) : Optional.empty();
+        Controller guarded = new GuardedController(whole, caller);
+        List<ResourceApi> kinds = kinds(config, guarded, injector, metrics);
+        this.stream =
+                new Stream(
+                        guarded, whole.views(), kinds, metrics.http(), caller, tokens::stillLetsIn);
+        StaticFiles files = new StaticFiles();
+        DocsRoutes docs = new DocsRoutes(config.version(), files);
+        List<Route> all = new ArrayList<>();
+        kinds.forEach(kind -> all.addAll(kind.routes()));
+        List.of(stream, docs, files).forEach(part -> all.addAll(part.routes()));
+        this.table = new RouteTable(all);
+        docs.describe(table);
+        Front front = new Front(config, table, whole, tokens, caller, audit, metrics.http());
+        this.subscription = whole.views().subscribe(pulse);
+        try {
+            this.edge = HttpEdge.open(config, front);
+        } catch (IOException | RuntimeException cannotOpen) {
+            end(subscription);
+            front.close();
+            throw cannotOpen;
+        }
+        stream.start();
+    }
+
+    /// {@return the API of every kind of resource, in the order of the documentation}
+    ///
+    /// @param guarded the controller as each caller may use it
+    private List<ResourceApi> kinds(
+            HttpConfig config,
+            Controller guarded,
+            Optional<FaultInjector> injector,
+            Metrics metrics) {
+        Asking asking = new Asking(guarded);
+        EventShape events = new EventShape(guarded.views());
+        JobRoutes jobs = new JobRoutes(asking, events);
+        Generator generator = new Generator(asking, injector.isPresent());
+        ClusterShape cluster = new ClusterShape(guarded, pulse, generator, config.version());
+        List<ResourceApi> kinds =
+                List.of(
+                        jobs,
+                        new LogRoutes(guarded),
+                        new EstimateRoutes(guarded),
+                        new DecisionRoutes(guarded.views()),
+                        new WorkflowRoutes(asking),
+                        new ScheduleRoutes(asking),
+                        new QueueRoutes(asking),
+                        new PolicyRoutes(asking),
+                        new PowerRoutes(asking),
+                        new ReservationRoutes(asking),
+                        new NodeRoutes(asking, events),
+                        new FaultRoutes(asking, injector),
+                        new ClusterRoutes(guarded, cluster, events, config.version()),
+                        new StateRoutes(guarded),
+                        new ControllerRoutes(whole),
+                        new MetricsRoutes(whole, metrics),
+                        generator,
+                        new TokenRoutes(asking, tokens),
+                        new SessionRoutes(asking, caller, tokens, codes, config.secureCookies()),
+                        new AuditRoutes(audit),
+                        new SlurmRoutes(guarded),
+                        new SeedRoutes(guarded, jobs, cluster));
+        events.describeWith(kinds);
+        return kinds;
+    }
+
+    /// {@return every route that is served}
+    public List<Route> routes() {
+        return table.routes();
+    }
+
+    /// {@return path of a link that signs who started this process in to the dashboard, once}
+    public String signInPath() {
         Identity starter =
                 new Identity(
                         System.getProperty("user.name", "admin"),
@@ -139,22 +132,9 @@ public final class HttpFaces implements AutoCloseable {
         return SessionRoutes.path(codes.make(starter, whole.now()));
     }
 
-    /// {@return path of a link that signs who started this process in to the dashboard, once}
-    public String signInPath() {
-        return links.get();
-    }
-
     /// {@return the port that is open}
     public int port() {
         return edge.port();
-    }
-
-    @Override
-    public void close() {
-        stream.close();
-        end(pulse);
-        edge.close();
-        audit.ifPresent(AuditLog::close);
     }
 
     private static void end(AutoCloseable subscription) {
@@ -163,5 +143,13 @@ public final class HttpFaces implements AutoCloseable {
         } catch (Exception never) {
             throw new IllegalStateException("ending a subscription cannot fail", never);
         }
+    }
+
+    @Override
+    public void close() {
+        stream.close();
+        end(subscription);
+        edge.close();
+        audit.ifPresent(AuditLog::close);
     }
 }

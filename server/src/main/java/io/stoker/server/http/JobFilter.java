@@ -135,8 +135,8 @@ final class JobFilter {
         fields.put("metadata.name", job -> job.spec().name());
         fields.put("spec.queue", job -> job.spec().queue());
         fields.put("spec.user", job -> job.spec().user());
-        fields.put("spec.realm", job -> JobShape.lower(job.spec().realm()));
-        fields.put("spec.kind", job -> JobShape.lower(job.spec().kind()));
+        fields.put("spec.realm", job -> Json.lower(job.spec().realm()));
+        fields.put("spec.kind", job -> Json.lower(job.spec().kind()));
         fields.put("spec.priority", job -> Integer.toString(job.spec().priority()));
         fields.put("spec.taskId", job -> job.spec().externalId().orElse(""));
         fields.put("status.state", job -> job.state().name());

@@ -1,6 +1,5 @@
 package io.stoker.server.http;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.stoker.model.JobImage;
 import io.stoker.server.view.Views;
 import java.util.ArrayDeque;
@@ -10,6 +9,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.Predicate;
 
 /// Cuts pages out of the jobs. Only the jobs of the page are turned into JSON.
@@ -24,7 +24,7 @@ final class JobList {
     }
 
     /// {@return the page that the query asks for, of the jobs that `also` lets through}
-    ObjectNode page(Request.Query query, Predicate<JobImage> also) {
+    Reply page(Request.Query query, Predicate<JobImage> also) {
         Listing listing = Listing.of(query);
         JobFilter filter = JobFilter.of(query);
         Predicate<JobImage> wanted = job -> filter.wants(job) && also.test(job);
@@ -37,7 +37,7 @@ final class JobList {
     }
 
     // The view runs by ascending id only, so the page is the last `limit` matches below the token.
-    private ObjectNode newestFirst(Listing listing, Predicate<JobImage> wanted) {
+    private Reply newestFirst(Listing listing, Predicate<JobImage> wanted) {
         long below = listing.afterId(Long.MAX_VALUE);
         ArrayDeque<JobImage> page = new ArrayDeque<>(listing.limit() + 1);
         long total = 0;
@@ -59,7 +59,7 @@ final class JobList {
         return envelope(listing, List.copyOf(page), new Listing.Rest(next, older, total));
     }
 
-    private ObjectNode oldestFirst(Listing listing, Predicate<JobImage> wanted) {
+    private Reply oldestFirst(Listing listing, Predicate<JobImage> wanted) {
         long above = listing.afterId(0);
         List<JobImage> page = new ArrayList<>();
         long total = 0;
@@ -81,7 +81,7 @@ final class JobList {
         return envelope(listing, page, new Listing.Rest(next, newer, total));
     }
 
-    private ObjectNode sorted(Listing listing, Predicate<JobImage> wanted, String sort) {
+    private Reply sorted(Listing listing, Predicate<JobImage> wanted, String sort) {
         boolean down = sort.startsWith("-");
         Map<String, Comparator<JobImage>> orders = orders(now);
         Comparator<JobImage> order = orders.get(down ? sort.substring(1) : sort);
@@ -101,11 +101,11 @@ final class JobList {
         return listing.page("JobList", views.index(), all, shape(listing));
     }
 
-    private ObjectNode envelope(Listing listing, List<JobImage> page, Listing.Rest rest) {
+    private Reply envelope(Listing listing, List<JobImage> page, Listing.Rest rest) {
         return listing.envelope("JobList", views.index(), page, shape(listing), rest);
     }
 
-    private java.util.function.Function<JobImage, ObjectNode> shape(Listing listing) {
+    private Function<JobImage, Record> shape(Listing listing) {
         JobShape shape = new JobShape(views, now);
         boolean whole =
                 listing.projection()

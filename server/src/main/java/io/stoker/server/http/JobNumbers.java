@@ -3,6 +3,7 @@ package io.stoker.server.http;
 import io.stoker.model.ArrayRules;
 import io.stoker.model.ArrayTask;
 import io.stoker.model.JobImage;
+import io.stoker.model.Rejection;
 import io.stoker.server.view.Views;
 import java.util.Optional;
 import java.util.regex.Matcher;
@@ -50,5 +51,15 @@ final class JobNumbers {
                                                     .formatted(arrayId, text))));
         }
         return ArrayTask.numberOf(arrayId, place);
+    }
+
+    /// {@return the job that the path names}
+    static JobImage job(Request request, Views views) {
+        return job(of(request, views), views);
+    }
+
+    static JobImage job(long id, Views views) {
+        return views.job(id)
+                .orElseThrow(() -> new ProblemException(Problem.of(new Rejection.UnknownJob(id))));
     }
 }

@@ -1,47 +1,67 @@
 package io.stoker.server.http;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import static io.stoker.api.ApiVersion.V1;
+
+import io.stoker.api.ReasonRequest;
+import io.stoker.api.cluster.EventList;
+import io.stoker.api.job.CheckpointRequest;
+import io.stoker.api.job.DependenciesRequest;
+import io.stoker.api.job.Efficiency;
+import io.stoker.api.job.Job;
+import io.stoker.api.job.JobDryRun;
+import io.stoker.api.job.JobSubmission;
+import io.stoker.api.job.PriorityRequest;
+import io.stoker.api.job.ScaleRequest;
+import io.stoker.api.job.Schedule;
+import io.stoker.api.job.SeriesList;
+import io.stoker.api.job.SubmittedWorkflow;
+import io.stoker.api.stream.JobChanges;
+import io.stoker.api.stream.RemovedJob;
+import io.stoker.model.AccessRole;
 import io.stoker.model.ArrayRules;
 import io.stoker.model.Command;
 import io.stoker.model.DependencyRules;
+import io.stoker.model.Event;
 import io.stoker.model.JobImage;
 import io.stoker.model.JobSpec;
 import io.stoker.model.SaveReason;
 import io.stoker.server.port.Controller;
+import io.stoker.server.view.EventJobs;
 import io.stoker.server.view.Views;
 import io.stoker.spec.document.Tree;
 import io.stoker.spec.jobfile.JobFile;
 import io.stoker.spec.jobfile.WorkflowFile;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.LongFunction;
 
 /// `/api/v1/jobs`.
-final class JobRoutes {
+final class JobRoutes implements ResourceApi {
 
     private static final String TAG = "jobs";
+    private static final int MAX_JOBS_PER_TICK = 500;
     private static final long PATIENCE_MILLIS = 60_000;
     private static final long MOST_PATIENCE_MILLIS = 3_600_000;
 
     private final Asking asking;
     private final Controller controller;
     private final Views views;
-    private final EstimateRoutes estimates;
-    private final ForkTurns turns;
+    private final EventShape events;
 
-    JobRoutes(Asking asking, ForkTurns turns) {
-        this.turns = turns;
+    JobRoutes(Asking asking, EventShape events) {
+        this.events = events;
         this.asking = asking;
         this.controller = asking.controller();
         this.views = controller.views();
-        this.estimates = new EstimateRoutes(asking, turns);
     }
 
-    List<Route> routes() {
-        LogReads logs = new LogReads(controller);
-        LineReads lines = new LineReads(controller);
+    @Override
+    public List<Route> routes() {
+
         return List.of(
                 Route.get("/api/v1/jobs", TAG, "Jobs, newest first", this::list)
+                        .needs(AccessRole.VIEWER)
                         .paged()
                         .query("state", "string", "active, finished, or states with commas between")
                         .query("queue", "string", "queues with commas between")
@@ -58,125 +78,151 @@ final class JobRoutes {
                                 "sort",
                                 "string",
                                 "such as -metadata.id (default) or status.waitSeconds")
-                        .replies("JobList"),
+                        .lists(Job.class),
                 Route.post("/api/v1/jobs", TAG, "Submits a job file", this::submit)
+                        .needs(AccessRole.SUBMITTER)
                         .query("dryRun", "boolean", "only check the file")
                         .query("user", "string", "who submits, when the file names nobody")
-                        .takes("JobFile")
-                        .replies("Job"),
+                        .takesFile(JobSubmission.class)
+                        .idempotency(Route.Idempotency.BY_HANDLER)
+                        .replies(Job.class)
+                        .orReplies(JobDryRun.class, Schedule.class, SubmittedWorkflow.class),
                 Route.get("/api/v1/jobs/{id}", TAG, "One job", this::one)
-                        .query("fields", "string", "only these fields, with commas between")
-                        .replies("Job"),
-                Route.get("/api/v1/jobs/{id}", TAG, "Cancels a job", this::cancel)
-                        .as("DELETE")
-                        .replies("Job"),
-                Route.get(
-                                "/api/v1/jobs/{id}/why",
-                                TAG,
-                                "Why a job waits, or where it stands",
-                                this::why)
-                        .query("quick", "boolean", "only what is known without trying changes")
-                        .from(Route.Source.LEADER)
-                        .replies("Why"),
+                        .needs(AccessRole.VIEWER)
+                        .fields()
+                        .replies(Job.class),
+                Route.delete("/api/v1/jobs/{id}", TAG, "Cancels a job", this::cancel)
+                        .needs(AccessRole.SUBMITTER)
+                        .replies(Job.class),
                 Route.get(
                                 "/api/v1/jobs/{id}/events",
                                 TAG,
                                 "A job's events, oldest first",
                                 this::events)
+                        .needs(AccessRole.VIEWER)
                         .query("limit", "integer", "most events, default 100")
                         .query("after", "integer", "only events with a higher sequence")
-                        .replies("EventList"),
-                Route.get(
-                                "/api/v1/jobs/{id}/logs",
-                                TAG,
-                                "A job's logs, as text or JSON",
-                                request -> logs.read(request, job(request)))
-                        .from(Route.Source.LEADER)
-                        .query("rank", "string", "a rank, or all (default)")
-                        .query("attempt", "integer", "which attempt, default the newest")
-                        .query("epoch", "integer", "which attempt, by its epoch")
-                        .query("offset", "integer", "bytes from the start, negative from the end")
-                        .query("limit", "integer", "bytes per rank, default 256 KiB, at most 1 MiB")
-                        .query("tail", "integer", "only this many lines from the end")
-                        .replies("LogPieces"),
-                Route.get(
-                                "/api/v1/jobs/{id}/lines",
-                                TAG,
-                                "What a job's workers printed, line by line in the order of time",
-                                request -> lines.read(request, job(request)))
-                        .from(Route.Source.LEADER)
-                        .query("rank", "string", "ranks such as 3 or 0-7,12, or all (default)")
-                        .query("attempt", "integer", "which attempt, default the newest")
-                        .query("since", "string", "how long ago, such as 10m, or a time")
-                        .query("grep", "string", "only lines with this regular expression in them")
-                        .query("tail", "integer", "only this many lines of each rank")
-                        .query("cursor", "string", "goes on where an earlier answer ended")
-                        .query("follow", "boolean", "lines without an end wait for it")
-                        .replies("LogLines"),
+                        .replies(EventList.class),
                 Route.get(
                                 "/api/v1/jobs/{id}/series",
                                 TAG,
                                 "Steps, loss and other numbers that a job told, over time",
                                 this::series)
+                        .needs(AccessRole.VIEWER)
                         .from(Route.Source.LEADER)
-                        .replies("SeriesList"),
+                        .replies(SeriesList.class),
                 Route.get(
                                 "/api/v1/jobs/{id}/efficiency",
                                 TAG,
                                 "What a job used of what it held, and where its time went",
                                 this::efficiency)
+                        .needs(AccessRole.VIEWER)
                         .from(Route.Source.LEADER)
-                        .replies("Efficiency"),
+                        .replies(Efficiency.class),
                 Route.post("/api/v1/jobs/{id}/cancel", TAG, "Cancels a job", this::cancel)
-                        .takes("Reason")
-                        .replies("Job"),
+                        .needs(AccessRole.SUBMITTER)
+                        .takes(ReasonRequest.class)
+                        .replies(Job.class),
                 Route.post(
                                 "/api/v1/jobs/{id}/hold",
                                 TAG,
                                 "Keeps a pending job from starting",
                                 this::hold)
-                        .replies("Job"),
+                        .needs(AccessRole.SUBMITTER)
+                        .replies(Job.class),
                 Route.post("/api/v1/jobs/{id}/release", TAG, "Lets a held job start", this::release)
-                        .replies("Job"),
+                        .needs(AccessRole.SUBMITTER)
+                        .replies(Job.class),
                 Route.post(
                                 "/api/v1/jobs/{id}/requeue",
                                 TAG,
                                 "Stops a job and puts it back into its queue",
                                 this::requeue)
-                        .takes("Reason")
-                        .replies("Job"),
+                        .needs(AccessRole.SUBMITTER)
+                        .takes(ReasonRequest.class)
+                        .replies(Job.class),
                 Route.post(
                                 "/api/v1/jobs/{id}/checkpoint",
                                 TAG,
                                 "Asks a running job to save and go on",
                                 this::checkpoint)
-                        .takes("Patience")
-                        .replies("Job"),
+                        .needs(AccessRole.SUBMITTER)
+                        .takes(CheckpointRequest.class)
+                        .replies(Job.class),
                 Route.post(
                                 "/api/v1/jobs/{id}/priority",
                                 TAG,
                                 "Changes a job's priority",
                                 this::priority)
-                        .takes("Priority")
-                        .replies("Job"),
+                        .needs(AccessRole.SUBMITTER)
+                        .takes(PriorityRequest.class)
+                        .replies(Job.class),
                 Route.post(
                                 "/api/v1/jobs/{id}/scale",
                                 TAG,
                                 "Changes how many workers an elastic job has",
                                 this::scale)
-                        .takes("Size")
-                        .replies("Job"),
+                        .needs(AccessRole.SUBMITTER)
+                        .takes(ScaleRequest.class)
+                        .replies(Job.class),
                 Route.post(
                                 "/api/v1/jobs/{id}/dependencies",
                                 TAG,
                                 "Changes what a pending job waits for",
                                 this::dependencies)
-                        .takes("Dependencies")
-                        .replies("Job"));
+                        .needs(AccessRole.SUBMITTER)
+                        .takes(DependenciesRequest.class)
+                        .replies(Job.class));
+    }
+
+    @Override
+    public List<EventFamily<?>> events() {
+        return List.of(
+                new EventFamily<>(Event.JobEvent.class, event -> JobEvents.describe(event, views)),
+                new EventFamily<>(Event.KeyEvent.class, event -> JobEvents.describe(event, views)));
+    }
+
+    @Override
+    public List<Topic> topics() {
+        return List.of(Topic.of("jobs", this::changed), Topic.withId("job", this::changed));
+    }
+
+    private static List<Long> jobsIn(Topic.Changes changes) {
+        return changes.events().stream()
+                .map(one -> EventJobs.of(one.event()))
+                .filter(id -> id >= 0)
+                .distinct()
+                .toList();
+    }
+
+    private Optional<Record> changed(Topic.Changes changes) {
+        List<Long> ids = jobsIn(changes);
+        if (ids.isEmpty() && !changes.gap()) {
+            return Optional.empty();
+        }
+        JobShape shape = new JobShape(views, controller.now());
+        List<Job> changed = new ArrayList<>();
+        List<Long> removed = new ArrayList<>();
+        for (long id : ids.subList(0, Math.min(ids.size(), MAX_JOBS_PER_TICK))) {
+            views.job(id)
+                    .ifPresentOrElse(job -> changed.add(shape.brief(job)), () -> removed.add(id));
+        }
+        return Optional.of(
+                new JobChanges(changed, removed, changes.gap() || ids.size() > MAX_JOBS_PER_TICK));
+    }
+
+    private Optional<Record> changed(Topic.Changes changes, long id) {
+        if (!changes.first()
+                && !changes.gap()
+                && changes.events().stream().noneMatch(one -> EventJobs.of(one.event()) == id)) {
+            return Optional.empty();
+        }
+        JobShape shape = new JobShape(views, controller.now());
+        return Optional.of(views.job(id).<Record>map(shape::full).orElse(new RemovedJob(id)));
     }
 
     private Reply list(Request request) {
-        return Reply.json(new JobList(views, controller.now()).page(request.query(), job -> true));
+        return new JobList(views, controller.now()).page(request.query(), job -> true);
     }
 
     private Reply submit(Request request) {
@@ -189,15 +235,18 @@ final class JobRoutes {
         if (file.schedule().isPresent()) {
             ScheduleRoutes schedules = new ScheduleRoutes(asking);
             return request.query().flag("dryRun")
-                    ? Reply.json(schedules.planned(file.schedule().get()).put("dryRun", true))
+                    ? Reply.json(schedules.planned(file.schedule().get()))
                     : schedules.put(request, file.schedule().get());
         }
         JobSpec spec = file.spec();
         if (request.query().flag("dryRun")) {
-            ObjectNode node = Json.ofKind("Job");
-            node.putObject("metadata").putNull("id").put("name", spec.name());
-            node.set("spec", JobShape.spec(spec));
-            return Reply.json(node.put("dryRun", true));
+            return Reply.json(
+                    new JobDryRun(
+                            V1,
+                            "Job",
+                            new JobDryRun.Metadata(null, spec.name()),
+                            JobSpecShape.of(spec),
+                            true));
         }
         Asking.Done done = submit(request, spec);
         JobImage job = job(done.subject());
@@ -216,47 +265,20 @@ final class JobRoutes {
     }
 
     private JobImage job(Request request) {
-        return job(JobNumbers.of(request, views));
+        return JobNumbers.job(request, views);
     }
 
     private JobImage job(long id) {
-        return views.job(id)
-                .orElseThrow(() ->
-                        new ProblemException(
-                                Problem.of(new io.stoker.model.Rejection.UnknownJob(id))));
+        return JobNumbers.job(id, views);
     }
 
     private Reply one(Request request) {
         return Listing.one(request, new JobShape(views, controller.now()).full(job(request)));
     }
 
-    private Reply why(Request request) {
-        JobImage job = job(request);
-        return JobShape.waits(job) && !request.query().flag("quick")
-                ? turns.take(request, () -> why(job(request), true))
-                : why(job, false);
-    }
-
-    private Reply why(JobImage job, boolean mayFork) {
-        boolean waits = mayFork && JobShape.waits(job);
-        EstimateRoutes.Found found =
-                waits ? estimates.look(job.id()) : EstimateRoutes.Found.NOTHING;
-        ObjectNode why = new WhyShape(controller).why(job, found.advice());
-        found.standing().ifPresent(standing -> StandingShape.put(why, standing));
-        why.putNull("estimate");
-        if (waits) {
-            estimates
-                    .start(job.id())
-                    .ifPresent(start -> EstimateShape.put(why, start, controller.now()));
-        }
-        return Reply.json(why);
-    }
-
     private Reply events(Request request) {
         JobImage job = job(request);
-        return Reply.json(
-                EventList.page(
-                        views, request.query(), event -> concerns(EventShape.jobOf(event), job)));
+        return events.page(request.query(), event -> concerns(EventJobs.of(event), job));
     }
 
     private Reply series(Request request) {

@@ -1,15 +1,17 @@
 package io.stoker.server.http;
 
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.stoker.model.Admission;
+import static io.stoker.api.ApiVersion.V1;
+
+import io.stoker.api.job.DeadlineStatus;
+import io.stoker.api.job.EstimatedStart;
+import io.stoker.api.job.GpuSeconds;
+import io.stoker.api.job.Job;
+import io.stoker.api.job.JobStatus;
+import io.stoker.control.forecast.StartEstimate;
 import io.stoker.model.Allocation;
 import io.stoker.model.ArrayImage;
-import io.stoker.model.ArrayRules;
 import io.stoker.model.AttemptImage;
 import io.stoker.model.Cause;
-import io.stoker.model.ElasticRules;
-import io.stoker.model.GpuRequest;
 import io.stoker.model.GpuSpec;
 import io.stoker.model.GpuTime;
 import io.stoker.model.JobImage;
@@ -17,16 +19,17 @@ import io.stoker.model.JobSpec;
 import io.stoker.model.JobState;
 import io.stoker.model.NodeImage;
 import io.stoker.model.PendingReason;
+import io.stoker.model.Promise;
+import io.stoker.model.WorkerExit;
 import io.stoker.model.WorkerImage;
-import io.stoker.model.WorkerRequest;
-import io.stoker.model.Workload;
 import io.stoker.server.view.DecisionId;
 import io.stoker.server.view.Views;
+import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /// Jobs as JSON. One instance serves one reply.
 final class JobShape {
@@ -45,191 +48,139 @@ final class JobShape {
     }
 
     /// {@return the whole job}
-    ObjectNode full(JobImage job) {
-        ObjectNode node = shape(job, Integer.MAX_VALUE);
-        ObjectNode status = (ObjectNode) node.get("status");
-        workers(status, job);
-        attempts(status, job);
-        CheckpointShape.put(status, job, this::nodeName, views.copies());
-        CheckpointShape.put(status, views.progress(job.id()));
-        return node;
+    Job full(JobImage job) {
+        return shape(job, true);
     }
 
     /// {@return the job as in lists: without workers and attempts}
-    ObjectNode brief(JobImage job) {
-        return shape(job, MOST_NAMES);
+    Job brief(JobImage job) {
+        return shape(job, false);
     }
 
-    private ObjectNode shape(JobImage whole, int mostNames) {
+    private Job shape(JobImage whole, boolean full) {
         JobImage job = views.shown(whole);
-        ObjectNode node = Json.ofKind("Job");
-        ObjectNode metadata =
-                node.putObject("metadata").put("id", job.id()).put("name", job.spec().name());
-        ArrayShape.identity(metadata, job.spec());
-        ObjectNode labels = metadata.putObject("labels");
-        job.spec().labels().forEach(labels::put);
-        Json.time(metadata, "creationTimestamp", job.submittedAt());
-        metadata.put("resourceVersion", version);
-        node.set("spec", spec(job.spec()));
-        node.set("status", status(job, mostNames));
-        return node;
+        JobSpec spec = job.spec();
+        Job.ArrayTask task =
+                spec.task()
+                        .map(one -> new Job.ArrayTask(one.arrayId(), one.index(), one.text()))
+                        .orElse(null);
+        Job.Metadata metadata =
+                new Job.Metadata(
+                        job.id(),
+                        spec.name(),
+                        task,
+                        spec.labels(),
+                        Json.time(job.submittedAt()),
+                        version);
+        return new Job(V1, "Job", metadata, JobSpecShape.of(spec), status(job, full));
     }
 
-    /// {@return the job's specification}
-    static ObjectNode spec(JobSpec spec) {
-        ObjectNode node =
-                Json.object()
-                        .put("kind", lower(spec.kind()))
-                        .put("realm", lower(spec.realm()))
-                        .put("queue", spec.queue())
-                        .put("user", spec.user())
-                        .put("priority", spec.priority())
-                        .put("workers", spec.workers());
-        GpuRequest gpus = spec.worker().gpus();
-        ObjectNode gpuNode =
-                node.putObject("gpus")
-                        .put("count", gpus.count())
-                        .put("milliEach", gpus.milliEach())
-                        .put("memoryMib", gpus.memoryMib());
-        ArrayNode types = gpuNode.putArray("types");
-        gpus.types().forEach(types::add);
-        ResourceShape.put(gpuNode, gpus);
-        node.put("cpuMilli", spec.worker().cpuMilli()).put("memoryMib", spec.worker().memoryMib());
-        ResourceShape.put(node, spec.worker());
-        node.set("workload", workload(spec.workload()));
-        ObjectNode environment = node.putObject("env");
-        ObjectNode secrets = Json.object();
-        spec.environment()
-                .forEach((name, value) -> {
-                    boolean secret = name.startsWith(JobSpec.SECRET);
-                    (secret ? secrets : environment)
-                            .put(secret ? name.substring(JobSpec.SECRET.length()) : name, value);
-                });
-        node.set("secrets", secrets);
-        Json.textOrNull(node, "workdir", spec.workingDirectory());
-        ObjectNode time = node.putObject("time");
-        Json.secondsOrNull(time, "limitSeconds", spec.time().limitMillis());
-        Json.time(time, "deadline", spec.time().deadlineAt());
-        Json.textOrNull(
-                time,
-                "admission",
-                spec.time().admission() == Admission.NONE ? "" : spec.time().admission().word());
-        Json.time(time, "begin", spec.time().beginAt());
-        Json.secondsOrNull(time, "expectedSeconds", spec.time().expectedMillis());
-        RetryShape.put(node.putObject("retries"), spec.retries(), spec.failures());
-        ObjectNode stop = node.putObject("stop");
-        Json.textOrNull(stop, "checkpointSignal", spec.stop().checkpointSignal());
-        stop.put("graceSeconds", spec.stop().graceMillis() / 1000.0)
-                .put("leadSeconds", spec.stop().leadMillis() / 1000.0);
-        sharing(node, spec);
-        node.put("held", spec.held());
-        Json.textOrNull(node, "taskId", spec.externalId());
-        Json.textOrNull(node, "dependencies", spec.dependencies().text());
-        Json.textOrNull(node, "array", spec.array().map(ArrayRules::text));
-        Json.textOrNull(node, "reservation", spec.reservation());
-        ArrayNode inputs = node.putArray("inputs");
-        spec.inputs().forEach(inputs::add);
-        Json.textOrNull(node, "output", spec.output().file());
-        node.put("launcher", spec.launch().launcher().word());
-        Json.textOrNull(node, "image", spec.launch().image());
-        int ranks = spec.launch().ranksPerWorker();
-        Json.numberOrNull(node, "ranksPerWorker", ranks, ranks > 0);
-        Json.textOrNull(node, "progressPattern", spec.logs().progressPattern());
-        Json.secondsOrNull(node, "keepLogsSeconds", spec.logs().keepMillis());
-        ArrayNode outputs = node.putArray("outputs");
-        spec.results().promised().forEach(outputs::add);
-        Json.secondsOrNull(node, "keepOutputsSeconds", spec.results().keepMillis());
-        return node;
+    private JobStatus status(JobImage job, boolean full) {
+        boolean waits = waits(job);
+        Set<String> nodes = nodeNames(job);
+        return new JobStatus(
+                job.state().name(),
+                display(job),
+                flags(job),
+                waits
+                        ? views.estimate(job.id()).map(start -> estimate(start, now)).orElse(null)
+                        : null,
+                waits ? reason(job) : null,
+                Json.orNull(job.heldBy()),
+                views.decision(job.id()).map(DecisionId::toString).orElse(null),
+                deadline(job),
+                JobSpecShape.request(job.spec()),
+                size(job),
+                job.attemptCount(),
+                job.retries(),
+                job.requeues(),
+                Json.time(job.submittedAt()),
+                Json.time(job.queuedAt()),
+                Json.time(job.state() == JobState.PENDING ? job.pausedUntil() : 0),
+                Json.time(job.firstStartedAt()),
+                Json.time(newest(job).map(AttemptImage::startedAt).orElse(0L)),
+                Json.time(job.finishedAt()),
+                waitMillis(job, now) / 1000.0,
+                runMillis(job, now) / 1000.0,
+                nodes.stream().limit(full ? Long.MAX_VALUE : MOST_NAMES).toList(),
+                nodes.size(),
+                onVirtualGpu(job),
+                job.cause().map(Cause::name).orElse(null),
+                exitCode(job),
+                job.message(),
+                job.avoidNodes().stream().map(id -> Names.node(views, id)).toList(),
+                gpuSeconds(job.tasks().map(ArrayImage::account).orElse(job.account())),
+                job.tasks().map(tasks -> tasks(job, tasks)).orElse(null),
+                full ? workers(job) : null,
+                full ? job.attempts().stream().map(this::attempt).toList() : null,
+                full ? CheckpointShape.newest(job, views) : null,
+                full ? CheckpointShape.awaited(job) : null,
+                full ? CheckpointShape.outcomes(job) : null,
+                full ? CheckpointShape.progress(views.progress(job.id())) : null);
     }
 
-    private static void sharing(ObjectNode node, JobSpec spec) {
-        ElasticRules elastic = spec.elastic();
-        if (elastic.active()) {
-            node.putObject("elastic")
-                    .put("min", elastic.minWorkers())
-                    .put("max", elastic.maxWorkers())
-                    .put("step", elastic.step())
-                    .put("pauseSeconds", elastic.pauseMillis() / 1000.0)
-                    .put("wanted", elastic.wantedWorkers() == 0 ? null : elastic.wantedWorkers());
-        } else {
-            node.putNull("elastic");
-        }
-        TopologyShape.put(node, spec);
-        node.putObject("checkpoint")
-                .put("resumes", spec.checkpoint().resumes())
-                .put("onNotice", spec.checkpoint().onNotice())
-                .put("everySeconds", spec.checkpoint().everyMillis() / 1000.0)
-                .put("restartSeconds", spec.checkpoint().restartMillis() / 1000.0)
-                .put("path", spec.checkpoint().path().isEmpty() ? null : spec.checkpoint().path());
-        node.putObject("preemption")
-                .put("preemptible", spec.preemption().preemptible())
-                .put("minRunSeconds", spec.preemption().minRunMillis() / 1000.0);
-    }
-
-    private static ObjectNode workload(Workload workload) {
-        ObjectNode node = Json.object();
-        switch (workload) {
-            case Workload.Exec exec -> {
-                ArrayNode argv = node.put("type", "exec").putArray("argv");
-                exec.argv().forEach(argv::add);
-            }
-            case Workload.Script script -> {
-                ArrayNode arguments =
-                        node.put("type", "script").put("text", script.text()).putArray("arguments");
-                script.arguments().forEach(arguments::add);
-            }
-            case Workload.Builtin builtin -> {
-                ObjectNode parameters =
-                        node.put("type", "builtin")
-                                .put("executor", builtin.executor())
-                                .putObject("parameters");
-                builtin.parameters().forEach(parameters::put);
-            }
-        }
-        return node;
-    }
-
-    private ObjectNode status(JobImage job, int mostNames) {
-        ObjectNode node =
-                Json.object().put("state", job.state().name()).put("display", display(job));
-        ArrayNode flags = node.putArray("flags");
+    private static List<String> flags(JobImage job) {
+        List<String> flags = new ArrayList<>();
         if (newest(job).filter(JobShape::scales).isPresent()) {
             flags.add("SCALING");
         }
         if (job.checkpoints().asked().isPresent()) {
             flags.add("CHECKPOINTING");
         }
-        reason(node, job);
-        Json.textOrNull(node, "heldBy", job.heldBy());
-        Json.textOrNull(node, "decision", views.decision(job.id()).map(DecisionId::toString));
-        DeadlineShape.put(node, job);
-        node.put("request", request(job.spec()))
-                .put("size", size(job))
-                .put("attempt", job.attemptCount())
-                .put("retries", job.retries())
-                .put("requeues", job.requeues());
-        times(node, job);
-        Set<String> names = nodeNames(newest(job));
-        ArrayNode nodes = node.putArray("nodes");
-        names.stream().limit(mostNames).forEach(nodes::add);
-        node.put("nodeCount", names.size()).put("virtual", onVirtualGpu(job));
-        Json.textOrNull(node, "cause", job.cause().map(Cause::name));
+        return flags;
+    }
+
+    private JobStatus.Reason reason(JobImage job) {
+        PendingReason reason = Reasons.of(views, job);
+        return new JobStatus.Reason(reason.code(), reason.message());
+    }
+
+    private static @Nullable Integer exitCode(JobImage job) {
         boolean ran = !job.attempts().isEmpty() || job.tasks().isPresent();
         // Zero beside a time limit or a cancellation is nobody's exit code.
         boolean told = job.exitCode() != 0 || job.state() == JobState.COMPLETED;
-        if (job.state().terminal() && job.finishedAt() != 0 && ran && told) {
-            node.put("exitCode", job.exitCode());
-        } else {
-            node.putNull("exitCode");
+        return job.state().terminal() && job.finishedAt() != 0 && ran && told
+                ? job.exitCode()
+                : null;
+    }
+
+    private static JobStatus.Tasks tasks(JobImage job, ArrayImage tasks) {
+        int count = job.spec().array().orElseThrow().count();
+        return new JobStatus.Tasks(
+                count,
+                tasks.pending(count),
+                tasks.running(),
+                tasks.ended(JobState.COMPLETED),
+                tasks.ended(JobState.FAILED),
+                tasks.ended(JobState.CANCELLED),
+                tasks.ended(JobState.TIMED_OUT),
+                tasks.ended(JobState.DEADLINE_MISSED),
+                tasks.ended(JobState.REJECTED));
+    }
+
+    static @Nullable DeadlineStatus deadline(JobImage job) {
+        long at = job.spec().time().deadlineAt();
+        if (at == 0) {
+            return null;
         }
-        node.put("message", job.message());
-        ArrayNode avoided = node.putArray("avoidNodes");
-        job.avoidNodes().forEach(id -> avoided.add(nodeName(id)));
-        node.set(
-                "gpuSeconds",
-                gpuSeconds(job.tasks().map(ArrayImage::account).orElse(job.account())));
-        ArrayShape.tasks(node, job);
-        return node;
+        Optional<Promise> promise = job.promise();
+        return new DeadlineStatus(
+                Json.time(at),
+                promise.isPresent() ? "guaranteed" : "best effort",
+                promise.filter(one -> !one.kept()).isPresent(),
+                Json.time(promise.map(Promise::startAt).orElse(0L)),
+                Json.time(promise.map(Promise::endAt).orElse(0L)));
+    }
+
+    static EstimatedStart estimate(StartEstimate estimate, long now) {
+        return new EstimatedStart(
+                Json.time(estimate.p10At().orElse(0)),
+                Json.time(estimate.p50At().orElse(0)),
+                Json.time(estimate.p90At().orElse(0)),
+                estimate.basisWords(),
+                estimate.samples(),
+                estimate.expired().orElse(null),
+                Math.max(0, now - estimate.madeAt()) / 1000.0);
     }
 
     /// {@return how many workers its live gang has now; 0 while it has none}
@@ -250,34 +201,11 @@ final class JobShape {
                                         : worker.holding());
     }
 
-    private void reason(ObjectNode node, JobImage job) {
-        node.putNull("estimate");
-        if (waits(job)) {
-            PendingReason reason = Reasons.of(views, job);
-            node.putObject("reason").put("code", reason.code()).put("message", reason.message());
-            views.estimate(job.id()).ifPresent(start -> EstimateShape.put(node, start, now));
-        } else {
-            node.putNull("reason");
-        }
-    }
-
     /// {@return whether it, or a task of it, waits}
     static boolean waits(JobImage job) {
         return job.tasks()
                 .map(tasks -> tasks.left().size() < job.spec().array().orElseThrow().count())
                 .orElse(job.state() == JobState.PENDING);
-    }
-
-    private void times(ObjectNode node, JobImage job) {
-        Json.time(node, "submittedAt", job.submittedAt());
-        Json.time(node, "queuedAt", job.queuedAt());
-        Json.time(node, "pausedUntil", job.state() == JobState.PENDING ? job.pausedUntil() : 0);
-        Json.time(node, "firstStartedAt", job.firstStartedAt());
-        long startedAt = newest(job).map(AttemptImage::startedAt).orElse(0L);
-        Json.time(node, "startedAt", startedAt);
-        Json.time(node, "finishedAt", job.finishedAt());
-        node.put("waitSeconds", waitMillis(job, now) / 1000.0);
-        node.put("runSeconds", runMillis(job, now) / 1000.0);
     }
 
     /// {@return how long it has waited, or waited before its newest start}
@@ -309,64 +237,59 @@ final class JobShape {
         return Math.max(0, end - attempt.get().startedAt());
     }
 
-    private void workers(ObjectNode status, JobImage job) {
-        ArrayNode list = status.putArray("workers");
-        for (WorkerImage worker : newest(job).map(AttemptImage::workers).orElse(List.of())) {
-            Allocation allocation = worker.allocation();
-            ObjectNode item =
-                    list.addObject()
-                            .put("rank", allocation.rank())
-                            .put("node", nodeName(allocation.nodeId()))
-                            .put("nodeId", allocation.nodeId());
-            ArrayNode gpus = item.putArray("gpus");
-            for (long mask = allocation.gpuMask(); mask != 0; mask &= mask - 1) {
-                gpus.add(Long.numberOfTrailingZeros(mask));
-            }
-            item.put("milliEach", allocation.milliEach())
-                    .put("state", worker.state().name())
-                    .put("holding", worker.holding())
-                    .put("member", worker.member());
-            Json.time(item, "startedAt", worker.startedAt());
-            Json.time(item, "exitedAt", worker.exitedAt());
-            if (worker.exit().isPresent()) {
-                item.put("exitCode", worker.exit().get().code())
-                        .put("cause", worker.exit().get().cause().name())
-                        .put("message", worker.exit().get().message());
-            } else {
-                item.putNull("exitCode").putNull("cause").put("message", "");
-            }
-        }
+    private List<JobStatus.Worker> workers(JobImage job) {
+        return newest(job).map(AttemptImage::workers).orElse(List.of()).stream()
+                .map(this::worker)
+                .toList();
     }
 
-    private void attempts(ObjectNode status, JobImage job) {
-        ArrayNode list = status.putArray("attempts");
-        for (AttemptImage attempt : job.attempts()) {
-            ObjectNode item =
-                    list.addObject().put("number", attempt.number()).put("epoch", attempt.epoch());
-            Json.time(item, "placedAt", attempt.placedAt());
-            Json.time(item, "startedAt", attempt.startedAt());
-            Json.time(item, "endedAt", attempt.endedAt());
-            Json.textOrNull(item, "cause", attempt.cause().map(Cause::name));
-            item.put("message", attempt.message());
-            ArrayNode nodes = item.putArray("nodes");
-            nodeNames(Optional.of(attempt)).forEach(nodes::add);
+    private JobStatus.Worker worker(WorkerImage worker) {
+        Allocation allocation = worker.allocation();
+        List<Integer> gpus = new ArrayList<>();
+        for (long mask = allocation.gpuMask(); mask != 0; mask &= mask - 1) {
+            gpus.add(Long.numberOfTrailingZeros(mask));
         }
+        Optional<WorkerExit> exit = worker.exit();
+        return new JobStatus.Worker(
+                allocation.rank(),
+                Names.node(views, allocation.nodeId()),
+                allocation.nodeId(),
+                gpus,
+                allocation.milliEach(),
+                worker.state().name(),
+                worker.holding(),
+                worker.member(),
+                Json.time(worker.startedAt()),
+                Json.time(worker.exitedAt()),
+                exit.map(WorkerExit::code).orElse(null),
+                exit.map(one -> one.cause().name()).orElse(null),
+                exit.map(WorkerExit::message).orElse(""));
+    }
+
+    private JobStatus.Attempt attempt(AttemptImage attempt) {
+        return new JobStatus.Attempt(
+                attempt.number(),
+                attempt.epoch(),
+                Json.time(attempt.placedAt()),
+                Json.time(attempt.startedAt()),
+                Json.time(attempt.endedAt()),
+                attempt.cause().map(Cause::name).orElse(null),
+                attempt.message(),
+                List.copyOf(nodeNames(Optional.of(attempt))));
     }
 
     private Set<String> nodeNames(Optional<AttemptImage> attempt) {
         Set<String> names = new LinkedHashSet<>();
         attempt.ifPresent(one ->
-                one.workers().forEach(worker -> names.add(nodeName(worker.allocation().nodeId()))));
+                one.workers()
+                        .forEach(worker ->
+                                names.add(Names.node(views, worker.allocation().nodeId()))));
         return names;
     }
 
     /// {@return names of the nodes of its newest attempt}
     Set<String> nodeNames(JobImage job) {
         return nodeNames(newest(job));
-    }
-
-    private String nodeName(int id) {
-        return views.node(id).map(node -> node.spec().name()).orElse("node-" + id);
     }
 
     /// {@return whether a GPU of its newest attempt has no hardware behind it}
@@ -397,50 +320,16 @@ final class JobShape {
         }
         return job.state() == JobState.PENDING && cause == Cause.PREEMPTED
                 ? "preempted"
-                : lower(job.state());
-    }
-
-    /// {@return what it asks for, such as `16x8 H100` or `1x0.5`}
-    static String request(JobSpec spec) {
-        if (!spec.roles().isEmpty()) {
-            return spec.roles().stream()
-                    .map(role -> request(role.workers(), role.worker()))
-                    .collect(java.util.stream.Collectors.joining(" + "));
-        }
-        return request(spec.workers(), spec.worker());
-    }
-
-    private static String request(int workers, WorkerRequest worker) {
-        GpuRequest gpus = worker.gpus();
-        if (gpus.count() == 0) {
-            return "%dx%s cpu".formatted(workers, decimal(worker.cpuMilli()));
-        }
-        String each =
-                gpus.wantsMig()
-                        ? gpus.mig()
-                        : gpus.fractional()
-                                ? decimal(gpus.milliEach())
-                                : Integer.toString(gpus.count());
-        String types = gpus.types().isEmpty() ? "" : " " + String.join("|", gpus.types());
-        return workers + "x" + each + types;
-    }
-
-    private static String decimal(long milli) {
-        return java.math.BigDecimal.valueOf(milli, 3).stripTrailingZeros().toPlainString();
+                : Json.lower(job.state());
     }
 
     /// {@return an account in GPU-seconds}
-    static ObjectNode gpuSeconds(GpuTime time) {
-        return Json.object()
-                .put("held", GpuTime.gpuSeconds(time.held()))
-                .put("startup", GpuTime.gpuSeconds(time.startup()))
-                .put("useful", GpuTime.gpuSeconds(time.useful()))
-                .put("lost", GpuTime.gpuSeconds(time.lost()))
-                .put("draining", GpuTime.gpuSeconds(time.draining()));
-    }
-
-    /// {@return an enum's name in lower case}
-    static String lower(Enum<?> word) {
-        return word.name().toLowerCase(Locale.ROOT);
+    static GpuSeconds gpuSeconds(GpuTime time) {
+        return new GpuSeconds(
+                GpuTime.gpuSeconds(time.held()),
+                GpuTime.gpuSeconds(time.startup()),
+                GpuTime.gpuSeconds(time.useful()),
+                GpuTime.gpuSeconds(time.lost()),
+                GpuTime.gpuSeconds(time.draining()));
     }
 }

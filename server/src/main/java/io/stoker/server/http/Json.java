@@ -1,101 +1,81 @@
 package io.stoker.server.http;
 
+import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectReader;
-import com.fasterxml.jackson.databind.ObjectWriter;
+import com.fasterxml.jackson.databind.JsonSerializer;
+import com.fasterxml.jackson.databind.SerializerProvider;
 import com.fasterxml.jackson.databind.json.JsonMapper;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.module.SimpleModule;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.io.IOException;
 import java.time.Instant;
-import java.util.Optional;
+import java.util.Locale;
+import org.jspecify.annotations.Nullable;
 
-/// Builds and writes JSON.
+/// Writes the records of the module `api` as JSON, and converts values to the form that they have
+/// there. The model says "none" with 0 or an empty string, and the API with null.
 public final class Json {
-
-    private static final ObjectWriter WRITER = JsonMapper.builder().build().writer();
-
-    private static final ObjectReader READER = JsonMapper.builder().build().reader();
+    private static final JsonMapper MAPPER =
+            JsonMapper.builder()
+                    .addModule(
+                            new SimpleModule().addSerializer(Record.class, new RecordSerializer()))
+                    .build();
 
     private Json() {}
 
     /// {@return a new empty object}
     public static ObjectNode object() {
-        return JsonNodeFactory.instance.objectNode();
+        return MAPPER.createObjectNode();
     }
 
-    /// {@return a new empty array}
-    public static ArrayNode array() {
-        return JsonNodeFactory.instance.arrayNode();
-    }
-
-    /// {@return a new object of the API with its kind}
-    public static ObjectNode ofKind(String kind) {
-        return object().put("apiVersion", "stoker/v1").put("kind", kind);
-    }
-
-    /// {@return the node as UTF-8}
-    public static byte[] bytes(JsonNode node) {
+    /// {@return a record or a tree as UTF-8}
+    public static byte[] bytes(Object value) {
         try {
-            return WRITER.writeValueAsBytes(node);
-        } catch (JsonProcessingException impossible) {
-            throw new IllegalStateException("a tree can always be written", impossible);
+            return MAPPER.writeValueAsBytes(value);
+        } catch (JsonProcessingException bug) {
+            throw new IllegalStateException("cannot write a " + value.getClass(), bug);
         }
     }
 
-    /// {@return the node in a text that this program wrote}
-    static JsonNode read(String text) throws JsonProcessingException {
-        return READER.readTree(text);
+    static JsonNode tree(Object value) {
+        return MAPPER.valueToTree(value);
     }
 
-    /// Adds a time, or null for 0.
-    static void time(ObjectNode node, String name, long millis) {
-        if (millis == 0) {
-            node.putNull(name);
-        } else {
-            node.put(name, Instant.ofEpochMilli(millis).toString());
-        }
+    /// {@return the value in a text that this program wrote}
+    static <T> T read(String text, Class<T> type) throws JsonProcessingException {
+        return MAPPER.readValue(text, type);
     }
 
-    /// Adds a text, or null for the empty one.
-    static void textOrNull(ObjectNode node, String name, String text) {
-        if (text.isEmpty()) {
-            node.putNull(name);
-        } else {
-            node.put(name, text);
-        }
+    static @Nullable String time(long millis) {
+        return millis == 0 ? null : Instant.ofEpochMilli(millis).toString();
     }
 
-    /// Adds a text, or null when it is absent.
-    static void textOrNull(ObjectNode node, String name, Optional<String> text) {
-        textOrNull(node, name, text.orElse(""));
+    static @Nullable String orNull(String text) {
+        return text.isEmpty() ? null : text;
     }
 
-    /// Adds milliseconds as seconds, or null for 0.
-    static void secondsOrNull(ObjectNode node, String name, long millis) {
-        if (millis == 0) {
-            node.putNull(name);
-        } else {
-            node.put(name, millis / 1000.0);
-        }
+    static @Nullable Double secondsOrNull(long millis) {
+        return millis == 0 ? null : millis / 1000.0;
     }
 
-    /// Adds a number, or null when it is not known.
-    static void numberOrNull(ObjectNode node, String name, long value, boolean known) {
-        if (known) {
-            node.put(name, value);
-        } else {
-            node.putNull(name);
-        }
+    /// {@return an enum's name in lower case}
+    static String lower(Enum<?> word) {
+        return word.name().toLowerCase(Locale.ROOT);
     }
 
-    /// Adds a number, or null when it is not known.
-    static void numberOrNull(ObjectNode node, String name, double value, boolean known) {
-        if (known) {
-            node.put(name, value);
-        } else {
-            node.putNull(name);
+    private static final class RecordSerializer extends JsonSerializer<Record> {
+        @Override
+        public void serialize(Record value, JsonGenerator out, SerializerProvider serializers)
+                throws IOException {
+            out.writeStartObject();
+            for (Property property : Property.all(value.getClass())) {
+                if (property.isPresentIn(value)) {
+                    serializers.defaultSerializeField(
+                            property.name(), property.valueIn(value), out);
+                }
+            }
+            out.writeEndObject();
         }
     }
 }

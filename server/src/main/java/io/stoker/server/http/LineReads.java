@@ -1,7 +1,9 @@
 package io.stoker.server.http;
 
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import static io.stoker.api.ApiVersion.V1;
+
+import io.stoker.api.job.LogLines;
+import io.stoker.model.Allocation;
 import io.stoker.model.AttemptImage;
 import io.stoker.model.JobImage;
 import io.stoker.model.WorkerImage;
@@ -11,6 +13,7 @@ import io.stoker.server.port.WorkerLines.Question;
 import io.stoker.spec.document.BoundedPattern;
 import io.stoker.spec.document.Quantities;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -243,38 +246,32 @@ final class LineReads {
     }
 
     private Reply json(JobImage job, Optional<AttemptImage> attempt, Read read) {
-        ObjectNode node = Json.ofKind("LogLines").put("job", job.id());
-        if (attempt.isPresent()) {
-            node.put("attempt", attempt.get().number());
-        } else {
-            node.putNull("attempt");
-        }
-        ArrayNode items = node.putArray("items");
-        for (MergedLines.RankLine one : read.merged().lines()) {
-            items.addObject()
-                    .put("rank", one.rank())
-                    .put("at", Instant.ofEpochMilli(one.line().at()).toString())
-                    .put("text", one.line().text())
-                    .put("open", one.line().open());
-        }
-        ArrayNode missing = node.putArray("missing");
-        read.missing()
-                .forEach((worker, why) ->
-                        missing.addObject()
-                                .put("rank", worker.allocation().rank())
-                                .put("node", nodeName(worker.allocation().nodeId()))
-                                .put("message", why));
+        MergedLines merged = read.merged();
+        List<LogLines.MissingRank> missing = new ArrayList<>();
+        read.missing().forEach((worker, why) -> missing.add(missing(worker.allocation(), why)));
         return Reply.json(
-                node.put("ranks", read.merged().next().size())
-                        .put("cursor", cursor(read.merged().next()))
-                        .put("more", read.merged().more()));
+                new LogLines(
+                        V1,
+                        "LogLines",
+                        job.id(),
+                        attempt.map(AttemptImage::number).orElse(null),
+                        merged.lines().stream().map(LineReads::line).toList(),
+                        missing,
+                        merged.next().size(),
+                        cursor(merged.next()),
+                        merged.more()));
     }
 
-    private String nodeName(int nodeId) {
-        return controller
-                .views()
-                .node(nodeId)
-                .map(one -> one.spec().name())
-                .orElse("node-" + nodeId);
+    private static LogLines.Line line(MergedLines.RankLine one) {
+        return new LogLines.Line(
+                one.rank(),
+                Instant.ofEpochMilli(one.line().at()).toString(),
+                one.line().text(),
+                one.line().open());
+    }
+
+    private LogLines.MissingRank missing(Allocation worker, String why) {
+        return new LogLines.MissingRank(
+                worker.rank(), Names.node(controller.views(), worker.nodeId()), why);
     }
 }

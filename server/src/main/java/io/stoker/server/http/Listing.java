@@ -1,10 +1,15 @@
 package io.stoker.server.http;
 
-import com.fasterxml.jackson.databind.node.ArrayNode;
+import static io.stoker.api.ApiVersion.V1;
+
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.stoker.api.ListMetadata;
+import io.stoker.api.Page;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
+import java.util.Collection;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Function;
 
@@ -89,7 +94,7 @@ final class Listing {
     }
 
     /// {@return the page of a list that is there as a whole}
-    <T> ObjectNode page(String kind, long index, List<T> all, Function<T, ObjectNode> shape) {
+    <T> Reply page(String kind, long index, List<T> all, Function<T, Record> shape) {
         int from = Math.min(offset(), all.size());
         int to = Math.min(all.size(), from + limit);
         Optional<String> next = to < all.size() ? Optional.of(token("at:" + to)) : Optional.empty();
@@ -109,25 +114,38 @@ final class Listing {
     record Rest(Optional<String> next, long remaining, long total) {}
 
     /// {@return a page that somebody else cut out}
-    <T> ObjectNode envelope(
-            String kind, long index, List<T> page, Function<T, ObjectNode> shape, Rest rest) {
-        ObjectNode node = Json.ofKind(kind);
-        ObjectNode metadata = node.putObject("metadata");
-        Json.textOrNull(metadata, "continue", rest.next());
-        metadata.put("remainingItemCount", rest.remaining())
-                .put("total", rest.total())
-                .put("resourceVersion", Long.toString(index));
-        ArrayNode items = node.putArray("items");
-        for (T entry : page) {
-            ObjectNode item = shape.apply(entry);
-            items.add(projection.isPresent() ? projection.get().of(item) : item);
+    <T> Reply envelope(
+            String kind, long index, List<T> page, Function<T, Record> shape, Rest rest) {
+        ListMetadata metadata =
+                new ListMetadata(
+                        rest.next().orElse(null),
+                        rest.remaining(),
+                        rest.total(),
+                        Long.toString(index));
+        return reply(new Page<>(V1, kind, metadata, page.stream().map(shape).toList()));
+    }
+
+    /// {@return the reply for a list, whose `items` have only the fields that the query asks for}
+    Reply reply(Record list) {
+        if (projection.isEmpty()) {
+            return Reply.json(list);
         }
-        return node;
+        ObjectNode tree = (ObjectNode) Json.tree(list);
+        return Reply.json(200, tree.set("items", projection.get().of(tree.get("items"))));
+    }
+
+    /// {@return the items whose name contains the query's `q`, in any case}
+    static <T> List<T> search(Request request, Collection<T> all, Function<T, String> name) {
+        String text = request.query().value("q").orElse("").toLowerCase(Locale.ROOT);
+        return all.stream()
+                .filter(one -> name.apply(one).toLowerCase(Locale.ROOT).contains(text))
+                .toList();
     }
 
     /// {@return the reply for one object, with only the fields that the query asks for}
-    static Reply one(Request request, ObjectNode node) {
+    static Reply one(Request request, Record value) {
         Optional<Projection> projection = Projection.of(request.query());
-        return Reply.json(projection.isPresent() ? projection.get().of(node) : node);
+        return Reply.json(
+                200, projection.isPresent() ? projection.get().of(Json.tree(value)) : value);
     }
 }

@@ -1,7 +1,8 @@
 package io.stoker.server.http;
 
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import static io.stoker.api.ApiVersion.V1;
+
+import io.stoker.api.job.LogPieces;
 import io.stoker.model.AttemptImage;
 import io.stoker.model.JobImage;
 import io.stoker.model.WorkerImage;
@@ -10,7 +11,6 @@ import io.stoker.server.port.Controller.LogPiece;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -261,30 +261,25 @@ final class LogReads {
     }
 
     private Reply json(JobImage job, Optional<AttemptImage> attempt, List<Piece> pieces) {
-        ObjectNode node = Json.ofKind("LogPieces").put("job", job.id());
-        if (attempt.isPresent()) {
-            node.put("attempt", attempt.get().number()).put("epoch", attempt.get().epoch());
-        } else {
-            node.putNull("attempt").putNull("epoch");
-        }
-        ArrayNode items = node.putArray("items");
-        for (Piece piece : pieces) {
-            items.addObject()
-                    .put("rank", piece.rank())
-                    .put(
-                            "node",
-                            controller
-                                    .views()
-                                    .node(piece.nodeId())
-                                    .map(one -> one.spec().name())
-                                    .orElse("node-" + piece.nodeId()))
-                    .put("known", piece.known())
-                    .put("offset", piece.offset())
-                    .put("nextOffset", piece.nextOffset())
-                    .put("size", piece.size())
-                    .put("text", piece.text())
-                    .put("message", piece.message());
-        }
-        return new Reply.Full(200, "application/json", Json.bytes(node), Map.of());
+        return Reply.json(
+                new LogPieces(
+                        V1,
+                        "LogPieces",
+                        job.id(),
+                        attempt.map(AttemptImage::number).orElse(null),
+                        attempt.map(AttemptImage::epoch).orElse(null),
+                        pieces.stream().map(this::json).toList()));
+    }
+
+    private LogPieces.Piece json(Piece piece) {
+        return new LogPieces.Piece(
+                piece.rank(),
+                Names.node(controller.views(), piece.nodeId()),
+                piece.known(),
+                piece.offset(),
+                piece.nextOffset(),
+                piece.size(),
+                piece.text(),
+                piece.message());
     }
 }

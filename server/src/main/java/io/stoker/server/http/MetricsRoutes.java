@@ -1,12 +1,13 @@
 package io.stoker.server.http;
 
+import io.stoker.model.AccessRole;
 import io.stoker.server.metrics.Metrics;
 import io.stoker.server.port.Controller;
 import java.util.List;
 import java.util.Map;
 
 /// `/metrics` and `/metrics/gpu`.
-final class MetricsRoutes {
+final class MetricsRoutes implements ResourceApi {
 
     private final Controller controller;
     private final Metrics metrics;
@@ -16,19 +17,22 @@ final class MetricsRoutes {
         this.metrics = metrics;
     }
 
-    List<Route> routes() {
+    @Override
+    public List<Route> routes() {
         return List.of(
                 Route.get(
                                 "/metrics",
                                 "metrics",
                                 "Metrics as text, OpenMetrics or protobuf",
                                 request -> scrape(request, false))
+                        .needsClusterWide(AccessRole.VIEWER)
                         .from(Route.Source.SELF),
                 Route.get(
                                 "/metrics/gpu",
                                 "metrics",
                                 "GPU telemetry under the names of DCGM",
                                 request -> scrape(request, true))
+                        .needsClusterWide(AccessRole.VIEWER)
                         .from(Route.Source.SELF));
     }
 

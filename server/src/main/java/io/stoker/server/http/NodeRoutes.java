@@ -1,8 +1,17 @@
 package io.stoker.server.http;
 
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import static io.stoker.api.ApiVersion.V1;
+
+import io.stoker.api.ReasonRequest;
+import io.stoker.api.cluster.EventList;
+import io.stoker.api.job.Job;
+import io.stoker.api.node.Gpu;
+import io.stoker.api.node.Node;
+import io.stoker.api.node.Topology;
+import io.stoker.api.stream.NodeChanges;
+import io.stoker.model.AccessRole;
 import io.stoker.model.Command;
+import io.stoker.model.Event;
 import io.stoker.model.GpuSpec;
 import io.stoker.model.NodeImage;
 import io.stoker.model.NodeState;
@@ -10,84 +19,99 @@ import io.stoker.model.Rejection;
 import io.stoker.server.port.Controller;
 import io.stoker.server.view.Views;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.LongFunction;
 
 /// `/api/v1/nodes`, `/api/v1/gpus` and `/api/v1/topology`.
-final class NodeRoutes {
+final class NodeRoutes implements ResourceApi {
 
     private static final String TAG = "nodes";
 
     private final Asking asking;
     private final Controller controller;
     private final Views views;
+    private final EventShape events;
 
-    NodeRoutes(Asking asking) {
+    NodeRoutes(Asking asking, EventShape events) {
+        this.events = events;
         this.asking = asking;
         this.controller = asking.controller();
         this.views = controller.views();
     }
 
-    List<Route> routes() {
+    @Override
+    public List<Route> routes() {
         return List.of(
                 Route.get("/api/v1/nodes", TAG, "Nodes, by id", this::list)
+                        .needs(AccessRole.VIEWER)
                         .paged()
                         .query(
                                 "state",
                                 "string",
                                 "up, suspect, lost, drained or draining, with commas between")
                         .query("realm", "string", "real or simulated")
-                        .replies("NodeList"),
+                        .lists(Node.class),
                 Route.get("/api/v1/nodes/{id}", TAG, "One node, by number or name", this::one)
-                        .query("fields", "string", "only these fields, with commas between")
-                        .replies("Node"),
+                        .needs(AccessRole.VIEWER)
+                        .fields()
+                        .replies(Node.class),
                 Route.get("/api/v1/nodes/{id}/gpus", TAG, "A node's GPUs", this::gpusOfNode)
+                        .needs(AccessRole.VIEWER)
                         .paged()
-                        .replies("GpuList"),
+                        .lists(Gpu.class),
                 Route.get(
                                 "/api/v1/nodes/{id}/jobs",
                                 TAG,
                                 "Jobs that hold something on a node",
                                 this::jobs)
+                        .needs(AccessRole.VIEWER)
                         .paged()
-                        .replies("JobList"),
+                        .lists(Job.class),
                 Route.get(
                                 "/api/v1/nodes/{id}/events",
                                 TAG,
                                 "A node's events, oldest first",
                                 this::events)
+                        .needs(AccessRole.VIEWER)
                         .query("limit", "integer", "most events, default 100")
                         .query("after", "integer", "only events with a higher sequence")
-                        .replies("EventList"),
+                        .replies(EventList.class),
                 Route.post(
                                 "/api/v1/nodes/{id}/drain",
                                 TAG,
                                 "Keeps new work off a node",
                                 this::drain)
-                        .takes("Reason")
-                        .replies("Node"),
+                        .needsClusterWide(AccessRole.OPERATOR)
+                        .takes(ReasonRequest.class)
+                        .replies(Node.class),
                 Route.post(
                                 "/api/v1/nodes/{id}/undrain",
                                 TAG,
                                 "Lets new work onto a node again",
                                 this::undrain)
-                        .replies("Node"),
+                        .needsClusterWide(AccessRole.OPERATOR)
+                        .replies(Node.class),
                 Route.post(
                                 "/api/v1/nodes/{id}/mark-lost",
                                 TAG,
                                 "Declares a silent node dead, so that its jobs run elsewhere",
                                 this::markLost)
-                        .replies("Node"),
+                        .needsClusterWide(AccessRole.OPERATOR)
+                        .replies(Node.class),
                 Route.post(
-                        "/api/v1/nodes/{id}/remove",
-                        TAG,
-                        "Removes a lost or drained and empty node",
-                        this::remove),
+                                "/api/v1/nodes/{id}/remove",
+                                TAG,
+                                "Removes a lost or drained and empty node",
+                                this::remove)
+                        .needsClusterWide(AccessRole.OPERATOR),
                 Route.get("/api/v1/gpus", TAG, "GPUs of all nodes", this::gpus)
+                        .needs(AccessRole.VIEWER)
                         .paged()
                         .query(
                                 "state",
@@ -96,13 +120,46 @@ final class NodeRoutes {
                         .query("type", "string", "GPU types with commas between")
                         .query("node", "string", "a node's number or name")
                         .query("realm", "string", "real or simulated")
-                        .replies("GpuList"),
+                        .lists(Gpu.class),
                 Route.get(
                                 "/api/v1/topology",
                                 TAG,
                                 "Blocks, racks and nodes",
                                 request -> Reply.json(topology()))
-                        .replies("Topology"));
+                        .needs(AccessRole.VIEWER)
+                        .replies(Topology.class));
+    }
+
+    @Override
+    public List<EventFamily<?>> events() {
+        return List.of(
+                new EventFamily<>(
+                        Event.NodeEvent.class, event -> NodeEvents.describe(event, views)));
+    }
+
+    @Override
+    public List<Topic> topics() {
+        return List.of(Topic.of("nodes", this::changed));
+    }
+
+    private Optional<Record> changed(Topic.Changes changes) {
+        if (changes.needsAll()) {
+            return Optional.of(
+                    new NodeChanges(views.nodes().stream().map(shape()::node).toList(), List.of()));
+        }
+        Set<Integer> ids = new LinkedHashSet<>();
+        changes.events().forEach(one -> NodeEvents.affected(one.event(), views).forEach(ids::add));
+        if (ids.isEmpty()) {
+            return Optional.empty();
+        }
+        NodeShape shape = shape();
+        List<Node> changed = new ArrayList<>();
+        List<Integer> removed = new ArrayList<>();
+        for (int id : ids) {
+            views.node(id)
+                    .ifPresentOrElse(node -> changed.add(shape.node(node)), () -> removed.add(id));
+        }
+        return Optional.of(new NodeChanges(changed, removed));
     }
 
     /// {@return the node that the path names, by number or name}
@@ -133,11 +190,11 @@ final class NodeRoutes {
                                 states.isEmpty() || states.contains(NodeShape.display(node)))
                         .filter(node ->
                                 realms.isEmpty()
-                                        || realms.contains(JobShape.lower(node.spec().realm())))
+                                        || realms.contains(Json.lower(node.spec().realm())))
                         .filter(node -> text.isEmpty() || matches(node, text.get()))
                         .toList();
         NodeShape shape = shape();
-        return Reply.json(Listing.of(query).page("NodeList", views.index(), wanted, shape::node));
+        return Listing.of(query).page("NodeList", views.index(), wanted, shape::node);
     }
 
     private static boolean matches(NodeImage node, String text) {
@@ -157,9 +214,8 @@ final class NodeRoutes {
     }
 
     private Reply gpusOfNode(Request request) {
-        List<ObjectNode> gpus = shape().gpus(node(request));
-        return Reply.json(
-                Listing.of(request.query()).page("GpuList", views.index(), gpus, gpu -> gpu));
+        List<Gpu> gpus = shape().gpus(node(request));
+        return Listing.of(request.query()).page("GpuList", views.index(), gpus, gpu -> gpu);
     }
 
     private record Slot(NodeImage node, int gpu) {}
@@ -173,15 +229,14 @@ final class NodeRoutes {
         Optional<String> text = query.value("q").map(one -> one.toLowerCase(Locale.ROOT));
         List<Slot> slots = new ArrayList<>();
         for (NodeImage node : only.map(List::of).orElseGet(() -> List.copyOf(views.nodes()))) {
-            if (!realms.isEmpty() && !realms.contains(JobShape.lower(node.spec().realm()))) {
+            if (!realms.isEmpty() && !realms.contains(Json.lower(node.spec().realm()))) {
                 continue;
             }
             for (int i = 0; i < node.spec().gpus().size(); i++) {
                 GpuSpec gpu = node.spec().gpus().get(i);
                 boolean wanted =
                         (states.isEmpty()
-                                        || states.contains(
-                                                JobShape.lower(NodeShape.gpuState(node, i))))
+                                        || states.contains(Json.lower(NodeShape.gpuState(node, i))))
                                 && (types.isEmpty()
                                         || types.contains(gpu.type().toLowerCase(Locale.ROOT)))
                                 && (text.isEmpty()
@@ -195,28 +250,24 @@ final class NodeRoutes {
             }
         }
         NodeShape shape = shape();
-        return Reply.json(
-                Listing.of(query)
-                        .page(
-                                "GpuList",
-                                views.index(),
-                                slots,
-                                slot -> shape.gpus(slot.node()).get(slot.gpu())));
+        return Listing.of(query)
+                .page(
+                        "GpuList",
+                        views.index(),
+                        slots,
+                        slot -> shape.gpus(slot.node()).get(slot.gpu()));
     }
 
     private Reply jobs(Request request) {
         NodeImage node = node(request);
         List<Long> holders = Places.of(views).jobsOn(node.id());
-        return Reply.json(
-                new JobList(views, controller.now())
-                        .page(request.query(), job -> holders.contains(job.id())));
+        return new JobList(views, controller.now())
+                .page(request.query(), job -> holders.contains(job.id()));
     }
 
     private Reply events(Request request) {
         NodeImage node = node(request);
-        return Reply.json(
-                EventList.page(
-                        views, request.query(), event -> EventShape.nodeOf(event) == node.id()));
+        return events.page(request.query(), event -> EventShape.nodeOf(event) == node.id());
     }
 
     private Reply act(NodeImage node, LongFunction<Command> commandAt) {
@@ -255,34 +306,34 @@ final class NodeRoutes {
         return Reply.empty(204);
     }
 
-    private ObjectNode topology() {
+    private Topology topology() {
         Map<String, Map<String, List<NodeImage>>> blocks = new TreeMap<>();
         for (NodeImage node : views.nodes()) {
             blocks.computeIfAbsent(node.spec().block(), ignored -> new TreeMap<>())
                     .computeIfAbsent(node.spec().rack(), ignored -> new ArrayList<>())
                     .add(node);
         }
-        ObjectNode result = Json.ofKind("Topology");
-        ArrayNode blockList = result.putArray("blocks");
-        blocks.forEach((block, racks) -> {
-            ArrayNode rackList = blockList.addObject().put("name", block).putArray("racks");
-            racks.forEach((rack, nodes) -> {
-                ArrayNode nodeList = rackList.addObject().put("name", rack).putArray("nodes");
-                nodes.forEach(node ->
-                        nodeList.addObject()
-                                .put("id", node.id())
-                                .put("name", node.spec().name())
-                                .put("row", node.spec().row())
-                                .put("display", NodeShape.display(node))
-                                .put("realm", JobShape.lower(node.spec().realm()))
-                                .put("gpus", node.spec().gpus().size())
-                                .put(
-                                        "allocated",
-                                        node.heldMilli().stream()
-                                                .filter(milli -> milli > 0)
-                                                .count()));
-            });
-        });
-        return result;
+        List<Topology.Block> result = new ArrayList<>();
+        blocks.forEach((block, racks) ->
+                result.add(
+                        new Topology.Block(
+                                block, racks.entrySet().stream().map(NodeRoutes::rack).toList())));
+        return new Topology(V1, "Topology", result);
+    }
+
+    private static Topology.Rack rack(Map.Entry<String, List<NodeImage>> rack) {
+        return new Topology.Rack(
+                rack.getKey(), rack.getValue().stream().map(NodeRoutes::member).toList());
+    }
+
+    private static Topology.Member member(NodeImage node) {
+        return new Topology.Member(
+                node.id(),
+                node.spec().name(),
+                node.spec().row(),
+                NodeShape.display(node),
+                Json.lower(node.spec().realm()),
+                node.spec().gpus().size(),
+                node.heldMilli().stream().filter(milli -> milli > 0).count());
     }
 }

@@ -1,13 +1,18 @@
 package io.stoker.server.http;
 
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import static io.stoker.api.ApiVersion.V1;
+
+import io.stoker.api.cluster.Cluster;
+import io.stoker.api.node.Gpu;
+import io.stoker.api.node.Node;
+import io.stoker.model.Allocation;
 import io.stoker.model.GpuSpec;
 import io.stoker.model.NodeImage;
 import io.stoker.model.NodeSpec;
 import io.stoker.model.NodeState;
 import io.stoker.server.view.Views;
 import io.stoker.server.view.Views.GpuReading;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -74,145 +79,133 @@ final class NodeShape {
         };
     }
 
-    ObjectNode node(NodeImage image) {
+    Node node(NodeImage image) {
         NodeSpec spec = image.spec();
-        ObjectNode node = Json.ofKind("Node");
-        ObjectNode metadata =
-                node.putObject("metadata").put("id", image.id()).put("name", spec.name());
-        ObjectNode labels = metadata.putObject("labels");
-        spec.labels().forEach(labels::put);
-        metadata.put("resourceVersion", version);
-        ObjectNode specNode =
-                node.putObject("spec")
-                        .put("realm", JobShape.lower(spec.realm()))
-                        .put("address", spec.address())
-                        .put("block", spec.block())
-                        .put("rack", spec.rack())
-                        .put("row", spec.row())
-                        .put("cpuMilli", spec.cpuMilli())
-                        .put("memoryMib", spec.memoryMib())
-                        .put("leaseSeconds", spec.leaseMillis() / 1000.0);
-        ArrayNode islands = specNode.putArray("islands");
-        spec.islandIndices().forEach(island -> island.forEach(islands.addArray()::add));
-        ArrayNode gpus = specNode.putArray("gpus");
-        for (int i = 0; i < spec.gpus().size(); i++) {
-            GpuSpec gpu = spec.gpus().get(i);
-            gpus.addObject()
-                    .put("index", i)
-                    .put("uuid", gpu.uuid())
-                    .put("type", gpu.type())
-                    .put("memoryMib", gpu.memoryMib())
-                    .put("virtual", gpu.virtual());
+        List<Node.Device> gpus = new ArrayList<>();
+        for (GpuSpec gpu : spec.gpus()) {
+            gpus.add(
+                    new Node.Device(
+                            gpus.size(), gpu.uuid(), gpu.type(), gpu.memoryMib(), gpu.virtual()));
         }
-        node.set("status", status(image));
-        return node;
+        return new Node(
+                V1,
+                "Node",
+                new Node.Metadata(image.id(), spec.name(), spec.labels(), version),
+                new Node.Spec(
+                        Json.lower(spec.realm()),
+                        spec.address(),
+                        spec.block(),
+                        spec.rack(),
+                        spec.row(),
+                        spec.cpuMilli(),
+                        spec.memoryMib(),
+                        spec.leaseMillis() / 1000.0,
+                        spec.islandIndices(),
+                        gpus),
+                status(image));
     }
 
-    private ObjectNode status(NodeImage image) {
+    private Node.Status status(NodeImage image) {
         NodeSpec spec = image.spec();
-        ObjectNode node =
-                Json.object().put("state", image.state().name()).put("display", display(image));
-        Json.time(node, "stateSince", image.stateSince());
-        node.put("stateReason", image.stateReason())
-                .put("drained", image.drained())
-                .put("drainReason", image.drainReason());
         long heardAt = views.lastHeardAt(image.id());
-        Json.time(node, "lastHeardAt", heardAt);
-        if (heardAt == 0) {
-            node.putNull("lastHeardSeconds");
-        } else {
-            node.put("lastHeardSeconds", Math.max(0, now - heardAt) / 1000.0);
-        }
+        Readings readings = new Readings();
+        readings.add(views.telemetry(image.id()));
+        Cluster.Telemetry measured = readings.total();
+        return new Node.Status(
+                image.state().name(),
+                display(image),
+                Json.time(image.stateSince()),
+                image.stateReason(),
+                image.drained(),
+                image.drainReason(),
+                Json.time(heardAt),
+                heardAt == 0 ? null : Math.max(0, now - heardAt) / 1000.0,
+                gpuCounts(image),
+                new Node.Cpu(spec.cpuMilli(), image.heldCpuMilli()),
+                new Node.Storage(spec.memoryMib(), image.heldMemoryMib()),
+                new Node.Bandwidth(spec.networkMbps(), image.heldNetworkMbps()),
+                new Node.Storage(spec.scratchMib(), image.heldScratchMib()),
+                measured.utilizationRatio(),
+                measured.maxTemperatureCelsius(),
+                measured.powerWatts(),
+                places.jobsOn(image.id()));
+    }
+
+    private static Node.GpuCounts gpuCounts(NodeImage image) {
+        List<GpuSpec> gpus = image.spec().gpus();
         int[] counts = new int[GpuState.values().length];
         int virtual = 0;
         long held = 0;
-        for (int i = 0; i < spec.gpus().size(); i++) {
+        for (int i = 0; i < gpus.size(); i++) {
             counts[gpuState(image, i).ordinal()]++;
-            virtual += spec.gpus().get(i).virtual() ? 1 : 0;
+            virtual += gpus.get(i).virtual() ? 1 : 0;
             held += heldMilli(image, i);
         }
-        node.putObject("gpus")
-                .put("total", spec.gpus().size())
-                .put("idle", counts[GpuState.IDLE.ordinal()])
-                .put("allocated", counts[GpuState.ALLOCATED.ordinal()])
-                .put("faulted", counts[GpuState.FAULTED.ordinal()])
-                .put("heldMilli", held)
-                .put("virtual", virtual);
-        node.putObject("cpu")
-                .put("totalMilli", spec.cpuMilli())
-                .put("heldMilli", image.heldCpuMilli());
-        node.putObject("memory")
-                .put("totalMib", spec.memoryMib())
-                .put("heldMib", image.heldMemoryMib());
-        node.putObject("bandwidth")
-                .put("totalMbps", spec.networkMbps())
-                .put("heldMbps", image.heldNetworkMbps());
-        node.putObject("scratch")
-                .put("totalMib", spec.scratchMib())
-                .put("heldMib", image.heldScratchMib());
-        telemetry(node, image);
-        ArrayNode jobs = node.putArray("jobs");
-        places.jobsOn(image.id()).forEach(jobs::add);
-        return node;
-    }
-
-    private void telemetry(ObjectNode node, NodeImage image) {
-        Readings readings = new Readings();
-        readings.add(views.telemetry(image.id()));
-        readings.put(node);
+        return new Node.GpuCounts(
+                gpus.size(),
+                counts[GpuState.IDLE.ordinal()],
+                counts[GpuState.ALLOCATED.ordinal()],
+                counts[GpuState.FAULTED.ordinal()],
+                held,
+                virtual);
     }
 
     /// {@return the GPUs of a node}
-    List<ObjectNode> gpus(NodeImage image) {
+    List<Gpu> gpus(NodeImage image) {
         Map<Integer, GpuReading> readings = new HashMap<>();
         views.telemetry(image.id()).forEach(reading -> readings.put(reading.index(), reading));
-        List<ObjectNode> list = new java.util.ArrayList<>();
+        List<Gpu> list = new ArrayList<>();
         for (int i = 0; i < image.spec().gpus().size(); i++) {
             list.add(gpu(image, i, Optional.ofNullable(readings.get(i))));
         }
         return list;
     }
 
-    private ObjectNode gpu(NodeImage image, int index, Optional<GpuReading> reading) {
+    private Gpu gpu(NodeImage image, int index, Optional<GpuReading> reading) {
         GpuSpec gpu = image.spec().gpus().get(index);
-        ObjectNode node =
-                Json.ofKind("Gpu")
-                        .put("node", image.spec().name())
-                        .put("nodeId", image.id())
-                        .put("index", index)
-                        .put("uuid", gpu.uuid())
-                        .put("type", gpu.type())
-                        .put("memoryMib", gpu.memoryMib())
-                        .put("realm", JobShape.lower(image.spec().realm()))
-                        .put("virtual", gpu.virtual())
-                        .put("state", JobShape.lower(gpuState(image, index)))
-                        .put("heldMilli", heldMilli(image, index));
-        ResourceShape.put(node, gpu);
-        ArrayNode jobs = node.putArray("jobs");
+        List<Gpu.Holder> jobs = new ArrayList<>();
         for (Places.Place place : places.on(image.id())) {
-            if ((place.worker().allocation().gpuMask() >>> index & 1) != 0) {
-                jobs.addObject()
-                        .put("id", place.job().id())
-                        .put("name", place.job().spec().name())
-                        .put("rank", place.worker().allocation().rank())
-                        .put("milli", place.worker().allocation().milliEach());
+            Allocation held = place.worker().allocation();
+            if ((held.gpuMask() >>> index & 1) != 0) {
+                jobs.add(
+                        new Gpu.Holder(
+                                place.job().id(),
+                                place.job().spec().name(),
+                                held.rank(),
+                                held.milliEach()));
             }
         }
-        if (reading.isPresent() && reading.get().available()) {
-            GpuReading values = reading.get();
-            node.putObject("telemetry")
-                    .put("simulated", values.simulated())
-                    .put("utilizationRatio", values.utilizationRatio())
-                    .put("memoryUsedBytes", values.memoryUsedBytes())
-                    .put("temperatureCelsius", values.temperatureCelsius())
-                    .put("powerWatts", values.powerWatts())
-                    .put("energyJoules", values.energyMillijoules() / 1000.0)
-                    .put("xid", values.xid())
-                    .put("eccUncorrected", values.eccUncorrected());
-        } else {
-            node.putNull("telemetry");
-        }
-        return node;
+        return new Gpu(
+                V1,
+                "Gpu",
+                image.spec().name(),
+                image.id(),
+                index,
+                gpu.uuid(),
+                gpu.type(),
+                gpu.memoryMib(),
+                Json.lower(image.spec().realm()),
+                gpu.virtual(),
+                Json.lower(gpuState(image, index)),
+                heldMilli(image, index),
+                gpu.sharing().word(),
+                gpu.slices().stream()
+                        .map(slice -> new Gpu.Slice(slice.uuid(), slice.profile(), slice.start()))
+                        .toList(),
+                jobs,
+                reading.filter(GpuReading::available).map(NodeShape::telemetry).orElse(null));
+    }
+
+    private static Gpu.Telemetry telemetry(GpuReading values) {
+        return new Gpu.Telemetry(
+                values.simulated(),
+                values.utilizationRatio(),
+                values.memoryUsedBytes(),
+                values.temperatureCelsius(),
+                values.powerWatts(),
+                values.energyMillijoules() / 1000.0,
+                values.xid(),
+                values.eccUncorrected());
     }
 
     /// Sums telemetry of many GPUs.
@@ -235,24 +228,10 @@ final class NodeShape {
             }
         }
 
-        int count() {
-            return count;
-        }
-
-        int simulated() {
-            return simulated;
-        }
-
-        void put(ObjectNode node) {
-            if (count == 0) {
-                node.putNull("utilizationRatio")
-                        .putNull("maxTemperatureCelsius")
-                        .putNull("powerWatts");
-            } else {
-                node.put("utilizationRatio", utilization / count)
-                        .put("maxTemperatureCelsius", hottest)
-                        .put("powerWatts", watts);
-            }
+        Cluster.Telemetry total() {
+            return count == 0
+                    ? new Cluster.Telemetry(0, 0, null, null, null)
+                    : new Cluster.Telemetry(count, simulated, utilization / count, hottest, watts);
         }
     }
 }

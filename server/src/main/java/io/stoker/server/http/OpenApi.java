@@ -1,24 +1,21 @@
 package io.stoker.server.http;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.stoker.server.access.EndpointRules;
-import java.io.IOException;
-import java.io.InputStream;
-import java.io.UncheckedIOException;
+import io.stoker.api.ProblemDetails;
+import io.stoker.server.access.Permission;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.stream.Collectors;
 
 /// The route table written down as OpenAPI 3.1. Paths come from the routes themselves, so they
-/// cannot drift; the schemas of bodies stand in the resource `api/schemas.json`.
+/// cannot drift; [Schemas] makes the schemas from their records.
 final class OpenApi {
 
     private final String version;
 
-    private final EndpointRules rules = new EndpointRules();
+    private final Schemas schemas = new Schemas();
 
     OpenApi(String version) {
         this.version = version;
@@ -43,7 +40,7 @@ final class OpenApi {
             }
         }
         ObjectNode components = node.putObject("components");
-        components.set("schemas", schemas());
+        components.set("schemas", Json.tree(schemas.named()));
         components
                 .putObject("securitySchemes")
                 .putObject("bearer")
@@ -52,28 +49,17 @@ final class OpenApi {
         return node;
     }
 
-    private static ObjectNode schemas() {
-        try (InputStream in =
-                OpenApi.class.getClassLoader().getResourceAsStream("api/schemas.json")) {
-            if (in == null) {
-                throw new IllegalStateException("api/schemas.json is missing on the class path");
-            }
-            return (ObjectNode) JsonMapper.builder().build().readTree(in);
-        } catch (IOException broken) {
-            throw new UncheckedIOException("reading api/schemas.json", broken);
-        }
-    }
-
     /// Says who may call, where not everybody may.
-    private void access(ObjectNode node, Route route) {
-        if (route.access() == Route.Access.EVERYBODY) {
-            return;
-        }
-        EndpointRules.Rule rule = rules.holding(route.method(), route.template());
+    private static void access(ObjectNode node, Permission needed) {
         node.put(
                 "description",
                 "Needs the role %s%s."
-                        .formatted(rule.least().word(), rule.whole() ? ", bound to no queue" : ""));
+                        .formatted(
+                                needed.least().word(),
+                                needed.whole() ? ", bound to no queue" : ""));
+        ArrayNode security = node.putArray("security");
+        security.addObject();
+        security.addObject().putArray("bearer");
     }
 
     private ObjectNode operation(Route route) {
@@ -82,7 +68,7 @@ final class OpenApi {
                         .put("operationId", operationId(route))
                         .put("summary", route.summary());
         node.putArray("tags").add(route.tag());
-        access(node, route);
+        route.permission().ifPresent(needed -> access(node, needed));
         ArrayNode parameters = node.putArray("parameters");
         for (String name : route.pathNames()) {
             ObjectNode parameter =
@@ -111,35 +97,45 @@ final class OpenApi {
                             .put("description", "makes a repeat of this request safe");
             key.putObject("schema").put("type", "string").put("maxLength", 255);
         }
-        if (!route.body().isEmpty()) {
-            ObjectNode content = node.putObject("requestBody").putObject("content");
-            content.putObject("application/json").set("schema", reference(route.body()));
-            if (route.body().equals("JobFile")) {
-                content.putObject("application/yaml").set("schema", reference(route.body()));
-            }
-        }
-        ObjectNode responses = node.putObject("responses");
-        ObjectNode good = responses.putObject("2XX").put("description", "Done");
-        if (!route.reply().isEmpty()) {
-            good.putObject("content")
-                    .putObject("application/json")
-                    .set("schema", reference(route.reply()));
-        }
-        ObjectNode bad =
-                responses.putObject("default").put("description", "An error, as RFC 9457 says");
-        bad.putObject("content")
-                .putObject("application/problem+json")
-                .set("schema", reference("Problem"));
-        if (route.access() == Route.Access.CALLERS) {
-            ArrayNode security = node.putArray("security");
-            security.addObject();
-            security.addObject().putArray("bearer");
-        }
+        route.body()
+                .ifPresent(body -> {
+                    ObjectNode content = node.putObject("requestBody").putObject("content");
+                    content.putObject("application/json").set("schema", schemas.reference(body));
+                    if (route.acceptsYaml()) {
+                        content.putObject("application/yaml")
+                                .set("schema", schemas.reference(body));
+                    }
+                });
+        responses(node.putObject("responses"), route);
         return node;
     }
 
-    private static JsonNode reference(String schema) {
-        return Json.object().put("$ref", "#/components/schemas/" + schema);
+    private void responses(ObjectNode responses, Route route) {
+        route.otherReplies().forEach(schemas::reference);
+        String others =
+                route.otherReplies().stream()
+                        .map(Schemas::nameOf)
+                        .collect(Collectors.joining(", "));
+        ObjectNode good =
+                responses
+                        .putObject("2XX")
+                        .put(
+                                "description",
+                                others.isEmpty()
+                                        ? "Done"
+                                        : "Done. Depending on the request: " + others);
+        route.reply()
+                .map(type -> route.isList() ? schemas.pageOf(type) : schemas.reference(type))
+                .ifPresent(schema ->
+                        good.putObject("content")
+                                .putObject("application/json")
+                                .set("schema", schema));
+        responses
+                .putObject("default")
+                .put("description", "An error, as RFC 9457 says")
+                .putObject("content")
+                .putObject("application/problem+json")
+                .set("schema", schemas.reference(ProblemDetails.class));
     }
 
     private static String operationId(Route route) {

@@ -1,6 +1,11 @@
 package io.stoker.server.http;
 
+import io.stoker.api.policy.PowerBudgetChange;
+import io.stoker.api.policy.PowerBudgetStatus;
+import io.stoker.api.policy.PowerDomainRequest;
+import io.stoker.model.AccessRole;
 import io.stoker.model.Command;
+import io.stoker.model.Event;
 import io.stoker.model.Level;
 import io.stoker.model.PowerBudget;
 import io.stoker.server.view.Views;
@@ -9,7 +14,7 @@ import java.util.List;
 import java.util.Optional;
 
 /// `/api/v1/power-budgets`.
-final class PowerRoutes {
+final class PowerRoutes implements ResourceApi {
 
     private static final String PATH = "/api/v1/power-budgets";
     private static final String TAG = "power";
@@ -22,34 +27,58 @@ final class PowerRoutes {
         this.views = asking.controller().views();
     }
 
-    List<Route> routes() {
+    @Override
+    public List<Route> routes() {
         return List.of(
                 Route.get(PATH, TAG, "Power budgets, by level and domain", this::list)
+                        .needs(AccessRole.VIEWER)
                         .paged()
-                        .replies("PowerBudgetList"),
-                Route.get(PATH, TAG, "Sets or changes the power budget of a domain", this::put)
-                        .as("PUT")
-                        .takes("PowerBudgetChange")
-                        .replies("PowerBudget"),
-                Route.get(
+                        .lists(PowerBudgetStatus.class),
+                Route.put(PATH, TAG, "Sets or changes the power budget of a domain", this::put)
+                        .needsClusterWide(AccessRole.OPERATOR)
+                        .takes(PowerBudgetChange.class)
+                        .replies(PowerBudgetStatus.class),
+                Route.delete(
                                 PATH,
                                 TAG,
                                 "Lifts the power budget of a domain; level and domain in the body",
                                 this::delete)
-                        .as("DELETE")
-                        .takes("PowerDomain")
-                        .replies("PowerBudget"));
+                        .needsClusterWide(AccessRole.OPERATOR)
+                        .takes(PowerDomainRequest.class)
+                        .replies(PowerBudgetStatus.class));
+    }
+
+    @Override
+    public List<EventFamily<?>> events() {
+        return List.of(new EventFamily<>(Event.PowerEvent.class, PowerRoutes::describe));
+    }
+
+    private static EventText describe(Event.PowerEvent event) {
+        return switch (event) {
+            case Event.PowerBudgetChanged(PowerBudget budget, String by) -> {
+                String title = PowerBudget.title(budget.level(), budget.domain());
+                yield EventText.of("%s may draw %d W, said %s", title, budget.watts(), by)
+                        .with("watts", budget.watts())
+                        .by(by)
+                        .about("PowerBudget", null, title);
+            }
+            case Event.PowerBudgetDeleted(Level level, String domain, String by) -> {
+                String title = PowerBudget.title(level, domain);
+                yield EventText.of("the power budget of %s was lifted by %s", title, by)
+                        .by(by)
+                        .about("PowerBudget", null, title);
+            }
+        };
     }
 
     private Reply list(Request request) {
         PowerShape shape = new PowerShape(views);
-        return Reply.json(
-                Listing.of(request.query())
-                        .page(
-                                "PowerBudgetList",
-                                views.index(),
-                                List.copyOf(views.powerBudgets()),
-                                shape::of));
+        return Listing.of(request.query())
+                .page(
+                        "PowerBudgetList",
+                        views.index(),
+                        List.copyOf(views.powerBudgets()),
+                        shape::of);
     }
 
     private record Wish(Level level, String domain, long watts) {}

@@ -1,11 +1,11 @@
 package io.stoker.server.http;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.stoker.model.Event;
+import static io.stoker.api.ApiVersion.V1;
+
+import io.stoker.api.policy.PowerBudgetStatus;
 import io.stoker.model.GpuPower;
 import io.stoker.model.GpuSpec;
 import io.stoker.model.JobImage;
-import io.stoker.model.Level;
 import io.stoker.model.NodeImage;
 import io.stoker.model.NodeSpec;
 import io.stoker.model.PowerBudget;
@@ -15,7 +15,7 @@ import io.stoker.server.view.Views;
 import java.util.HashMap;
 import java.util.Map;
 
-/// Power budgets as JSON and in words, with what their domains draw at most now.
+/// Power budgets as JSON, with what their domains draw at most now.
 final class PowerShape {
 
     private final Views views;
@@ -46,17 +46,15 @@ final class PowerShape {
         }
     }
 
-    ObjectNode of(PowerBudget budget) {
-        ObjectNode node =
-                Json.ofKind("PowerBudget")
-                        .put("level", budget.level().word())
-                        .put("domain", budget.domain())
-                        .put("watts", budget.watts());
-        ObjectNode drawn = node.putObject("drawnWatts");
-        for (Realm realm : Realm.values()) {
-            drawn.put(JobShape.lower(realm), watts(budget, realm));
-        }
-        return node;
+    PowerBudgetStatus of(PowerBudget budget) {
+        return new PowerBudgetStatus(
+                V1,
+                "PowerBudget",
+                budget.level().word(),
+                budget.domain(),
+                budget.watts(),
+                new PowerBudgetStatus.Draw(
+                        watts(budget, Realm.REAL), watts(budget, Realm.SIMULATED)));
     }
 
     private long watts(PowerBudget budget, Realm realm) {
@@ -70,28 +68,5 @@ final class PowerShape {
             }
         }
         return Math.ceilDiv(milliwatts, 1_000);
-    }
-
-    /// {@return the title of the domain whose budget an event is about; empty for other events}
-    static String domainOf(Event event) {
-        if (event instanceof Event.PowerBudgetChanged changed) {
-            return title(changed.budget().level(), changed.budget().domain());
-        }
-        return event instanceof Event.PowerBudgetDeleted deleted
-                ? title(deleted.level(), deleted.domain())
-                : "";
-    }
-
-    static String changed(Event.PowerBudgetChanged event) {
-        return "%s may draw %d W, said %s"
-                .formatted(domainOf(event), event.budget().watts(), event.by());
-    }
-
-    static String deleted(Event.PowerBudgetDeleted event) {
-        return "the power budget of %s was lifted by %s".formatted(domainOf(event), event.by());
-    }
-
-    private static String title(Level level, String domain) {
-        return PowerBudget.title(level, domain);
     }
 }

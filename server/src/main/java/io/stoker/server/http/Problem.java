@@ -1,7 +1,6 @@
 package io.stoker.server.http;
 
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.stoker.api.ProblemDetails;
 import io.stoker.model.Rejection;
 import io.stoker.spec.document.FileProblem;
 import java.util.List;
@@ -69,46 +68,12 @@ record Problem(
         long feasible =
                 rejection instanceof Rejection.DeadlineInfeasible no ? no.earliestEndAt() : 0;
         return new Problem(
-                codeOf(rejection), rejection.message(), List.of(), jobOf(rejection), 0, feasible);
-    }
-
-    private static ProblemCode codeOf(Rejection rejection) {
-        return switch (rejection) {
-            case Rejection.UnknownJob no -> ProblemCode.UNKNOWN_JOB;
-            case Rejection.UnknownNode no -> ProblemCode.UNKNOWN_NODE;
-            case Rejection.UnknownQueue no -> ProblemCode.UNKNOWN_QUEUE;
-            case Rejection.QueueInUse no -> ProblemCode.QUEUE_IN_USE;
-            case Rejection.UnknownDomain no -> ProblemCode.UNKNOWN_DOMAIN;
-            case Rejection.NoPowerBudget no -> ProblemCode.UNKNOWN_POWER_BUDGET;
-            case Rejection.PowerBudgetBelowUse no -> ProblemCode.POWER_BUDGET_BELOW_USE;
-            case Rejection.UnknownToken no -> ProblemCode.UNKNOWN_TOKEN;
-            case Rejection.TokenRefused no -> ProblemCode.TOKEN_REFUSED;
-            case Rejection.UnknownReservation no -> ProblemCode.UNKNOWN_RESERVATION;
-            case Rejection.ReservationRefused no -> ProblemCode.RESERVATION_REFUSED;
-            case Rejection.UnknownSchedule no -> ProblemCode.UNKNOWN_SCHEDULE;
-            case Rejection.UnknownFault no -> ProblemCode.UNKNOWN_FAULT;
-            case Rejection.DuplicateTaskId no -> ProblemCode.DUPLICATE_TASK_ID;
-            case Rejection.KeyReused no -> ProblemCode.IDEMPOTENCY_KEY_REUSED;
-            case Rejection.GangTooLarge no -> ProblemCode.GANG_TOO_LARGE;
-            case Rejection.RolesTooLarge no -> ProblemCode.GANG_TOO_LARGE;
-            case Rejection.NoSuchGpus no -> ProblemCode.GANG_TOO_LARGE;
-            case Rejection.SizeRefused no -> ProblemCode.SIZE_REFUSED;
-            case Rejection.WrongState no -> ProblemCode.WRONG_STATE;
-            case Rejection.WaitsWithArray no -> ProblemCode.WAITS_WITH_ARRAY;
-            case Rejection.NotByIndex no -> ProblemCode.NOT_BY_INDEX;
-            case Rejection.NodeBusy no -> ProblemCode.WRONG_NODE_STATE;
-            case Rejection.PlacementStale no -> ProblemCode.PLACEMENT_STALE;
-            case Rejection.StaleEpoch no -> ProblemCode.STALE_EPOCH;
-            case Rejection.UnknownPolicy no -> ProblemCode.UNKNOWN_POLICY;
-            case Rejection.UnknownDependency no -> ProblemCode.UNKNOWN_DEPENDENCY;
-            case Rejection.DependencyCycle no -> ProblemCode.DEPENDENCY_CYCLE;
-            case Rejection.DeadlineImpossible no -> ProblemCode.DEADLINE_IMPOSSIBLE;
-            case Rejection.DeadlineInfeasible no -> ProblemCode.DEADLINE_INFEASIBLE;
-            case Rejection.NothingToDo no -> ProblemCode.NOTHING_TO_DO;
-            case Rejection.NotSameIndices no -> ProblemCode.NOT_BY_INDEX;
-            case Rejection.TooManySchedules no -> ProblemCode.TOO_MANY_SCHEDULES;
-            case Rejection.WorkflowRefused no -> codeOf(no.why());
-        };
+                ProblemCode.of(rejection),
+                rejection.message(),
+                List.of(),
+                jobOf(rejection),
+                0,
+                feasible);
     }
 
     private static long jobOf(Rejection rejection) {
@@ -137,41 +102,29 @@ record Problem(
         return code.status();
     }
 
-    ObjectNode json(String instance, String requestId) {
-        ObjectNode node =
-                Json.object()
-                        .put("type", "/problems/" + code.code())
-                        .put("title", code.title())
-                        .put("status", code.status())
-                        .put("detail", detail)
-                        .put("instance", instance)
-                        .put("code", code.code())
-                        .put("requestId", requestId)
-                        .put("help", code.wayOut());
-        if (jobId != 0) {
-            node.put("jobId", jobId);
-        }
-        if (feasibleEndAt != 0) {
-            Json.time(node, "earliestFeasibleEnd", feasibleEndAt);
-        }
-        if (retryAfterSeconds > 0) {
-            node.put("retryAfter", retryAfterSeconds);
-        }
-        if (!errors.isEmpty()) {
-            ArrayNode list = node.putArray("errors");
-            for (FileProblem error : errors) {
-                ObjectNode item =
-                        list.addObject()
-                                .put("pointer", error.pointer())
-                                .put("message", error.message());
-                item.put("code", error.code());
-                item.put("line", error.mark().line()).put("column", error.mark().column());
-                if (!error.allowed().isEmpty()) {
-                    ArrayNode allowed = item.putArray("allowed");
-                    error.allowed().forEach(allowed::add);
-                }
-            }
-        }
-        return node;
+    ProblemDetails json(String instance, String requestId) {
+        return new ProblemDetails(
+                "/problems/" + code.code(),
+                code.title(),
+                code.status(),
+                detail,
+                instance,
+                code.code(),
+                requestId,
+                code.wayOut(),
+                jobId == 0 ? null : jobId,
+                Json.time(feasibleEndAt),
+                retryAfterSeconds > 0 ? retryAfterSeconds : null,
+                errors.isEmpty() ? null : errors.stream().map(Problem::json).toList());
+    }
+
+    private static ProblemDetails.FieldError json(FileProblem error) {
+        return new ProblemDetails.FieldError(
+                error.pointer(),
+                error.message(),
+                error.code(),
+                error.mark().line(),
+                error.mark().column(),
+                error.allowed().isEmpty() ? null : error.allowed());
     }
 }

@@ -1,5 +1,6 @@
 package io.stoker.server.http;
 
+import io.stoker.model.Rejection;
 import java.util.Arrays;
 import java.util.Locale;
 import java.util.Optional;
@@ -202,5 +203,45 @@ enum ProblemCode {
     /// {@return the kind with this word on the wire}
     static Optional<ProblemCode> ofCode(String code) {
         return Arrays.stream(values()).filter(value -> value.code().equals(code)).findFirst();
+    }
+
+    /// {@return the code of a refused command}
+    static ProblemCode of(Rejection rejection) {
+        return switch (rejection) {
+            case Rejection.UnknownJob no -> UNKNOWN_JOB;
+            case Rejection.UnknownNode no -> UNKNOWN_NODE;
+            case Rejection.UnknownQueue no -> UNKNOWN_QUEUE;
+            case Rejection.QueueInUse no -> QUEUE_IN_USE;
+            case Rejection.UnknownDomain no -> UNKNOWN_DOMAIN;
+            case Rejection.NoPowerBudget no -> UNKNOWN_POWER_BUDGET;
+            case Rejection.PowerBudgetBelowUse no -> POWER_BUDGET_BELOW_USE;
+            case Rejection.UnknownToken no -> UNKNOWN_TOKEN;
+            case Rejection.TokenRefused no -> TOKEN_REFUSED;
+            case Rejection.UnknownReservation no -> UNKNOWN_RESERVATION;
+            case Rejection.ReservationRefused no -> RESERVATION_REFUSED;
+            case Rejection.UnknownSchedule no -> UNKNOWN_SCHEDULE;
+            case Rejection.UnknownFault no -> UNKNOWN_FAULT;
+            case Rejection.DuplicateTaskId no -> DUPLICATE_TASK_ID;
+            case Rejection.KeyReused no -> IDEMPOTENCY_KEY_REUSED;
+            case Rejection.GangTooLarge no -> GANG_TOO_LARGE;
+            case Rejection.RolesTooLarge no -> GANG_TOO_LARGE;
+            case Rejection.NoSuchGpus no -> GANG_TOO_LARGE;
+            case Rejection.SizeRefused no -> SIZE_REFUSED;
+            case Rejection.WrongState no -> WRONG_STATE;
+            case Rejection.WaitsWithArray no -> WAITS_WITH_ARRAY;
+            case Rejection.NotByIndex no -> NOT_BY_INDEX;
+            case Rejection.NodeBusy no -> WRONG_NODE_STATE;
+            case Rejection.PlacementStale no -> PLACEMENT_STALE;
+            case Rejection.StaleEpoch no -> STALE_EPOCH;
+            case Rejection.UnknownPolicy no -> UNKNOWN_POLICY;
+            case Rejection.UnknownDependency no -> UNKNOWN_DEPENDENCY;
+            case Rejection.DependencyCycle no -> DEPENDENCY_CYCLE;
+            case Rejection.DeadlineImpossible no -> DEADLINE_IMPOSSIBLE;
+            case Rejection.DeadlineInfeasible no -> DEADLINE_INFEASIBLE;
+            case Rejection.NothingToDo no -> NOTHING_TO_DO;
+            case Rejection.NotSameIndices no -> NOT_BY_INDEX;
+            case Rejection.TooManySchedules no -> TOO_MANY_SCHEDULES;
+            case Rejection.WorkflowRefused no -> of(no.why());
+        };
     }
 }

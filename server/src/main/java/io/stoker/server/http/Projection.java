@@ -63,7 +63,7 @@ final class Projection {
                 yield rest;
             }
             case ArrayNode array -> {
-                ArrayNode rest = Json.array();
+                ArrayNode rest = array.arrayNode();
                 array.forEach(item -> rest.add(of(item)));
                 yield rest;
             }

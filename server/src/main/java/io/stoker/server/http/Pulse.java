@@ -1,6 +1,6 @@
 package io.stoker.server.http;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.stoker.api.cluster.Cluster;
 import io.stoker.model.Event;
 import io.stoker.model.JobState;
 import io.stoker.server.view.Views;
@@ -9,6 +9,7 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.locks.ReentrantLock;
+import org.jspecify.annotations.Nullable;
 
 /// Soft state: how much happened in the last minute and how long the last jobs waited. Written by
 /// the brain's thread, read by requests.
@@ -117,10 +118,9 @@ final class Pulse implements Views.EventListener {
         }
     }
 
-    /// Adds the rates over the last minute and the waits of the last starts.
-    void put(ObjectNode node, long now) {
+    /// {@return the rates over the last minute}
+    Cluster.Rates rates(long now) {
         int[] sums = new int[Kind.values().length];
-        long[] sample;
         lock.lock();
         try {
             for (int slot = 0; slot < SECONDS; slot++) {
@@ -130,24 +130,32 @@ final class Pulse implements Views.EventListener {
                     }
                 }
             }
+        } finally {
+            lock.unlock();
+        }
+        return new Cluster.Rates(
+                sums[Kind.SUBMITTED.ordinal()],
+                sums[Kind.STARTED.ordinal()],
+                sums[Kind.FINISHED.ordinal()],
+                sums[Kind.FAILED.ordinal()]);
+    }
+
+    /// {@return the waits of the last starts}
+    Cluster.Waits waits() {
+        long[] sample;
+        lock.lock();
+        try {
             sample = Arrays.copyOf(waits, Math.min(waitCount, MOST_WAITS));
         } finally {
             lock.unlock();
         }
-        node.putObject("rates")
-                .put("submittedPerMinute", (double) sums[Kind.SUBMITTED.ordinal()])
-                .put("startedPerMinute", (double) sums[Kind.STARTED.ordinal()])
-                .put("finishedPerMinute", (double) sums[Kind.FINISHED.ordinal()])
-                .put("failedPerMinute", (double) sums[Kind.FAILED.ordinal()]);
         Arrays.sort(sample);
-        ObjectNode wait = node.putObject("waitSeconds").put("samples", sample.length);
-        for (int percent : new int[] {50, 90, 99}) {
-            if (sample.length == 0) {
-                wait.putNull("p" + percent);
-            } else {
-                int rank = Math.max(0, (int) Math.ceil(sample.length * percent / 100.0) - 1);
-                wait.put("p" + percent, sample[rank] / 1000.0);
-            }
-        }
+        return new Cluster.Waits(
+                sample.length, seconds(sample, 50), seconds(sample, 90), seconds(sample, 99));
+    }
+
+    private static @Nullable Double seconds(long[] sorted, int percent) {
+        int rank = (int) Math.ceil(sorted.length * percent / 100.0);
+        return rank == 0 ? null : sorted[rank - 1] / 1000.0;
     }
 }

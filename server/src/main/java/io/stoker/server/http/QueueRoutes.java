@@ -1,7 +1,13 @@
 package io.stoker.server.http;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import static io.stoker.api.ApiVersion.V1;
+
+import io.stoker.api.NamedMetadata;
+import io.stoker.api.policy.Queue;
+import io.stoker.api.policy.QueueChange;
+import io.stoker.model.AccessRole;
 import io.stoker.model.Command;
+import io.stoker.model.Event;
 import io.stoker.model.JobImage;
 import io.stoker.model.JobState;
 import io.stoker.model.QueueSpec;
@@ -12,12 +18,11 @@ import io.stoker.server.view.Views;
 import io.stoker.spec.document.Fields;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 
 /// `/api/v1/queues`.
-final class QueueRoutes {
+final class QueueRoutes implements ResourceApi {
 
     private static final String TAG = "queues";
 
@@ -31,40 +36,64 @@ final class QueueRoutes {
         this.views = controller.views();
     }
 
-    List<Route> routes() {
+    @Override
+    public List<Route> routes() {
         return List.of(
                 Route.get("/api/v1/queues", TAG, "Queues, by name", this::list)
+                        .needs(AccessRole.VIEWER)
                         .paged()
-                        .replies("QueueList"),
+                        .lists(Queue.class),
                 Route.get(
                                 "/api/v1/queues/{name}",
                                 TAG,
                                 "One queue; write / in its name as %2F",
                                 request -> reply(queue(request)))
-                        .replies("Queue"),
-                Route.get("/api/v1/queues/{name}", TAG, "Creates or changes a queue", this::put)
-                        .as("PUT")
-                        .takes("QueueChange")
-                        .replies("Queue"),
-                Route.get(
+                        .needs(AccessRole.VIEWER)
+                        .replies(Queue.class),
+                Route.put("/api/v1/queues/{name}", TAG, "Creates or changes a queue", this::put)
+                        .needsClusterWide(AccessRole.OPERATOR)
+                        .takes(QueueChange.class)
+                        .replies(Queue.class),
+                Route.delete(
                                 "/api/v1/queues/{name}",
                                 TAG,
                                 "Deletes a queue that no job and no schedule uses",
                                 this::delete)
-                        .as("DELETE")
-                        .replies("Queue"),
+                        .needsClusterWide(AccessRole.OPERATOR)
+                        .replies(Queue.class),
                 Route.post(
                                 "/api/v1/queues/{name}/pause",
                                 TAG,
                                 "Keeps a queue's jobs from starting",
                                 request -> pause(request, true))
-                        .replies("Queue"),
+                        .needs(AccessRole.OPERATOR)
+                        .replies(Queue.class),
                 Route.post(
                                 "/api/v1/queues/{name}/resume",
                                 TAG,
                                 "Lets a queue's jobs start again",
                                 request -> pause(request, false))
-                        .replies("Queue"));
+                        .needs(AccessRole.OPERATOR)
+                        .replies(Queue.class));
+    }
+
+    @Override
+    public List<EventFamily<?>> events() {
+        return List.of(
+                new EventFamily<>(
+                        Event.QueueEvent.class,
+                        event -> describe(event).about("Queue", null, event.name())));
+    }
+
+    private static EventText describe(Event.QueueEvent event) {
+        return switch (event) {
+            case Event.QueueChanged e ->
+                    EventText.of("%s", QueueWords.changed(e))
+                            .with("paused", e.queue().paused())
+                            .by(e.by());
+            case Event.QueueDeleted e ->
+                    EventText.of("queue %s was deleted by %s", e.name(), e.by()).by(e.by());
+        };
     }
 
     private QueueSpec queue(Request request) {
@@ -85,18 +114,9 @@ final class QueueRoutes {
 
     private Reply list(Request request) {
         Map<String, Load> loads = Load.byQueue(views);
-        Optional<String> text = request.query().value("q").map(one -> one.toLowerCase(Locale.ROOT));
-        List<QueueSpec> wanted =
-                views.queues().stream()
-                        .filter(queue ->
-                                text.isEmpty()
-                                        || queue.name()
-                                                .toLowerCase(Locale.ROOT)
-                                                .contains(text.get()))
-                        .toList();
-        return Reply.json(
-                Listing.of(request.query())
-                        .page("QueueList", views.index(), wanted, queue -> shape(queue, loads)));
+        List<QueueSpec> wanted = Listing.search(request, views.queues(), QueueSpec::name);
+        return Listing.of(request.query())
+                .page("QueueList", views.index(), wanted, queue -> shape(queue, loads));
     }
 
     private Reply put(Request request) {
@@ -203,54 +223,47 @@ final class QueueRoutes {
         return reply(queue(queue.name()));
     }
 
-    private ObjectNode shape(QueueSpec queue, Map<String, Load> loads) {
-        Load load = loads.getOrDefault(queue.name(), new Load());
-        ObjectNode node = Json.ofKind("Queue");
-        node.putObject("metadata")
-                .put("name", queue.name())
-                .put("resourceVersion", Long.toString(views.index()));
-        node.putObject("spec")
-                .put("paused", queue.paused())
-                .put("weight", queue.weight())
-                .put("quotaGpuMilli", queue.quotaGpuMilli())
-                .put("borrowGpuMilli", queue.borrowGpuMilli())
-                .put("lendGpuMilli", queue.lendGpuMilli())
-                .put("maxGpuMilli", queue.maxGpuMilli())
-                .put("maxJobsRunning", queue.maxJobsRunning())
-                .put("maxGpuMilliPerUser", queue.maxGpuMilliPerUser())
-                .put("maxJobsPerUser", queue.maxJobsPerUser())
-                .put("budgetGpuSeconds", queue.budgetGpuMillis() / 1000.0)
-                .put("budgetWindowSeconds", queue.budgetWindowMillis() / 1000.0)
-                .put("order", queue.order())
-                .put("place", queue.place());
-        ObjectNode status =
-                node.putObject("status")
-                        .put("pending", load.pending)
-                        .put("scheduled", load.scheduled)
-                        .put("running", load.running)
-                        .put("finished", load.finished)
-                        .put("held", load.held)
-                        .put("heldGpuMilli", load.heldGpuMilli)
-                        .put("borrowedGpuMilli", borrowed(queue, loads))
-                        .put("pendingGpuMilli", load.pendingGpuMilli);
-        used(status, queue);
-        if (load.oldestQueuedAt == Long.MAX_VALUE) {
-            status.putNull("oldestPendingSeconds");
-        } else {
-            status.put(
-                    "oldestPendingSeconds",
-                    Math.max(0, controller.now() - load.oldestQueuedAt) / 1000.0);
-        }
-        return node;
+    private Queue shape(QueueSpec queue, Map<String, Load> loads) {
+        return new Queue(
+                V1,
+                "Queue",
+                new NamedMetadata(queue.name(), Long.toString(views.index())),
+                new Queue.Spec(
+                        queue.paused(),
+                        queue.weight(),
+                        queue.quotaGpuMilli(),
+                        queue.borrowGpuMilli(),
+                        queue.lendGpuMilli(),
+                        queue.maxGpuMilli(),
+                        queue.maxJobsRunning(),
+                        queue.maxGpuMilliPerUser(),
+                        queue.maxJobsPerUser(),
+                        queue.budgetGpuMillis() / 1000.0,
+                        queue.budgetWindowMillis() / 1000.0,
+                        queue.order(),
+                        queue.place()),
+                status(queue, loads));
     }
 
-    private void used(ObjectNode status, QueueSpec queue) {
+    private Queue.Status status(QueueSpec queue, Map<String, Load> loads) {
         long now = controller.now();
+        Load load = loads.getOrDefault(queue.name(), new Load());
         Optional<QueueUse> use = views.queueUse(queue.name());
-        status.put("recentGpuMilli", use.map(each -> each.recentGpuMilli(now)).orElse(0L));
-        long spent = use.map(each -> each.spentGpuMillis(now)).orElse(0L);
-        status.put("spentGpuSeconds", spent / 1000.0);
-        Json.time(status, "budgetRefillsAt", queue.hasBudget() ? queue.windowEnd(now) : 0);
+        return new Queue.Status(
+                load.pending,
+                load.scheduled,
+                load.running,
+                load.finished,
+                load.held,
+                load.heldGpuMilli,
+                borrowed(queue, loads),
+                load.pendingGpuMilli,
+                use.map(each -> each.recentGpuMilli(now)).orElse(0L),
+                use.map(each -> each.spentGpuMillis(now)).orElse(0L) / 1000.0,
+                Json.time(queue.hasBudget() ? queue.windowEnd(now) : 0),
+                load.oldestQueuedAt == Long.MAX_VALUE
+                        ? null
+                        : Math.max(0, now - load.oldestQueuedAt) / 1000.0);
     }
 
     /// {@return what a queue and those below it hold beyond their quotas}

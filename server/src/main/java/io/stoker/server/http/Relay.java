@@ -25,13 +25,12 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Function;
 import javax.net.ssl.SSLContext;
 
 /// Lets each request be answered by the controller that can: this one, or the leader, to whom it is
 /// passed on with the caller's own headers, so that the leader checks who calls. While there is no
 /// leader, requests wait for one.
-final class Relay implements AutoCloseable {
+final class Relay implements Filter, AutoCloseable {
 
     /// How long a request waits for a leader. Elections take about a second.
     private static final long LEADER_MILLIS = 3_000;
@@ -41,6 +40,7 @@ final class Relay implements AutoCloseable {
     private static final long ANSWER_MILLIS = 35_000;
 
     private static final long LOOK_MILLIS = 100;
+    private static final long STREAM_LOOK_MILLIS = 500;
     private static final long PAUSE_MILLIS = 10;
     private static final Duration CONNECT = Duration.ofSeconds(1);
 
@@ -107,19 +107,21 @@ final class Relay implements AutoCloseable {
     /// {@return the answer of whoever can give it}
     ///
     /// @param here asks this controller
-    Reply answer(Request request, Route route, Function<Request, Reply> here) {
-        if (route.access() == Route.Access.EVERYBODY && route.source() != Route.Source.LEADER) {
-            return here.apply(request);
+    @Override
+    public Reply apply(Request request, Route.Handler here) {
+        Route route = request.route();
+        if (route.permission().isEmpty() && route.source() != Route.Source.LEADER) {
+            return here.handle(request);
         }
         boolean consistent =
                 request.query().flag("consistent")
                         || request.header(CONSISTENT).filter("true"::equals).isPresent();
         return switch (route.source()) {
-            case SELF -> here.apply(request);
+            case SELF -> here.handle(request);
             case VIEWS ->
                     consistent || outdated()
                             ? byLeader(request, route, consistent, here)
-                            : marked(here.apply(request));
+                            : marked(here.handle(request));
             case LEADER -> byLeader(request, route, consistent, here);
         };
     }
@@ -138,12 +140,11 @@ final class Relay implements AutoCloseable {
                 .with("Stoker-Age-Millis", Long.toString(controller.members().heardMillis()));
     }
 
-    private Reply byLeader(
-            Request request, Route route, boolean consistent, Function<Request, Reply> here) {
+    private Reply byLeader(Request request, Route route, boolean consistent, Route.Handler here) {
         long until = now() + LEADER_MILLIS;
-        Request sent = route.submits() ? keyed(request) : request;
+        Request sent = safeWithKey(route) ? keyed(request) : request;
         boolean repeatable =
-                route.submits() || List.of("GET", "HEAD", "PUT").contains(request.method());
+                safeWithKey(route) || List.of("GET", "HEAD", "PUT").contains(request.method());
         boolean maybeDone = false;
         do {
             switch (lookout.await(until - now())) {
@@ -152,7 +153,7 @@ final class Relay implements AutoCloseable {
                         // The last leader may have taken it, under the key that it was given here.
                         Request own = maybeDone ? sent : request;
                         try {
-                            return here.apply(own);
+                            return here.handle(own);
                         } catch (ProblemException lost) {
                             if (!mayAskAgain(lost, own, route)) {
                                 throw lost;
@@ -206,9 +207,13 @@ final class Relay implements AutoCloseable {
     private static boolean mayAskAgain(ProblemException lost, Request request, Route route) {
         return switch (lost.problem().code()) {
             case NOT_LEADER -> true;
-            case UNCERTAIN -> route.submits() && request.header(KEY).isPresent();
+            case UNCERTAIN -> safeWithKey(route) && request.header(KEY).isPresent();
             default -> false;
         };
+    }
+
+    private static boolean safeWithKey(Route route) {
+        return route.idempotency() == Route.Idempotency.BY_HANDLER;
     }
 
     /// A submission that is repeated must stay one job, whether its caller thought of that or not.
@@ -352,7 +357,7 @@ final class Relay implements AutoCloseable {
     private void closeWhenReplaced(InputStream in, JournalMember leader) {
         try (in) {
             do {
-                Thread.sleep(Stream.TICK_MILLIS);
+                Thread.sleep(STREAM_LOOK_MILLIS);
             } while (controller
                     .members()
                     .leader()

@@ -1,6 +1,5 @@
 package io.stoker.server.http;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.stoker.server.access.Caller;
 import io.stoker.server.access.Identity;
 import java.io.IOException;
@@ -65,13 +64,13 @@ public sealed interface Reply {
     }
 
     /// {@return a JSON reply with 200}
-    static Full json(JsonNode node) {
-        return json(200, node);
+    static Full json(Record value) {
+        return json(200, value);
     }
 
     /// {@return a JSON reply}
-    static Full json(int status, JsonNode node) {
-        return new Full(status, "application/json", Json.bytes(node), Map.of());
+    static Full json(int status, Object value) {
+        return new Full(status, "application/json", Json.bytes(value), Map.of());
     }
 
     /// {@return a text reply with 200}

@@ -17,39 +17,25 @@ public final class Request {
     private final String path;
     private final Query query;
     private final Function<String, Optional<String>> headers;
-    private final byte[] body;
+    private final Optional<byte[]> body;
     private final String id;
-    private final Map<String, String> pathValues;
-    private final Optional<Identity> caller;
+    private RouteTable.Match match = new RouteTable.Nothing();
+    private Optional<Identity> caller = Optional.empty();
 
+    /// @param body empty when it was too large to be read
     Request(
             String method,
             String path,
             Query query,
             Function<String, Optional<String>> headers,
-            byte[] body,
-            String id,
-            Map<String, String> pathValues) {
-        this(method, path, query, headers, body, id, pathValues, Optional.empty());
-    }
-
-    private Request(
-            String method,
-            String path,
-            Query query,
-            Function<String, Optional<String>> headers,
-            byte[] body,
-            String id,
-            Map<String, String> pathValues,
-            Optional<Identity> caller) {
+            Optional<byte[]> body,
+            String id) {
         this.method = method;
         this.path = path;
         this.query = query;
         this.headers = headers;
         this.body = body;
         this.id = id;
-        this.pathValues = pathValues;
-        this.caller = caller;
     }
 
     String method() {
@@ -69,11 +55,11 @@ public final class Request {
     }
 
     byte[] body() {
-        return body;
+        return body.orElseGet(() -> new byte[0]);
     }
 
-    String bodyText() {
-        return new String(body, StandardCharsets.UTF_8);
+    boolean bodyTooLarge() {
+        return body.isEmpty();
     }
 
     /// {@return the id that replies and logs carry}
@@ -83,7 +69,7 @@ public final class Request {
 
     /// {@return the part of the path that stands for `{name}`}
     String pathValue(String name) {
-        String value = pathValues.get(name);
+        String value = found().pathValues().get(name);
         if (value == null) {
             throw new IllegalStateException("the route has no {" + name + "}");
         }
@@ -117,14 +103,34 @@ public final class Request {
                 .toLowerCase(java.util.Locale.ROOT);
     }
 
-    /// {@return the same request with the values of its route}
-    Request withPathValues(Map<String, String> values) {
-        return new Request(method, path, query, headers, body, id, values, caller);
+    /// Notes what the path leads to.
+    void matched(RouteTable.Match value) {
+        match = value;
     }
 
-    /// {@return the same request, now that it is known whose it is}
-    Request from(Identity who) {
-        return new Request(method, path, query, headers, body, id, pathValues, Optional.of(who));
+    RouteTable.Match match() {
+        return match;
+    }
+
+    Route route() {
+        return found().route();
+    }
+
+    private RouteTable.Found found() {
+        if (match instanceof RouteTable.Found found) {
+            return found;
+        }
+        throw new IllegalStateException("%s has no route".formatted(path));
+    }
+
+    /// Notes who calls.
+    void identified(Identity who) {
+        caller = Optional.of(who);
+    }
+
+    /// {@return who calls; empty on open routes and before the token is checked}
+    Optional<Identity> knownCaller() {
+        return caller;
     }
 
     /// {@return who calls}
@@ -145,7 +151,10 @@ public final class Request {
     Request withHeader(String name, String value) {
         Function<String, Optional<String>> more =
                 asked -> asked.equals(name) ? Optional.of(value) : headers.apply(asked);
-        return new Request(method, path, query, more, body, id, pathValues, caller);
+        Request copy = new Request(method, path, query, more, body, id);
+        copy.match = match;
+        copy.caller = caller;
+        return copy;
     }
 
     /// {@return path and query as they are sent}

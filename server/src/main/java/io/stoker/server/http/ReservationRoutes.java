@@ -1,8 +1,14 @@
 package io.stoker.server.http;
 
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import static io.stoker.api.ApiVersion.V1;
+
+import io.stoker.api.NamedMetadata;
+import io.stoker.api.policy.NewReservation;
+import io.stoker.api.policy.Reservation;
+import io.stoker.model.AccessRole;
 import io.stoker.model.Command;
+import io.stoker.model.CronRule;
+import io.stoker.model.Event;
 import io.stoker.model.Rejection;
 import io.stoker.model.ReservationImage;
 import io.stoker.model.ReservationSpec;
@@ -11,12 +17,11 @@ import io.stoker.server.view.Views;
 import io.stoker.spec.jobfile.ReservationFields;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
+import java.time.Instant;
 import java.util.List;
-import java.util.Locale;
-import java.util.Optional;
 
 /// `/api/v1/reservations`.
-final class ReservationRoutes {
+final class ReservationRoutes implements ResourceApi {
 
     private static final String TAG = "reservations";
     private static final String PATH = "/api/v1/reservations";
@@ -31,43 +36,75 @@ final class ReservationRoutes {
         this.views = controller.views();
     }
 
-    List<Route> routes() {
+    @Override
+    public List<Route> routes() {
         return List.of(
                 Route.get(PATH, TAG, "Reservations and maintenance windows, by name", this::list)
+                        .needs(AccessRole.VIEWER)
                         .paged()
-                        .replies("ReservationList"),
+                        .lists(Reservation.class),
                 Route.post(PATH, TAG, "Keeps nodes for a time", this::create)
-                        .takes("NewReservation")
-                        .replies("Reservation"),
+                        .needsClusterWide(AccessRole.OPERATOR)
+                        .takes(NewReservation.class)
+                        .replies(Reservation.class),
                 Route.get(
                                 PATH + "/{name}",
                                 TAG,
                                 "One reservation",
                                 request -> Reply.json(200, shape(known(request))))
-                        .replies("Reservation"),
-                Route.get(
+                        .needs(AccessRole.VIEWER)
+                        .replies(Reservation.class),
+                Route.delete(
                                 PATH + "/{name}",
                                 TAG,
                                 "Deletes a reservation; jobs on its nodes run on",
                                 this::delete)
-                        .as("DELETE")
-                        .replies("Reservation"));
+                        .needsClusterWide(AccessRole.OPERATOR)
+                        .replies(Reservation.class));
+    }
+
+    @Override
+    public List<EventFamily<?>> events() {
+        return List.of(
+                new EventFamily<>(
+                        Event.ReservationEvent.class,
+                        event -> describe(event).about("Reservation", null, event.name())));
+    }
+
+    private static EventText describe(Event.ReservationEvent event) {
+        return switch (event) {
+            case Event.ReservationChanged e ->
+                    changed(e.reservation())
+                            .by(e.by())
+                            .with("startAt", Json.time(e.reservation().startAt()));
+            case Event.ReservationEnded e ->
+                    EventText.of(
+                                    "reservation %s is over%s",
+                                    e.name(), e.by().isEmpty() ? "" : ", deleted by " + e.by())
+                            .by(e.by());
+        };
+    }
+
+    private static EventText changed(ReservationImage one) {
+        return EventText.of(
+                        "%s %s %s %s, on %d nodes%s",
+                        kind(one.spec()),
+                        one.spec().name(),
+                        one.open() ? "is open since" : "begins at",
+                        Instant.ofEpochMilli(one.startAt()),
+                        one.nodes().size(),
+                        one.spec().durationMillis() == 0
+                                ? ""
+                                : ", until " + Instant.ofEpochMilli(one.endAt()))
+                .with("open", one.open())
+                .with("nodes", one.nodes().size());
     }
 
     private Reply list(Request request) {
-        Optional<String> text = request.query().value("q").map(one -> one.toLowerCase(Locale.ROOT));
         List<ReservationImage> wanted =
-                views.reservations().stream()
-                        .filter(one ->
-                                text.isEmpty()
-                                        || one.spec()
-                                                .name()
-                                                .toLowerCase(Locale.ROOT)
-                                                .contains(text.get()))
-                        .toList();
-        return Reply.json(
-                Listing.of(request.query())
-                        .page("ReservationList", views.index(), wanted, this::shape));
+                Listing.search(request, views.reservations(), one -> one.spec().name());
+        return Listing.of(request.query())
+                .page("ReservationList", views.index(), wanted, this::shape);
     }
 
     private ReservationImage known(Request request) {
@@ -107,46 +144,38 @@ final class ReservationRoutes {
         return Reply.json(200, shape(last));
     }
 
-    private ObjectNode shape(ReservationImage image) {
-        ReservationSpec reservation = image.spec();
-        ObjectNode node = Json.ofKind("Reservation");
-        node.putObject("metadata")
-                .put("name", reservation.name())
-                .put("resourceVersion", Long.toString(views.index()));
-        ObjectNode spec = node.putObject("spec");
-        spec.put("kind", reservation.maintenance() ? "maintenance" : "reservation");
-        Json.time(spec, "start", reservation.startAt());
-        if (reservation.durationMillis() == 0) {
-            spec.putNull("durationSeconds");
-        } else {
-            spec.put("durationSeconds", reservation.durationMillis() / 1000.0);
-        }
-        Json.textOrNull(spec, "cron", reservation.cron().map(cron -> cron.expression()));
-        Json.textOrNull(spec, "zone", reservation.cron().map(cron -> cron.zone()));
-        ReservationSpec.Place place = reservation.place();
-        place.nodes().forEach(spec.putArray("nodes")::add);
-        Json.textOrNull(spec, "block", some(place.block()));
-        Json.textOrNull(spec, "rack", some(place.rack()));
-        spec.put("gpus", place.gpus());
-        reservation.queues().forEach(spec.putArray("queues")::add);
-        reservation.users().forEach(spec.putArray("users")::add);
-        spec.put("note", reservation.note());
-        ObjectNode status = node.putObject("status");
-        status.put("open", image.open());
-        Json.time(status, "startAt", image.startAt());
-        Json.time(status, "endAt", image.endAt() == Long.MAX_VALUE ? 0 : image.endAt());
-        ArrayNode nodes = status.putArray("nodes");
-        int gpus = 0;
-        for (int id : image.nodes()) {
-            var known = views.node(id);
-            nodes.add(known.map(one -> one.spec().name()).orElse("node-" + id));
-            gpus += known.map(one -> one.spec().gpus().size()).orElse(0);
-        }
-        status.put("gpus", gpus);
-        return node;
+    private Reservation shape(ReservationImage image) {
+        ReservationSpec spec = image.spec();
+        ReservationSpec.Place place = spec.place();
+        return new Reservation(
+                V1,
+                "Reservation",
+                new NamedMetadata(spec.name(), Long.toString(views.index())),
+                new Reservation.Spec(
+                        kind(spec),
+                        Json.time(spec.startAt()),
+                        Json.secondsOrNull(spec.durationMillis()),
+                        spec.cron().map(CronRule::expression).orElse(null),
+                        spec.cron().map(CronRule::zone).orElse(null),
+                        place.nodes(),
+                        Json.orNull(place.block()),
+                        Json.orNull(place.rack()),
+                        place.gpus(),
+                        spec.queues(),
+                        spec.users(),
+                        spec.note()),
+                new Reservation.Status(
+                        image.open(),
+                        Json.time(image.startAt()),
+                        Json.time(image.endAt() == Long.MAX_VALUE ? 0 : image.endAt()),
+                        image.nodes().stream().map(id -> Names.node(views, id)).toList(),
+                        image.nodes().stream()
+                                .flatMap(id -> views.node(id).stream())
+                                .mapToInt(node -> node.spec().gpus().size())
+                                .sum()));
     }
 
-    private static Optional<String> some(String text) {
-        return text.isEmpty() ? Optional.empty() : Optional.of(text);
+    private static String kind(ReservationSpec spec) {
+        return spec.maintenance() ? "maintenance" : "reservation";
     }
 }

@@ -1,36 +1,32 @@
 package io.stoker.server.http;
 
+import io.stoker.api.Page;
+import io.stoker.model.AccessRole;
+import io.stoker.server.access.Permission;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
-/// One call that the server knows: how it is reached, what answers, and what its documentation
-/// says.
-///
-/// @param method HTTP method
-/// @param template path with `{name}` parts; a last part `{name...}` takes the rest of the path
-/// @param tag group in the documentation; empty for what is not shown there
-/// @param summary one line
-/// @param parameters query parameters
-/// @param body schema of the request's body, empty for none
-/// @param reply schema of the reply, empty for none
-/// @param access who may call
-/// @param handler what answers
-/// @param source whose answer it is
-record Route(
-        String method,
-        String template,
-        String tag,
-        String summary,
-        List<Parameter> parameters,
-        String body,
-        String reply,
-        Access access,
-        Handler handler,
-        Source source) {
+/// One call of the API: its method and path, who may make it, what answers, and its description.
+/// The methods that return a `Route` configure this one, before the port opens.
+public final class Route {
+    private final String method;
+    private final String template;
+    private final String tag;
+    private final String summary;
+    private final Handler handler;
+    private final List<Parameter> parameters = new ArrayList<>();
+    private final List<Class<?>> otherReplies = new ArrayList<>();
 
-    Route {
-        parameters = List.copyOf(parameters);
-    }
+    // A route that names no role is for administrators only.
+    private Optional<Permission> permission = Optional.of(new Permission(AccessRole.ADMIN, true));
+    private boolean audited;
+    private Source source;
+    private Idempotency idempotency;
+    private Optional<Class<?>> body = Optional.empty();
+    private boolean yaml;
+    private Optional<Class<?>> reply = Optional.empty();
+    private boolean list;
 
     /// Answers requests. May block; may throw [ProblemException].
     @FunctionalInterface
@@ -48,116 +44,193 @@ record Route(
         LEADER
     }
 
+    /// What makes a repeated request with the same `Idempotency-Key` safe.
+    public enum Idempotency {
+        /// Nothing: the key is ignored.
+        NONE,
+        /// The server keeps the reply in memory and sends it again. The default for `POST`.
+        BY_CACHE,
+        /// The handler: it writes the key into the journal, or changes nothing.
+        BY_HANDLER
+    }
+
     /// A query parameter.
-    record Parameter(String name, String type, String description) {}
+    public record Parameter(String name, String type, String description) {}
 
-    /// Who may call.
-    enum Access {
-        /// Whoever holds the token, or everybody when there is none.
-        CALLERS,
-        /// Everybody: liveness, documentation, static files.
-        EVERYBODY
+    /// @param template path with `{name}` parts; a last part `{name...}` takes the rest of the path
+    /// @param tag group in the documentation; empty for what is not shown there
+    private Route(String method, String template, String tag, String summary, Handler handler) {
+        this.method = method;
+        this.template = template;
+        this.tag = tag;
+        this.summary = summary;
+        this.handler = handler;
+        this.source = method.equals("GET") ? Source.VIEWS : Source.LEADER;
+        this.idempotency = method.equals("POST") ? Idempotency.BY_CACHE : Idempotency.NONE;
     }
 
-    static Route get(String template, String tag, String summary, Handler handler) {
-        return new Route(
-                "GET",
-                template,
-                tag,
-                summary,
-                List.of(),
-                "",
-                "",
-                Access.CALLERS,
-                handler,
-                Source.VIEWS);
+    public static Route get(String template, String tag, String summary, Handler handler) {
+        return new Route("GET", template, tag, summary, handler);
     }
 
-    static Route post(String template, String tag, String summary, Handler handler) {
-        return new Route(
-                "POST",
-                template,
-                tag,
-                summary,
-                List.of(),
-                "",
-                "",
-                Access.CALLERS,
-                handler,
-                Source.LEADER);
+    public static Route post(String template, String tag, String summary, Handler handler) {
+        return new Route("POST", template, tag, summary, handler);
     }
 
-    /// {@return the same call under another method}
-    Route as(String newMethod) {
-        return new Route(
-                newMethod,
-                template,
-                tag,
-                summary,
-                parameters,
-                body,
-                reply,
-                access,
-                handler,
-                Source.LEADER);
+    public static Route put(String template, String tag, String summary, Handler handler) {
+        return new Route("PUT", template, tag, summary, handler);
     }
 
-    /// {@return the same call with one more query parameter}
-    Route query(String name, String type, String description) {
-        List<Parameter> more = new ArrayList<>(parameters);
-        more.add(new Parameter(name, type, description));
-        return new Route(
-                method, template, tag, summary, more, body, reply, access, handler, source);
+    public static Route patch(String template, String tag, String summary, Handler handler) {
+        return new Route("PATCH", template, tag, summary, handler);
     }
 
-    /// {@return the same call with the parameters of lists}
-    Route paged() {
+    public static Route delete(String template, String tag, String summary, Handler handler) {
+        return new Route("DELETE", template, tag, summary, handler);
+    }
+
+    /// Sets the minimum role.
+    public Route needs(AccessRole role) {
+        permission = Optional.of(new Permission(role, false));
+        return this;
+    }
+
+    /// Sets the minimum role, and refuses callers who are bound to queues.
+    public Route needsClusterWide(AccessRole role) {
+        permission = Optional.of(new Permission(role, true));
+        return this;
+    }
+
+    /// Lets everybody call without a token; each controller answers for itself.
+    public Route open() {
+        permission = Optional.empty();
+        idempotency = Idempotency.NONE;
+        return from(Source.SELF);
+    }
+
+    /// Writes the call to the audit log although it changes nothing.
+    public Route audited() {
+        audited = true;
+        return this;
+    }
+
+    public Route from(Source whose) {
+        source = whose;
+        return this;
+    }
+
+    public Route idempotency(Idempotency how) {
+        idempotency = how;
+        return this;
+    }
+
+    public Route query(String name, String type, String description) {
+        parameters.add(new Parameter(name, type, description));
+        return this;
+    }
+
+    /// Adds the parameter that selects fields of the reply.
+    public Route fields() {
+        return query("fields", "string", "only these fields, with commas between");
+    }
+
+    /// Adds the parameters of lists.
+    public Route paged() {
         return query("limit", "integer", "page size, 1 to 1000, default 100")
                 .query("continue", "string", "token of the page before")
                 .query("q", "string", "text to be found")
-                .query("fields", "string", "only these fields, with commas between");
+                .fields();
     }
 
-    /// {@return the same call with a body}
-    Route takes(String schema) {
-        return new Route(
-                method, template, tag, summary, parameters, schema, reply, access, handler, source);
+    /// Sets the record of the request's JSON body.
+    public Route takes(Class<? extends Record> type) {
+        body = Optional.of(type);
+        return this;
     }
 
-    /// {@return the same call with the schema of its reply}
-    Route replies(String schema) {
-        return new Route(
-                method, template, tag, summary, parameters, body, schema, access, handler, source);
+    /// Sets the record of a body that may be YAML as well.
+    public Route takesFile(Class<? extends Record> type) {
+        yaml = true;
+        return takes(type);
     }
 
-    /// {@return the same call, open to everybody; each controller answers for itself}
-    Route open() {
-        return new Route(
-                method,
-                template,
-                tag,
-                summary,
-                parameters,
-                body,
-                reply,
-                Access.EVERYBODY,
-                handler,
-                Source.SELF);
+    /// Sets the record of the reply.
+    public Route replies(Class<? extends Record> type) {
+        reply = Optional.of(type);
+        return this;
     }
 
-    /// {@return the same call, answered by somebody in particular}
-    Route from(Source whose) {
-        return new Route(
-                method, template, tag, summary, parameters, body, reply, access, handler, whose);
+    /// Sets the reply to a [Page] of these records.
+    public Route lists(Class<? extends Record> item) {
+        list = true;
+        return replies(item);
     }
 
-    /// {@return whether it submits jobs, whose idempotency keys are in the journal}
-    boolean submits() {
-        return method.equals("POST")
-                && switch (body) {
-                    case "JobFile", "WorkflowFile", "Submit", "Task" -> true;
-                    default -> false;
-                };
+    /// Adds records that the route sends for some requests instead.
+    public Route orReplies(Class<?>... types) {
+        otherReplies.addAll(List.of(types));
+        return this;
+    }
+
+    public String method() {
+        return method;
+    }
+
+    public String template() {
+        return template;
+    }
+
+    public String tag() {
+        return tag;
+    }
+
+    public String summary() {
+        return summary;
+    }
+
+    public Handler handler() {
+        return handler;
+    }
+
+    public List<Parameter> parameters() {
+        return List.copyOf(parameters);
+    }
+
+    /// {@return what a caller needs; empty when the route is open to everybody}
+    public Optional<Permission> permission() {
+        return permission;
+    }
+
+    public boolean isAudited() {
+        return audited;
+    }
+
+    public Source source() {
+        return source;
+    }
+
+    public Idempotency idempotency() {
+        return idempotency;
+    }
+
+    public Optional<Class<?>> body() {
+        return body;
+    }
+
+    public boolean acceptsYaml() {
+        return yaml;
+    }
+
+    public Optional<Class<?>> reply() {
+        return reply;
+    }
+
+    public boolean isList() {
+        return list;
+    }
+
+    public List<Class<?>> otherReplies() {
+        return List.copyOf(otherReplies);
     }
 
     /// {@return names of the path's variable parts}

@@ -1,8 +1,13 @@
 package io.stoker.server.http;
 
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import static io.stoker.api.ApiVersion.V1;
+
+import io.stoker.api.NamedMetadata;
+import io.stoker.api.job.JobSubmission;
+import io.stoker.api.job.Schedule;
+import io.stoker.model.AccessRole;
 import io.stoker.model.Command;
+import io.stoker.model.Event;
 import io.stoker.model.Rejection;
 import io.stoker.model.ScheduleImage;
 import io.stoker.model.ScheduleSpec;
@@ -12,12 +17,13 @@ import io.stoker.spec.jobfile.JobFile;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /// `/api/v1/schedules`.
-final class ScheduleRoutes {
+final class ScheduleRoutes implements ResourceApi {
 
     private static final String TAG = "schedules";
     private static final int TIMES_SHOWN = 3;
@@ -32,61 +38,98 @@ final class ScheduleRoutes {
         this.views = controller.views();
     }
 
-    List<Route> routes() {
+    @Override
+    public List<Route> routes() {
         return List.of(
                 Route.get("/api/v1/schedules", TAG, "Schedules, by name", this::list)
+                        .needs(AccessRole.VIEWER)
                         .paged()
-                        .replies("ScheduleList"),
+                        .lists(Schedule.class),
                 Route.get(
                                 "/api/v1/schedules/{name}",
                                 TAG,
                                 "One schedule",
                                 request -> reply(200, known(request)))
-                        .replies("Schedule"),
-                Route.get(
+                        .needs(AccessRole.VIEWER)
+                        .replies(Schedule.class),
+                Route.put(
                                 "/api/v1/schedules/{name}",
                                 TAG,
                                 "Creates or replaces a schedule: a job file with `schedule`",
                                 this::put)
-                        .as("PUT")
+                        .needs(AccessRole.SUBMITTER)
                         .query("user", "string", "who submits, when the file names nobody")
-                        .takes("JobFile")
-                        .replies("Schedule"),
-                Route.get(
+                        .takesFile(JobSubmission.class)
+                        .replies(Schedule.class),
+                Route.delete(
                                 "/api/v1/schedules/{name}",
                                 TAG,
                                 "Deletes a schedule; its jobs stay",
                                 this::delete)
-                        .as("DELETE")
-                        .replies("Schedule"),
+                        .needs(AccessRole.SUBMITTER)
+                        .replies(Schedule.class),
                 Route.post(
                                 "/api/v1/schedules/{name}/pause",
                                 TAG,
                                 "Lets due times pass without a run",
                                 request -> pause(request, true))
-                        .replies("Schedule"),
+                        .needs(AccessRole.SUBMITTER)
+                        .replies(Schedule.class),
                 Route.post(
                                 "/api/v1/schedules/{name}/resume",
                                 TAG,
                                 "Runs a schedule again from its next due time",
                                 request -> pause(request, false))
-                        .replies("Schedule"));
+                        .needs(AccessRole.SUBMITTER)
+                        .replies(Schedule.class));
+    }
+
+    @Override
+    public List<EventFamily<?>> events() {
+        return List.of(
+                new EventFamily<>(
+                        Event.ScheduleEvent.class,
+                        event -> describe(event).about("Schedule", null, event.name())));
+    }
+
+    private EventText describe(Event.ScheduleEvent event) {
+        return switch (event) {
+            case Event.ScheduleChanged e ->
+                    EventText.of(
+                                    "schedule %s is %s",
+                                    e.name(),
+                                    e.schedule().paused()
+                                            ? "paused"
+                                            : "due next at " + Instant.ofEpochMilli(e.nextAt()))
+                            .with("paused", e.schedule().paused())
+                            .with("cron", e.schedule().cron().expression())
+                            .by(e.by())
+                            .with("nextAt", Json.time(e.nextAt()));
+            case Event.ScheduleDeleted e ->
+                    EventText.of("schedule %s was deleted by %s", e.name(), e.by()).by(e.by());
+            case Event.ScheduleRan e ->
+                    EventText.of("schedule %s made %s", e.name(), Names.job(views, e.jobId()))
+                            .with("dueAt", Json.time(e.dueAt()))
+                            .with("nextAt", Json.time(e.nextAt()));
+            case Event.ScheduleSkipped e ->
+                    EventText.of(
+                                    "schedule %s made no job for %s%s%s",
+                                    e.name(),
+                                    Instant.ofEpochMilli(e.dueAt()),
+                                    e.waits() ? ", which waits" : "",
+                                    EventText.tail(e.why()))
+                            .with("waits", e.waits())
+                            .with("why", e.why())
+                            .with("dueAt", Json.time(e.dueAt()))
+                            .with("nextAt", Json.time(e.nextAt()));
+        };
     }
 
     private Reply list(Request request) {
-        Optional<String> text = request.query().value("q").map(one -> one.toLowerCase(Locale.ROOT));
         List<ScheduleImage> wanted =
-                views.schedules().stream()
-                        .filter(one ->
-                                text.isEmpty()
-                                        || one.spec()
-                                                .name()
-                                                .toLowerCase(Locale.ROOT)
-                                                .contains(text.get()))
-                        .toList();
-        return Reply.json(
-                Listing.of(request.query())
-                        .page("ScheduleList", views.index(), wanted, this::shape));
+                Listing.search(request, views.schedules(), one -> one.spec().name());
+        return Listing.of(request.query())
+                .page("ScheduleList", views.index(), wanted, one -> shape(one, null, null));
     }
 
     private Optional<ScheduleImage> find(String name) {
@@ -101,7 +144,7 @@ final class ScheduleRoutes {
     }
 
     private Reply.Full reply(int status, ScheduleImage schedule) {
-        return Reply.json(status, shape(schedule));
+        return Reply.json(status, shape(schedule, null, null));
     }
 
     private Reply put(Request request) {
@@ -133,7 +176,7 @@ final class ScheduleRoutes {
                         .orElseThrow(() ->
                                 new ProblemException(
                                         Problem.of(new Rejection.UnknownSchedule(spec.name()))));
-        ObjectNode body = shape(made).put("replaced", replaced);
+        Schedule body = shape(made, replaced, null);
         Reply.Full reply = Reply.json(replaced || done.replayed() ? 200 : 201, body);
         return (done.replayed() ? reply.with("Idempotency-Replayed", "true") : reply)
                 .with(
@@ -166,38 +209,42 @@ final class ScheduleRoutes {
     }
 
     /// {@return the schedule as it would be, not made}
-    ObjectNode planned(ScheduleSpec spec) {
+    Schedule planned(ScheduleSpec spec) {
         long nextAt = spec.cron().nextAfter(controller.now());
-        return shape(new ScheduleImage(spec, nextAt, 0, List.of()));
+        return shape(new ScheduleImage(spec, nextAt, 0, List.of()), null, true);
     }
 
-    private ObjectNode shape(ScheduleImage image) {
+    private Schedule shape(
+            ScheduleImage image, @Nullable Boolean replaced, @Nullable Boolean dryRun) {
         ScheduleSpec schedule = image.spec();
-        ObjectNode node = Json.ofKind("Schedule");
-        node.putObject("metadata")
-                .put("name", schedule.name())
-                .put("resourceVersion", Long.toString(views.index()));
-        ObjectNode spec = node.putObject("spec");
-        spec.put("cron", schedule.cron().expression())
-                .put("zone", schedule.cron().zone())
-                .put("overlap", schedule.overlap().name().toLowerCase(Locale.ROOT))
-                .put("paused", schedule.paused());
-        spec.set("job", JobShape.spec(schedule.job()));
-        ObjectNode status = node.putObject("status");
-        ArrayNode next = status.putArray("nextTimes");
+        List<String> next = new ArrayList<>();
         long at = image.nextAt();
         for (int i = 0; i < TIMES_SHOWN && !schedule.paused(); i++) {
             next.add(Instant.ofEpochMilli(at).toString());
             at = schedule.cron().nextAfter(at);
         }
-        Json.time(status, "waitingDueAt", image.waitingDueAt());
-        ArrayNode runs = status.putArray("runs");
-        for (ScheduleImage.Run run : image.runs().reversed()) {
-            ObjectNode one = runs.addObject();
-            Json.time(one, "dueAt", run.dueAt());
-            one.put("jobId", run.jobId());
-            Json.textOrNull(one, "state", views.job(run.jobId()).map(job -> job.state().name()));
-        }
-        return node;
+        return new Schedule(
+                V1,
+                "Schedule",
+                new NamedMetadata(schedule.name(), Long.toString(views.index())),
+                new Schedule.Spec(
+                        schedule.cron().expression(),
+                        schedule.cron().zone(),
+                        Json.lower(schedule.overlap()),
+                        schedule.paused(),
+                        JobSpecShape.of(schedule.job())),
+                new Schedule.Status(
+                        next,
+                        Json.time(image.waitingDueAt()),
+                        image.runs().reversed().stream().map(this::run).toList()),
+                replaced,
+                dryRun);
+    }
+
+    private Schedule.Run run(ScheduleImage.Run run) {
+        return new Schedule.Run(
+                Json.time(run.dueAt()),
+                run.jobId(),
+                views.job(run.jobId()).map(job -> job.state().name()).orElse(null));
     }
 }

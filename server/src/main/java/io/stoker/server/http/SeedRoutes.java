@@ -1,15 +1,24 @@
 package io.stoker.server.http;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.stoker.api.cluster.Cluster;
+import io.stoker.api.compat.ClusterStatus;
+import io.stoker.api.compat.Planned;
+import io.stoker.api.compat.ShortJobStatus;
+import io.stoker.api.compat.ShortNode;
+import io.stoker.api.compat.ShortNodeList;
+import io.stoker.api.compat.ShortSubmission;
+import io.stoker.api.compat.Submitted;
+import io.stoker.api.compat.TaskList;
+import io.stoker.api.compat.TaskStatus;
+import io.stoker.api.compat.TaskSubmission;
+import io.stoker.api.compat.TaskSubmitted;
+import io.stoker.model.AccessRole;
 import io.stoker.model.AttemptImage;
 import io.stoker.model.GpuSpec;
 import io.stoker.model.JobImage;
 import io.stoker.model.JobSpec;
 import io.stoker.model.JobState;
 import io.stoker.model.NodeImage;
-import io.stoker.model.Rejection;
 import io.stoker.model.Workload;
 import io.stoker.server.port.Controller;
 import io.stoker.server.view.Views;
@@ -18,7 +27,7 @@ import java.util.List;
 import java.util.Optional;
 
 /// The short calls: `/submit`, `/status`, `/tasks`, `/cluster/status`, `/nodes`, `/scheduler/run`.
-final class SeedRoutes {
+final class SeedRoutes implements ResourceApi {
 
     private static final String TAG = "short calls";
 
@@ -34,32 +43,45 @@ final class SeedRoutes {
         this.cluster = cluster;
     }
 
-    List<Route> routes() {
+    @Override
+    public List<Route> routes() {
         return List.of(
                 Route.post("/submit", TAG, "Submits a built-in workload", this::submit)
-                        .takes("Submit")
-                        .replies("Submitted"),
+                        .needs(AccessRole.SUBMITTER)
+                        .takes(ShortSubmission.class)
+                        .idempotency(Route.Idempotency.BY_HANDLER)
+                        .replies(Submitted.class),
                 Route.get("/status/{id}", TAG, "Where a job stands", this::status)
-                        .replies("JobStatus"),
+                        .needs(AccessRole.VIEWER)
+                        .replies(ShortJobStatus.class),
                 Route.post("/tasks", TAG, "Submits a task that takes a while", this::submitTask)
-                        .takes("Task")
-                        .replies("TaskSubmitted"),
+                        .needs(AccessRole.SUBMITTER)
+                        .takes(TaskSubmission.class)
+                        .idempotency(Route.Idempotency.BY_HANDLER)
+                        .replies(TaskSubmitted.class),
                 Route.get("/tasks", TAG, "The newest tasks", this::tasks)
+                        .needs(AccessRole.VIEWER)
                         .query("limit", "integer", "most tasks, 1 to 1000, default 100")
-                        .replies("TaskList"),
+                        .replies(TaskList.class),
                 Route.get("/tasks/{task_id}", TAG, "Where a task stands", this::task)
-                        .replies("TaskStatus"),
+                        .needs(AccessRole.VIEWER)
+                        .replies(TaskStatus.class),
                 Route.get(
                                 "/cluster/status",
                                 TAG,
                                 "The cluster in short",
                                 request -> clusterStatus())
-                        .replies("ClusterStatus"),
+                        .needs(AccessRole.VIEWER)
+                        .replies(ClusterStatus.class),
                 Route.get("/nodes", TAG, "Nodes in short", request -> nodes())
-                        .replies("ShortNodeList"),
-                Route.get("/nodes/{id}", TAG, "A node in short", this::node).replies("ShortNode"),
+                        .needs(AccessRole.VIEWER)
+                        .replies(ShortNodeList.class),
+                Route.get("/nodes/{id}", TAG, "A node in short", this::node)
+                        .needs(AccessRole.VIEWER)
+                        .replies(ShortNode.class),
                 Route.post("/scheduler/run", TAG, "Plans at once", request -> plan())
-                        .replies("Planned"));
+                        .needs(AccessRole.SUBMITTER)
+                        .replies(Planned.class));
     }
 
     private Reply submit(Request request) {
@@ -75,30 +97,37 @@ final class SeedRoutes {
 
     private Reply submitted(Request request, JobSpec spec, boolean task) {
         Asking.Done done = jobs.submit(request, spec);
-        ObjectNode node = Json.object();
-        if (task) {
-            node.put("task_id", spec.externalId().orElse(Long.toString(done.subject())));
-        }
-        node.put("job_id", done.subject())
-                .put("status", views.job(done.subject()).map(JobShape::display).orElse("pending"));
-        Reply.Full reply = Reply.json(node);
+        long id = done.subject();
+        String status = views.job(id).map(JobShape::display).orElse("pending");
+        Reply.Full reply =
+                Reply.json(
+                        task
+                                ? new TaskSubmitted(
+                                        spec.externalId().orElse(Long.toString(id)), id, status)
+                                : new Submitted(id, status));
         return done.replayed() ? reply.with("Idempotency-Replayed", "true") : reply;
     }
 
     private Reply status(Request request) {
-        long id = request.pathNumber("id", "unknown_job", "job");
-        JobImage job =
-                views.job(id)
-                        .orElseThrow(() ->
-                                new ProblemException(Problem.of(new Rejection.UnknownJob(id))));
-        ObjectNode node =
-                Json.object()
-                        .put("job_id", id)
-                        .put("name", job.spec().name())
-                        .put("status", JobShape.display(job))
-                        .put("workload", workload(job.spec()));
-        progress(node, job);
-        return Reply.json(node);
+        JobImage job = JobNumbers.job(request.pathNumber("id", "unknown_job", "job"), views);
+        TaskStatus task = taskShape(job);
+        return Reply.json(
+                new ShortJobStatus(
+                        job.id(),
+                        job.spec().name(),
+                        task.status(),
+                        workload(job.spec()),
+                        task.priority(),
+                        task.attempt(),
+                        task.retries(),
+                        task.nodes(),
+                        task.virtual(),
+                        task.reason(),
+                        task.submitted_at(),
+                        task.started_at(),
+                        task.finished_at(),
+                        task.exit_code(),
+                        task.message()));
     }
 
     private static String workload(JobSpec spec) {
@@ -107,30 +136,6 @@ final class SeedRoutes {
             case Workload.Exec exec -> String.join(" ", exec.argv());
             case Workload.Script script -> script.text();
         };
-    }
-
-    private void progress(ObjectNode node, JobImage job) {
-        JobShape shape = new JobShape(views, controller.now());
-        node.put("priority", job.spec().priority())
-                .put("attempt", job.attemptCount())
-                .put("retries", job.retries());
-        ArrayNode nodes = node.putArray("nodes");
-        shape.nodeNames(job).forEach(nodes::add);
-        node.put("virtual", shape.onVirtualGpu(job));
-        if (job.state() == JobState.PENDING) {
-            node.put("reason", Reasons.of(views, job).message());
-        } else {
-            node.putNull("reason");
-        }
-        Json.time(node, "submitted_at", job.submittedAt());
-        Json.time(node, "started_at", JobShape.newest(job).map(AttemptImage::startedAt).orElse(0L));
-        Json.time(node, "finished_at", job.finishedAt());
-        if (job.state().terminal() && !job.attempts().isEmpty()) {
-            node.put("exit_code", job.exitCode());
-        } else {
-            node.putNull("exit_code");
-        }
-        node.put("message", job.message());
     }
 
     private Reply task(Request request) {
@@ -150,21 +155,30 @@ final class SeedRoutes {
         return Reply.json(taskShape(job));
     }
 
-    private ObjectNode taskShape(JobImage job) {
-        ObjectNode node =
-                Json.object()
-                        .put("task_id", job.spec().externalId().orElse(Long.toString(job.id())))
-                        .put("job_id", job.id())
-                        .put("status", JobShape.display(job));
-        if (job.spec().workload() instanceof Workload.Builtin builtin
-                && builtin.parameters().containsKey("duration_ms")) {
-            node.put("duration", builtin.number("duration_ms", 0) / 1000.0);
-        } else {
-            node.putNull("duration");
-        }
-        node.put("memory_required", job.spec().worker().gpus().memoryMib() / 1024.0);
-        progress(node, job);
-        return node;
+    private TaskStatus taskShape(JobImage job) {
+        JobShape shape = new JobShape(views, controller.now());
+        Double duration =
+                job.spec().workload() instanceof Workload.Builtin builtin
+                                && builtin.parameters().containsKey("duration_ms")
+                        ? builtin.number("duration_ms", 0) / 1000.0
+                        : null;
+        return new TaskStatus(
+                job.spec().externalId().orElse(Long.toString(job.id())),
+                job.id(),
+                JobShape.display(job),
+                duration,
+                job.spec().worker().gpus().memoryMib() / 1024.0,
+                job.spec().priority(),
+                job.attemptCount(),
+                job.retries(),
+                List.copyOf(shape.nodeNames(job)),
+                shape.onVirtualGpu(job),
+                job.state() == JobState.PENDING ? Reasons.of(views, job).message() : null,
+                Json.time(job.submittedAt()),
+                Json.time(JobShape.newest(job).map(AttemptImage::startedAt).orElse(0L)),
+                Json.time(job.finishedAt()),
+                job.state().terminal() && !job.attempts().isEmpty() ? job.exitCode() : null,
+                job.message());
     }
 
     private Reply tasks(Request request) {
@@ -175,32 +189,29 @@ final class SeedRoutes {
                 all.add(job);
             }
         }
-        ObjectNode node = Json.object();
-        ArrayNode list = node.putArray("tasks");
-        all.subList(Math.max(0, all.size() - limit), all.size())
-                .reversed()
-                .forEach(job -> list.add(taskShape(job)));
-        return Reply.json(node.put("total", all.size()));
+        return Reply.json(
+                new TaskList(
+                        all.reversed().stream().limit(limit).map(this::taskShape).toList(),
+                        all.size()));
     }
 
     private Reply clusterStatus() {
-        ObjectNode whole = cluster.cluster();
-        ObjectNode node = Json.object().put("status", views.ready() ? "ready" : "starting");
-        for (String part : List.of("nodes", "gpus", "jobs", "time")) {
-            JsonNode value = whole.get(part);
-            if (value != null) {
-                node.set(part, value);
-            }
-        }
-        return Reply.json(node.put("policy", views.policy().order()));
+        Cluster whole = cluster.cluster();
+        return Reply.json(
+                new ClusterStatus(
+                        whole.ready() ? "ready" : "starting",
+                        whole.nodes(),
+                        whole.gpus(),
+                        whole.jobs(),
+                        whole.time(),
+                        whole.scheduler().order()));
     }
 
     private Reply nodes() {
-        ObjectNode node = Json.object();
-        ArrayNode list = node.putArray("nodes");
         Places places = Places.of(views);
-        views.nodes().forEach(image -> list.add(shortNode(image, places)));
-        return Reply.json(node.put("total", list.size()));
+        List<ShortNode> nodes =
+                views.nodes().stream().map(image -> shortNode(image, places)).toList();
+        return Reply.json(new ShortNodeList(nodes, nodes.size()));
     }
 
     private Reply node(Request request) {
@@ -208,7 +219,7 @@ final class SeedRoutes {
                 shortNode(NodeRoutes.node(views, request.pathValue("id")), Places.of(views)));
     }
 
-    private ObjectNode shortNode(NodeImage image, Places places) {
+    private ShortNode shortNode(NodeImage image, Places places) {
         int allocated = 0;
         int idle = 0;
         for (int i = 0; i < image.spec().gpus().size(); i++) {
@@ -216,26 +227,19 @@ final class SeedRoutes {
             idle += NodeShape.gpuState(image, i) == NodeShape.GpuState.IDLE ? 1 : 0;
         }
         List<GpuSpec> gpus = image.spec().gpus();
-        ObjectNode node =
-                Json.object()
-                        .put("node_id", image.id())
-                        .put("name", image.spec().name())
-                        .put("status", NodeShape.display(image))
-                        .put("realm", JobShape.lower(image.spec().realm()))
-                        .put("gpus", gpus.size())
-                        .put("gpus_allocated", allocated)
-                        .put("gpus_idle", idle)
-                        .put("virtual", gpus.stream().anyMatch(GpuSpec::virtual));
-        Json.textOrNull(node, "gpu_type", gpus.isEmpty() ? "" : gpus.getFirst().type());
-        ArrayNode jobList = node.putArray("jobs");
-        places.jobsOn(image.id()).forEach(jobList::add);
         long heardAt = views.lastHeardAt(image.id());
-        if (heardAt == 0) {
-            node.putNull("last_heard_seconds");
-        } else {
-            node.put("last_heard_seconds", Math.max(0, controller.now() - heardAt) / 1000.0);
-        }
-        return node;
+        return new ShortNode(
+                image.id(),
+                image.spec().name(),
+                NodeShape.display(image),
+                Json.lower(image.spec().realm()),
+                gpus.size(),
+                allocated,
+                idle,
+                gpus.stream().anyMatch(GpuSpec::virtual),
+                gpus.isEmpty() ? null : Json.orNull(gpus.getFirst().type()),
+                places.jobsOn(image.id()),
+                heardAt == 0 ? null : Math.max(0, controller.now() - heardAt) / 1000.0);
     }
 
     private Reply plan() {
@@ -246,10 +250,6 @@ final class SeedRoutes {
             pending += job.state() == JobState.PENDING ? 1 : 0;
             running += job.state() == JobState.RUNNING ? 1 : 0;
         }
-        return Reply.json(
-                Json.object()
-                        .put("status", "planned")
-                        .put("pending", pending)
-                        .put("running", running));
+        return Reply.json(new Planned("planned", pending, running));
     }
 }

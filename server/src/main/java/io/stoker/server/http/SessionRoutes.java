@@ -1,6 +1,11 @@
 package io.stoker.server.http;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import static io.stoker.api.ApiVersion.V1;
+
+import io.stoker.api.access.BrowserSession;
+import io.stoker.api.access.SignIn;
+import io.stoker.api.access.SignInLink;
+import io.stoker.model.AccessRole;
 import io.stoker.model.AccessToken;
 import io.stoker.model.Command;
 import io.stoker.server.access.Caller;
@@ -18,7 +23,7 @@ import java.util.Optional;
 /// cookie which scripts cannot read. Programs on other ports of the same host get that cookie too,
 /// so a change also needs a word that only the page knows, told once at sign-in. Who has the cookie
 /// alone can read what the user reads, and no more.
-final class SessionRoutes {
+final class SessionRoutes implements ResourceApi {
 
     private static final String TAG = "access";
     private static final String PATH = "/api/v1/sessions";
@@ -39,34 +44,33 @@ final class SessionRoutes {
         this.secure = secure;
     }
 
-    List<Route> routes() {
+    @Override
+    public List<Route> routes() {
         return List.of(
                 Route.post(
                                 PATH + "/links",
                                 TAG,
                                 "Makes a link that opens the dashboard as you, once",
                                 this::link)
-                        .replies("SignInLink"),
+                        .needs(AccessRole.VIEWER)
+                        .replies(SignInLink.class),
                 Route.post(
                                 PATH,
                                 TAG,
                                 "Signs a browser in, by a link's code or a token",
                                 this::signIn)
-                        .takes("SignIn")
-                        .replies("Session")
+                        .takes(SignIn.class)
+                        .replies(BrowserSession.class)
                         .open()
                         // Who leads knows the codes, and makes the session's token.
                         .from(Route.Source.LEADER),
-                Route.get(PATH, TAG, "Signs a browser out", this::signOut).as("DELETE"));
+                Route.delete(PATH, TAG, "Signs a browser out", this::signOut)
+                        .needs(AccessRole.VIEWER));
     }
 
     private Reply link(Request request) {
-        return Reply.json(
-                201,
-                Json.ofKind("SignInLink")
-                        .put(
-                                "path",
-                                path(codes.make(request.caller(), asking.controller().now()))));
+        String code = codes.make(request.caller(), asking.controller().now());
+        return Reply.json(201, new SignInLink(V1, "SignInLink", path(code)));
     }
 
     /// {@return where the dashboard signs in with a code. What follows a `#` reaches no server and
@@ -98,9 +102,14 @@ final class SessionRoutes {
                         now,
                         until);
         caller.as(who, () -> asking.ask(at -> new Command.CreateToken(at, session, who.user())));
-        ObjectNode node = Json.ofKind("Session").put("user", session.user());
-        node.put("role", session.role().word()).put("csrf", word);
-        Json.time(node, "expiresAt", until);
+        BrowserSession node =
+                new BrowserSession(
+                        V1,
+                        "Session",
+                        session.user(),
+                        session.role().word(),
+                        word,
+                        Json.time(until));
         return Reply.json(201, node)
                 .with("Set-Cookie", cookie(request, text.text(), (until - now) / 1_000));
     }

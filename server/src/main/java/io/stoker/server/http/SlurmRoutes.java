@@ -1,5 +1,8 @@
 package io.stoker.server.http;
 
+import io.stoker.api.compat.SlurmReply;
+import io.stoker.api.compat.SlurmRequest;
+import io.stoker.model.AccessRole;
 import io.stoker.server.port.Controller;
 import io.stoker.server.port.ScriptCommands.Question;
 import io.stoker.server.port.ScriptCommands.Reply.Answer;
@@ -12,7 +15,7 @@ import java.util.OptionalLong;
 import java.util.TreeMap;
 
 /// `/api/v1/slurm`: what Slurm's commands print, for users outside a job.
-final class SlurmRoutes {
+final class SlurmRoutes implements ResourceApi {
     private static final String PATH = "/api/v1/slurm/{command}";
     private static final List<String> COMMANDS =
             List.of("squeue", "sinfo", "sacct", "scontrol", "scancel");
@@ -23,16 +26,18 @@ final class SlurmRoutes {
         this.commands = new SlurmCommands(controller);
     }
 
-    List<Route> routes() {
+    @Override
+    public List<Route> routes() {
         return List.of(
                 Route.post(
                                 PATH,
                                 "jobs",
                                 "Does what squeue, sinfo, sacct, scontrol or scancel does",
                                 this::answer)
+                        .needs(AccessRole.VIEWER)
                         .query("user", "string", "who asks; changes only jobs of his own")
-                        .takes("SlurmQuestion")
-                        .replies("SlurmAnswer"));
+                        .takes(SlurmRequest.class)
+                        .replies(SlurmReply.class));
     }
 
     private Reply answer(Request request) {
@@ -58,11 +63,7 @@ final class SlurmRoutes {
                                         OptionalLong.empty()));
         return switch (commands.answer(question)) {
             case Answer(int code, String output, String errors) ->
-                    Reply.json(
-                            Json.object()
-                                    .put("code", code)
-                                    .put("output", output)
-                                    .put("errors", errors));
+                    Reply.json(new SlurmReply(code, output, errors));
             case Wants _, Later _ -> throw new IllegalStateException("only sbatch asks back");
         };
     }

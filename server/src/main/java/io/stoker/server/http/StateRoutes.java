@@ -1,5 +1,6 @@
 package io.stoker.server.http;
 
+import io.stoker.model.AccessRole;
 import io.stoker.model.StateImage;
 import io.stoker.protocol.SnapshotCodec;
 import io.stoker.raft.Backup;
@@ -12,7 +13,7 @@ import java.util.function.Function;
 /// The whole state in one piece: `/api/v1/state` for who runs it ahead on a machine of their own,
 /// `/api/v1/backup` for who wants to have the cluster back. One copy is made at a time, and none of
 /// a state so large that it would take up the memory.
-final class StateRoutes {
+final class StateRoutes implements ResourceApi {
 
     /// About 200 MiB.
     static final int MOST_JOBS = 500_000;
@@ -20,22 +21,26 @@ final class StateRoutes {
     private final Controller controller;
     private final AtomicBoolean busy = new AtomicBoolean();
 
-    StateRoutes(Asking asking) {
-        this.controller = asking.controller();
+    StateRoutes(Controller controller) {
+        this.controller = controller;
     }
 
-    List<Route> routes() {
+    @Override
+    public List<Route> routes() {
         return List.of(
                 Route.get(
-                        "/api/v1/state",
-                        "cluster",
-                        "The whole state as planning sees it, as a snapshot of the journal",
-                        _ -> copy(image -> SnapshotCodec.encode(image.forPlanning()))),
+                                "/api/v1/state",
+                                "cluster",
+                                "The whole state as planning sees it, as a snapshot of the journal, without programs, environments or keys; one at a time, at most 500,000 jobs",
+                                _ -> copy(image -> SnapshotCodec.encode(image.forPlanning())))
+                        .needsClusterWide(AccessRole.VIEWER),
                 Route.get(
-                        "/api/v1/backup",
-                        "cluster",
-                        "A backup of the cluster, for `stoker restore`",
-                        _ -> copy(Backup::encode)));
+                                "/api/v1/backup",
+                                "cluster",
+                                "A backup of the cluster with all its secrets, for `stoker restore`",
+                                _ -> copy(Backup::encode))
+                        .needsClusterWide(AccessRole.ADMIN)
+                        .audited());
     }
 
     private Reply copy(Function<StateImage, byte[]> form) {

@@ -17,7 +17,7 @@ import java.util.regex.Pattern;
 
 /// Files from the class path: the dashboard below `/ui/` and the libraries it uses below
 /// `/webjars/`. Files are read once and kept. Safe for any thread.
-final class StaticFiles {
+final class StaticFiles implements ResourceApi {
 
     private static final String DASHBOARD = "dashboard/";
     private static final String WEBJARS = "META-INF/resources/webjars/";
@@ -42,7 +42,8 @@ final class StaticFiles {
 
     private record File(byte[] body, String type, String tag, String policy) {}
 
-    List<Route> routes() {
+    @Override
+    public List<Route> routes() {
         return List.of(
                 Route.get(
                                 "/ui",

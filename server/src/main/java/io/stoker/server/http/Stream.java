@@ -1,5 +1,15 @@
 package io.stoker.server.http;
 
+import io.stoker.api.stream.EventBatch;
+import io.stoker.api.stream.FaultChanges;
+import io.stoker.api.stream.HeatmapCells;
+import io.stoker.api.stream.HeatmapLayout;
+import io.stoker.api.stream.JobChanges;
+import io.stoker.api.stream.NodeChanges;
+import io.stoker.api.stream.RemovedJob;
+import io.stoker.api.stream.StreamHello;
+import io.stoker.api.stream.StreamReset;
+import io.stoker.model.AccessRole;
 import io.stoker.server.access.Caller;
 import io.stoker.server.access.Identity;
 import io.stoker.server.metrics.HttpMetrics;
@@ -7,6 +17,7 @@ import io.stoker.server.port.Controller;
 import io.stoker.server.view.Views;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -25,7 +36,7 @@ import org.slf4j.LoggerFactory;
 /// One ticker looks twice a second at what changed and makes each message once; every client has a
 /// bounded queue of messages and its own thread that writes them. A client whose queue is full is
 /// cut off.
-final class Stream implements AutoCloseable {
+final class Stream implements ResourceApi, AutoCloseable {
 
     static final long TICK_MILLIS = 500;
 
@@ -37,6 +48,7 @@ final class Stream implements AutoCloseable {
     /// Live streams of one user: a browser's tabs and some programs.
     private static final int MOST_STREAMS = 64;
 
+    private final List<String> names = new ArrayList<>();
     private final Supplier<Tick> newTick;
     private final Caller caller;
     private final Predicate<Identity> welcome;
@@ -53,32 +65,51 @@ final class Stream implements AutoCloseable {
     Stream(
             Controller controller,
             Views history,
-            ClusterShape cluster,
+            List<ResourceApi> kinds,
             HttpMetrics metrics,
             Caller caller,
             Predicate<Identity> welcome) {
         this.welcome = welcome;
         this.boot = Long.toString(controller.now(), 36);
         this.controller = controller;
-        this.newTick = () -> new Tick(controller, history, cluster, caller);
+        Map<String, Topic> topics = new HashMap<>();
+        for (Topic topic : kinds.stream().flatMap(kind -> kind.topics().stream()).toList()) {
+            topics.put(topic.name(), topic);
+            names.add(topic.hasId() ? topic.name() + ":ID" : topic.name());
+        }
+        names.add(Tick.HEATMAP);
+        this.newTick = () -> new Tick(controller.views(), history, topics, caller);
         this.caller = caller;
         this.history = history;
         this.metrics = metrics;
         this.ticker = Thread.ofVirtual().name("stoker-stream").unstarted(this::run);
     }
 
-    List<Route> routes() {
+    @Override
+    public List<Route> routes() {
         return List.of(
                 Route.get(
                                 "/api/v1/stream",
                                 "live",
                                 "Live updates as Server-Sent Events",
                                 this::open)
+                        .needs(AccessRole.VIEWER)
                         .from(Route.Source.LEADER)
                         .query(
                                 "topics",
                                 "string",
-                                "some of cluster, jobs, nodes, events, faults, heatmap, job:ID, with commas between; default cluster"));
+                                "some of %s, with commas between; default cluster"
+                                        .formatted(String.join(", ", names)))
+                        .orReplies(
+                                StreamHello.class,
+                                StreamReset.class,
+                                JobChanges.class,
+                                RemovedJob.class,
+                                NodeChanges.class,
+                                FaultChanges.class,
+                                EventBatch.class,
+                                HeatmapLayout.class,
+                                HeatmapCells.class));
     }
 
     void start() {
@@ -109,18 +140,18 @@ final class Stream implements AutoCloseable {
         }
     }
 
-    private static Set<String> topics(String text) {
+    private Set<String> topics(String text) {
         Set<String> topics =
                 java.util.Arrays.stream(text.split(","))
                         .map(String::strip)
                         .filter(one -> !one.isEmpty())
                         .collect(Collectors.toSet());
         for (String topic : topics) {
-            if (!Tick.TOPICS.contains(topic) && !topic.matches("job:\\d{1,18}")) {
+            if (topic.endsWith(":ID")
+                    || !names.contains(topic.replaceFirst(":\\d{1,18}$", ":ID"))) {
                 throw Problem.parameter(
                         "topics",
-                        "expected some of %s, job:ID, found %s"
-                                .formatted(String.join(", ", Tick.TOPICS), topic));
+                        "expected some of %s, found %s".formatted(String.join(", ", names), topic));
             }
         }
         return topics;
@@ -163,7 +194,7 @@ final class Stream implements AutoCloseable {
             String[] parts = lastId.get().split("-", 2);
             boolean ours =
                     parts.length == 2 && parts[0].equals(lead) && parts[1].matches("\\d{1,18}");
-            if (ours && newest - Long.parseLong(parts[1]) < EventList.ALL) {
+            if (ours && newest - Long.parseLong(parts[1]) < EventShape.ALL) {
                 resumeAfter = Long.parseLong(parts[1]);
             } else {
                 String reason = ours ? "gap" : "restart";
@@ -173,12 +204,9 @@ final class Stream implements AutoCloseable {
         }
         boolean resumes = resumeAfter >= 0;
         client.joinAfter(resumes ? resumeAfter : newest, resumes);
-        var node = Json.object();
-        var list = node.putArray("topics");
-        client.topics().stream().sorted().forEach(list::add);
-        node.put("resumed", resumes);
+        StreamHello hello = new StreamHello(client.topics().stream().sorted().toList(), resumes);
         String id = resumes ? lead + "-" + resumeAfter : "";
-        return StreamClient.Message.of("hello", id, "retry: 2000\n", node);
+        return StreamClient.Message.of("hello", id, "retry: 2000\n", hello);
     }
 
     /// {@return how ids begin. They count for one lead: before its next one a controller may be

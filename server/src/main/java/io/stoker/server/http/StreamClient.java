@@ -1,6 +1,5 @@
 package io.stoker.server.http;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.stoker.model.AccessRole;
 import io.stoker.server.access.Identity;
 import java.io.ByteArrayOutputStream;
@@ -66,7 +65,7 @@ final class StreamClient {
     /// A message, ready to be written.
     record Message(String topic, byte[] bytes) {
 
-        static Message of(String event, String id, String before, JsonNode data) {
+        static Message of(String event, String id, String before, Record data) {
             ByteArrayOutputStream out = new ByteArrayOutputStream(256);
             String idLine = id.isEmpty() ? "" : "id: " + id + "\n";
             out.writeBytes(

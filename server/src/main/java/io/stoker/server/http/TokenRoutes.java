@@ -1,10 +1,15 @@
 package io.stoker.server.http;
 
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import static io.stoker.api.ApiVersion.V1;
+
+import io.stoker.api.access.CallerIdentity;
+import io.stoker.api.access.NewToken;
+import io.stoker.api.access.Token;
+import io.stoker.api.access.TokenRequest;
 import io.stoker.model.AccessRole;
 import io.stoker.model.AccessToken;
 import io.stoker.model.Command;
+import io.stoker.model.Event;
 import io.stoker.server.access.Identity;
 import io.stoker.server.access.Sessions;
 import io.stoker.server.access.TokenText;
@@ -18,7 +23,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /// `/api/v1/tokens` and `/api/v1/identity`: who may use the cluster.
-final class TokenRoutes {
+final class TokenRoutes implements ResourceApi {
 
     private static final String TAG = "access";
     private static final String PATH = "/api/v1/tokens";
@@ -37,35 +42,63 @@ final class TokenRoutes {
         this.tokens = tokens;
     }
 
-    List<Route> routes() {
+    @Override
+    public List<Route> routes() {
         return List.of(
                 Route.get(
                                 "/api/v1/identity",
                                 TAG,
                                 "Who you are to this server, and what you may do",
                                 this::identity)
-                        .replies("Identity"),
+                        .needs(AccessRole.VIEWER)
+                        .replies(CallerIdentity.class),
                 Route.get(PATH, TAG, "Tokens: all for administrators, else your own", this::list)
+                        .needs(AccessRole.VIEWER)
                         .paged()
-                        .replies("TokenList"),
+                        .lists(Token.class),
                 Route.post(PATH, TAG, "Makes a token; only this answer shows it", this::create)
-                        .takes("TokenWish")
-                        .replies("NewToken"),
-                Route.get(PATH + "/{id}", TAG, "Revokes a token", this::revoke)
-                        .as("DELETE")
-                        .replies("Token"));
+                        .needs(AccessRole.ADMIN)
+                        .takes(TokenRequest.class)
+                        // A cached reply would keep the secret in memory.
+                        .idempotency(Route.Idempotency.NONE)
+                        .replies(NewToken.class),
+                Route.delete(PATH + "/{id}", TAG, "Revokes a token", this::revoke)
+                        .needs(AccessRole.VIEWER)
+                        .replies(Token.class));
+    }
+
+    @Override
+    public List<EventFamily<?>> events() {
+        return List.of(new EventFamily<>(Event.AccessEvent.class, TokenRoutes::describe));
+    }
+
+    private static EventText describe(Event.AccessEvent event) {
+        return switch (event) {
+            case Event.TokenCreated(AccessToken token, String by) ->
+                    EventText.of(
+                                    "token %s lets %s in as %s, said %s",
+                                    token.id(), token.user(), token.role().word(), by)
+                            .by(by);
+            case Event.TokenRevoked(String id, String user, String by) ->
+                    EventText.of(
+                                    "token %s of %s is over%s",
+                                    id, user, by.isEmpty() ? "" : ", revoked by " + by)
+                            .by(by);
+            case Event.SigningKeySet _ -> EventText.of("tokens of jobs are signed from now on");
+        };
     }
 
     private Reply identity(Request request) {
         Identity who = request.caller();
-        ObjectNode node = Json.ofKind("Identity");
-        Json.textOrNull(node, "user", who.user());
-        node.put("role", who.role().word());
-        ArrayNode queues = node.putArray("queues");
-        who.queues().forEach(queues::add);
-        Json.textOrNull(node, "token", who.tokenId());
-        Json.time(node, "expiresAt", who.expiresAt());
-        return Reply.json(node);
+        return Reply.json(
+                new CallerIdentity(
+                        V1,
+                        "Identity",
+                        Json.orNull(who.user()),
+                        who.role().word(),
+                        who.queues(),
+                        Json.orNull(who.tokenId()),
+                        Json.time(who.expiresAt())));
     }
 
     private Reply list(Request request) {
@@ -79,23 +112,22 @@ final class TokenRoutes {
                                 Comparator.comparingLong(AccessToken::createdAt)
                                         .thenComparing(AccessToken::id))
                         .toList();
-        return Reply.json(
-                Listing.of(request.query()).page("TokenList", views.index(), wanted, this::shape));
+        return Listing.of(request.query()).page("TokenList", views.index(), wanted, this::shape);
     }
 
-    private ObjectNode shape(AccessToken token) {
-        ObjectNode node =
-                Json.ofKind("Token")
-                        .put("id", token.id())
-                        .put("user", token.user())
-                        .put("role", token.role().word());
-        ArrayNode queues = node.putArray("queues");
-        token.queues().forEach(queues::add);
-        node.put("note", token.note());
-        Json.time(node, "createdAt", token.createdAt());
-        Json.time(node, "expiresAt", token.expiresAt());
-        Json.time(node, "usedAt", tokens.usedAt(token.id()));
-        return node.put("expired", token.expired(asking.controller().now()));
+    private Token shape(AccessToken token) {
+        return new Token(
+                V1,
+                "Token",
+                token.id(),
+                token.user(),
+                token.role().word(),
+                token.queues(),
+                token.note(),
+                Json.time(token.createdAt()),
+                Json.time(token.expiresAt()),
+                Json.time(tokens.usedAt(token.id())),
+                token.expired(asking.controller().now()));
     }
 
     /// What is asked for.
@@ -109,7 +141,22 @@ final class TokenRoutes {
         TokenText text = TokenText.made(random);
         AccessToken token = token(wish, text, asking.controller().now());
         asking.ask(at -> new Command.CreateToken(at, token, Callers.by(request)));
-        return Reply.json(201, shape(token).put("secret", text.text()));
+        Token made = shape(token);
+        return Reply.json(
+                201,
+                new NewToken(
+                        V1,
+                        made.kind(),
+                        made.id(),
+                        made.user(),
+                        made.role(),
+                        made.queues(),
+                        made.note(),
+                        made.createdAt(),
+                        made.expiresAt(),
+                        made.usedAt(),
+                        made.expired(),
+                        text.text()));
     }
 
     private static AccessToken token(Wish wish, TokenText text, long now) {

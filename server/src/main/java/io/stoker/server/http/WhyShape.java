@@ -1,15 +1,22 @@
 package io.stoker.server.http;
 
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import static io.stoker.api.ApiVersion.V1;
+
+import io.stoker.api.explain.PolicySummary;
+import io.stoker.api.explain.WaitReason;
+import io.stoker.api.explain.Why;
 import io.stoker.control.advice.Advice;
+import io.stoker.control.forecast.StartEstimate;
 import io.stoker.model.AttemptImage;
 import io.stoker.model.JobImage;
 import io.stoker.model.PendingReason;
 import io.stoker.model.PolicySpec;
+import io.stoker.scheduler.explain.Standing;
 import io.stoker.server.port.Controller;
 import io.stoker.server.view.DecisionId;
 import io.stoker.server.view.Views;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 
 /// Why a job waits, or where it stands.
@@ -23,63 +30,80 @@ final class WhyShape {
         this.now = controller.now();
     }
 
-    ObjectNode why(JobImage job, Optional<Advice> advice) {
-        ObjectNode node = Json.ofKind("Why").put("job", job.id()).put("state", job.state().name());
-        node.put(
-                "waitingSeconds",
-                JobShape.waits(job) ? Math.max(0, now - job.queuedAt()) / 1000.0 : 0.0);
-        ArrayNode all = Json.array();
-        if (JobShape.waits(job)) {
-            PendingReason reason = Reasons.of(views, job);
-            position(node, job);
-            node.set("primary", reason(reason));
-            all.add(reason(reason));
-            advice.stream()
-                    .flatMap(tried -> tried.reasons().stream())
-                    .filter(more -> !more.code().equals(reason.code()))
-                    .forEach(more -> all.add(reason(more)));
-            node.set("all", all);
-            String message = reason.message();
-            node.put("summary", message.startsWith("waits") ? message : "waits: " + message);
-        } else {
-            node.putNull("position").putNull("primary");
-            node.set("all", all);
-            node.put("summary", summary(job));
-        }
-        Json.textOrNull(node, "decision", views.decision(job.id()).map(DecisionId::toString));
-        DeadlineShape.put(node, job);
-        advice.ifPresent(tried -> AdviceShape.put(node, tried));
-        ArrayNode history = node.putArray("history");
-        for (AttemptImage attempt : job.attempts()) {
-            if (attempt.endedAt() != 0) {
-                String cause = attempt.cause().map(Enum::name).orElse("unknown");
-                ObjectNode item = history.addObject();
-                Json.time(item, "time", attempt.endedAt());
-                item.put(
-                        "message",
-                        "attempt %d ended: %s%s"
-                                .formatted(
-                                        attempt.number(),
-                                        cause,
-                                        attempt.message().isEmpty()
-                                                ? ""
-                                                : ", " + attempt.message()));
-            }
-        }
-        PolicySpec policy = views.policy();
-        node.putObject("policy")
-                .put("order", policy.order())
-                .put("place", policy.place())
-                .put("strict", policy.strict());
-        return node;
+    /// The three optional parts come from a fork of the state.
+    Why why(
+            JobImage job,
+            Optional<Advice> advice,
+            Optional<Standing> standing,
+            Optional<StartEstimate> start) {
+        boolean waits = JobShape.waits(job);
+        List<WaitReason> all = waits ? reasons(job, advice) : List.of();
+        return new Why(
+                V1,
+                "Why",
+                job.id(),
+                job.state().name(),
+                waits ? Math.max(0, now - job.queuedAt()) / 1000.0 : 0.0,
+                standing.map(WhyShape::position).orElse(waits ? position(job) : null),
+                waits ? all.getFirst() : null,
+                all,
+                waits ? summary(all.getFirst()) : summary(job),
+                views.decision(job.id()).map(DecisionId::toString).orElse(null),
+                JobShape.deadline(job),
+                advice.map(tried -> !tried.startsNow().isEmpty()).orElse(null),
+                advice.map(AdviceShape::blockers).orElse(null),
+                advice.map(AdviceShape::remedies).orElse(null),
+                advice.map(AdviceShape::evaluated).orElse(null),
+                job.attempts().stream()
+                        .filter(attempt -> attempt.endedAt() != 0)
+                        .map(WhyShape::ended)
+                        .toList(),
+                policy(views.policy()),
+                standing.map(WhyShape::priority).orElse(null),
+                start.map(one -> JobShape.estimate(one, now)).orElse(null));
     }
 
-    static ObjectNode reason(PendingReason reason) {
-        return Json.object().put("reason", reason.code()).put("message", reason.message());
+    /// {@return the scheduler's reason, followed by the others that the fork found}
+    private List<WaitReason> reasons(JobImage job, Optional<Advice> advice) {
+        PendingReason primary = Reasons.of(views, job);
+        List<WaitReason> all = new ArrayList<>(List.of(AdviceShape.reason(primary)));
+        advice.stream()
+                .flatMap(tried -> tried.reasons().stream())
+                .filter(more -> !more.code().equals(primary.code()))
+                .forEach(more -> all.add(AdviceShape.reason(more)));
+        return all;
+    }
+
+    private static Why.HistoryEntry ended(AttemptImage attempt) {
+        String cause = attempt.cause().map(Enum::name).orElse("unknown");
+        String remark = attempt.message().isEmpty() ? "" : ", " + attempt.message();
+        return new Why.HistoryEntry(
+                Json.time(attempt.endedAt()),
+                "attempt %d ended: %s%s".formatted(attempt.number(), cause, remark));
+    }
+
+    static PolicySummary policy(PolicySpec policy) {
+        return new PolicySummary(policy.order(), policy.place(), policy.strict());
+    }
+
+    private static Why.Priority priority(Standing standing) {
+        return new Why.Priority(
+                standing.order(),
+                standing.ownOrder(),
+                standing.priorityClass().name(),
+                standing.priority(),
+                standing.ageingMilli() / 1000.0,
+                standing.shareMilli() / 1000.0,
+                standing.shareCounts(),
+                standing.totalMilli() / 1000.0);
+    }
+
+    private static Why.Position position(Standing standing) {
+        return new Why.Position(standing.inQueue(), standing.overall(), standing.waiting());
     }
 
     // Counts the waiting jobs that the order in force puts first.
-    private void position(ObjectNode node, JobImage job) {
+    private Why.Position position(JobImage job) {
         WaitingOrder order = new WaitingOrder(views.policy(), views.jobs());
         int inQueue = 1;
         int overall = 1;
@@ -93,7 +117,13 @@ final class WhyShape {
                 }
             }
         }
-        node.putObject("position").put("queue", inQueue).put("overall", overall).put("of", waiting);
+        return new Why.Position(inQueue, overall, waiting);
+    }
+
+    private static String summary(WaitReason reason) {
+        return reason.message().startsWith("waits")
+                ? reason.message()
+                : "waits: " + reason.message();
     }
 
     private String summary(JobImage job) {

@@ -1,16 +1,22 @@
 package io.stoker.server.http;
 
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import static io.stoker.api.ApiVersion.V1;
+
+import io.stoker.api.job.SubmittedWorkflow;
+import io.stoker.api.job.WorkflowSubmission;
+import io.stoker.model.AccessRole;
 import io.stoker.model.Command;
 import io.stoker.model.Workflow;
 import io.stoker.server.port.Controller;
 import io.stoker.spec.document.Tree;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 
 /// `/api/v1/workflows`: several jobs in one request, all or none. What is made are jobs with the
 /// label `workflow`; nothing else is remembered of a workflow.
-final class WorkflowRoutes {
+final class WorkflowRoutes implements ResourceApi {
 
     private static final String TAG = "workflows";
 
@@ -22,23 +28,26 @@ final class WorkflowRoutes {
         this.controller = asking.controller();
     }
 
-    List<Route> routes() {
+    @Override
+    public List<Route> routes() {
         return List.of(
                 Route.post(
                                 "/api/v1/workflows",
                                 TAG,
                                 "Submits jobs that need each other",
                                 request -> submit(request, Bodies.tree(request)))
+                        .needs(AccessRole.SUBMITTER)
                         .query("dryRun", "boolean", "only check the file")
                         .query("user", "string", "who submits, when the file names nobody")
-                        .takes("WorkflowFile")
-                        .replies("Workflow"));
+                        .takesFile(WorkflowSubmission.class)
+                        .idempotency(Route.Idempotency.BY_HANDLER)
+                        .replies(SubmittedWorkflow.class));
     }
 
     Reply submit(Request request, Tree body) {
         Workflow workflow = Bodies.workflow(body, request, controller.now(), controller.views());
         if (request.query().flag("dryRun")) {
-            return Reply.json(shape(workflow, List.of()).put("dryRun", true));
+            return Reply.json(shape(workflow, List.of()));
         }
         var key = IdempotencyKeys.of(request);
         Asking.Done done = asking.ask(at -> new Command.SubmitWorkflow(at, workflow, key));
@@ -49,26 +58,22 @@ final class WorkflowRoutes {
         return done.replayed() ? reply.with("Idempotency-Replayed", "true") : reply;
     }
 
-    /// @param numbers of the jobs; none when they were not submitted
-    private static ObjectNode shape(Workflow workflow, List<Long> numbers) {
-        ObjectNode node = Json.ofKind("Workflow");
-        node.putObject("metadata").put("name", workflow.name());
-        ArrayNode jobs = node.putArray("jobs");
-        for (int i = 0; i < workflow.steps().size(); i++) {
-            Workflow.Step step = workflow.steps().get(i);
-            ObjectNode job = jobs.addObject().put("name", step.job().name());
-            if (numbers.isEmpty()) {
-                job.putNull("id");
-            } else {
-                job.put("id", numbers.get(i));
-            }
-            ObjectNode needs = job.putObject("needs");
+    /// @param numbers of the jobs; none in a dry run
+    private static SubmittedWorkflow shape(Workflow workflow, List<Long> numbers) {
+        List<SubmittedWorkflow.Step> jobs = new ArrayList<>();
+        for (Workflow.Step step : workflow.steps()) {
+            Map<String, String> needs = new LinkedHashMap<>();
             for (Workflow.Need need : step.needs()) {
-                needs.put(
-                        workflow.steps().get(need.step()).job().name(),
-                        JobShape.lower(need.kind()));
+                needs.put(workflow.steps().get(need.step()).job().name(), Json.lower(need.kind()));
             }
+            Long id = numbers.isEmpty() ? null : numbers.get(jobs.size());
+            jobs.add(new SubmittedWorkflow.Step(step.job().name(), id, needs));
         }
-        return node;
+        return new SubmittedWorkflow(
+                V1,
+                "Workflow",
+                new SubmittedWorkflow.Metadata(workflow.name()),
+                jobs,
+                numbers.isEmpty() ? true : null);
     }
 }

@@ -125,38 +125,15 @@ final class JobMetrics implements Views.EventListener {
             case Event.NodeUndrained _ -> moved("drained", "up", "request");
             case Event.NodeRemoved _ -> moved("lost", "none", "request");
             case Event.FaultOpened e -> fault(e.fault());
-            case Event.KeyUsed _, Event.KeyForgotten _, Event.JobHeld _, Event.JobReleased _ -> {}
             case Event.CheckpointReported e -> CheckpointCounts.take(meters, e);
             case Event.CheckpointMissed e ->
                     meters.checkpoints
                             .labelValues("unanswered", CheckpointCounts.word(e.asked().why()))
                             .inc();
             case Event.GangClaimed _ -> meters.decisions.labelValues("claim").inc();
-            case Event.JobResumed _,
-                    Event.ClaimDropped _,
-                    Event.CheckpointAsked _,
-                    Event.StragglerFound _,
-                    Event.PriorityChanged _,
-                    Event.JobScaled _,
-                    Event.DependenciesChanged _,
-                    Event.DeadlinePromised _,
-                    Event.WorkerExited _,
-                    Event.JobForgotten _ -> {}
-            case Event.ScheduleChanged _,
-                    Event.ScheduleDeleted _,
-                    Event.ScheduleRan _,
-                    Event.ScheduleSkipped _,
-                    Event.ReservationChanged _,
-                    Event.ReservationEnded _ -> {}
-            case Event.TokenCreated _, Event.TokenRevoked _, Event.SigningKeySet _ -> {}
-            case Event.FeatureLevelRaised _, Event.NodeLeaseChanged _ -> {}
-            case Event.FaultClosed _,
-                    Event.QueueChanged _,
-                    Event.PowerBudgetChanged _,
-                    Event.PowerBudgetDeleted _,
-                    Event.QueueDeleted _,
-                    Event.PolicyChanged _,
-                    Event.GeneratorChanged _ -> {}
+            default -> {
+                // Counted by type only.
+            }
         }
     }
 

@@ -58,7 +58,7 @@ class AuditAndLimitsTest {
         try (Stream<Path> files = Files.list(folder)) {
             List<JsonNode> lines = new ArrayList<>();
             for (String line : Files.readAllLines(files.findAny().orElseThrow())) {
-                lines.add(Json.read(line));
+                lines.add(Json.read(line, JsonNode.class));
             }
             return lines;
         }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import io.stoker.api.stream.StreamReset;
 import io.stoker.model.Realm;
 import io.stoker.server.access.Identity;
 import java.io.BufferedReader;
@@ -199,7 +200,7 @@ class StreamTest {
         StreamClient client = new StreamClient(java.util.Set.of("cluster"), Identity.ANYBODY);
 
         for (int i = 0; i < 1_000 && !client.cutOff(); i++) {
-            client.offer(StreamClient.Message.of("cluster", "a-" + i, "", Json.object()));
+            client.offer(StreamClient.Message.of("cluster", "a-" + i, "", new StreamReset("gap")));
         }
 
         assertThat(client.cutOff()).isTrue();

@@ -10,6 +10,7 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
@@ -42,6 +43,10 @@ final class TestServer implements AutoCloseable {
 
     String url(String path) {
         return "http://127.0.0.1:" + faces.port() + path;
+    }
+
+    List<Route> routes() {
+        return faces.routes();
     }
 
     int port() {

@@ -1,0 +1,69 @@
+package io.stoker.server.access;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.stoker.model.AccessRole;
+import io.stoker.model.Command;
+import io.stoker.model.Event;
+import io.stoker.model.JobSpec;
+import io.stoker.model.Level;
+import io.stoker.model.QueueSpec;
+import io.stoker.server.http.TestCluster;
+import io.stoker.server.view.Views;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+/// Which events a caller who is bound to one queue may see.
+class EventVisibilityTest {
+    private static final Identity TENANT =
+            new Identity("ada", AccessRole.ADMIN, List.of("research"), "", 0, 0);
+
+    private static final List<Event> SHOWN =
+            List.of(
+                    new Event.JobHeld(1, "ada"),
+                    new Event.KeyUsed(new Command.IdempotencyKey("ada/k", 1), 1),
+                    new Event.QueueDeleted("research/old", "root"),
+                    new Event.NodeSuspected(0),
+                    new Event.FaultClosed(1, "root"),
+                    new Event.ReservationEnded("talk", ""),
+                    new Event.PowerBudgetDeleted(Level.CLUSTER, "", "root"),
+                    new Event.FeatureLevelRaised(2));
+
+    private static final List<Event> HIDDEN =
+            List.of(
+                    new Event.JobHeld(2, "bo"),
+                    new Event.KeyUsed(new Command.IdempotencyKey("bo/k", 1), 2),
+                    new Event.KeyUsed(new Command.IdempotencyKey("bo/schedule", 1), 0),
+                    new Event.KeyForgotten("bo/k"),
+                    new Event.QueueDeleted("researchers", "root"),
+                    new Event.ScheduleDeleted("nightly", "bo"),
+                    new Event.ScheduleRan("nightly", 1, 2, 3),
+                    new Event.TokenRevoked("id", "bo", "root"));
+
+    @Test
+    void aTenantSeesItsOwnQueueAndTheSharedHardware() {
+        try (TestCluster cluster = new TestCluster()) {
+            cluster.ask(at -> new Command.PutQueue(at, new QueueSpec("research", false), "root"));
+            for (String queue : List.of("research", "default")) {
+                JobSpec job = JobSpec.named("job").withQueue(queue);
+                cluster.ask(at -> new Command.SubmitJob(at, job, Optional.empty()));
+            }
+            Caller caller = new Caller();
+            Views views = new GuardedViews(cluster.controller().views(), caller);
+
+            assertThat(SHOWN).allMatch(event -> caller.as(TENANT, () -> views.shows(event)));
+            assertThat(HIDDEN)
+                    .noneMatch(event -> caller.as(TENANT, () -> views.shows(event)))
+                    .allMatch(event -> caller.as(Identity.ANYBODY, () -> views.shows(event)));
+        }
+    }
+
+    @Test
+    void everyFamilyOfEventsHasAnExampleHere() {
+        assertThat(Event.class.getPermittedSubclasses())
+                .allMatch(family ->
+                        SHOWN.stream().anyMatch(family::isInstance)
+                                || HIDDEN.stream().anyMatch(family::isInstance));
+    }
+}
