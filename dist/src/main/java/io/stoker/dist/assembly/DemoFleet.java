@@ -3,7 +3,7 @@ package io.stoker.dist.assembly;
 import io.stoker.model.NodeImage;
 import io.stoker.model.NodeSpec;
 import io.stoker.model.Realm;
-import io.stoker.server.http.FaultInjector;
+import io.stoker.server.api.node.FaultInjector;
 import io.stoker.server.shell.LiveShell;
 import io.stoker.server.view.Views;
 import io.stoker.simulator.edge.live.WallClockDriver;

@@ -38,6 +38,7 @@ import io.stoker.raft.Backup;
 import io.stoker.raft.api.JournalException;
 import io.stoker.server.access.AuditReaders;
 import io.stoker.server.access.TokenText;
+import io.stoker.server.api.log.RankReader;
 import io.stoker.server.http.QueryReaders;
 import io.stoker.simulator.edge.trace.TraceException;
 import io.stoker.simulator.edge.trace.TraceFormat;
@@ -520,7 +521,7 @@ class DecodersFuzzTest {
                 texts("fields=kind,status.attempts.epoch&limit=10&quick&name=a+%C3%A4", "0-7,12"),
                 INPUTS,
                 Trial.text("query", QueryReaders::query),
-                Trial.text("ranks", QueryReaders::ranks));
+                Trial.text("ranks", RankReader::ranks));
         holds(
                 texts("at:2", "id:120", "YXQ6Mg", "at:2147483647"),
                 INPUTS,

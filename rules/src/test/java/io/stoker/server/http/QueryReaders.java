@@ -27,10 +27,6 @@ public final class QueryReaders {
         }
     }
 
-    public static Object ranks(String text) {
-        return RankSet.read(text).map(ranks -> ranks.has(3));
-    }
-
     /// Reads where a list goes on, from a token as it is and from one that holds this text.
     public static Object cursor(String text) {
         String wrapped = Base64.getUrlEncoder().encodeToString(text.getBytes(UTF_8));

@@ -11,24 +11,24 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.LongFunction;
 
 /// Asks the controller and waits for its answer, on a request's own virtual thread.
-final class Asking {
+public final class Asking {
 
     private static final long PATIENCE_SECONDS = 30;
 
     private final Controller controller;
 
-    Asking(Controller controller) {
+    public Asking(Controller controller) {
         this.controller = controller;
     }
 
-    Controller controller() {
+    public Controller controller() {
         return controller;
     }
 
     /// {@return what was done}
     ///
     /// @throws ProblemException when the answer is no, or none comes
-    Done ask(LongFunction<Command> commandAt) {
+    public Done ask(LongFunction<Command> commandAt) {
         return switch (await(controller.propose(commandAt))) {
             case Outcome.Done done -> new Done(done.subject(), false);
             case Outcome.Replayed replayed -> new Done(replayed.subject(), true);
@@ -46,10 +46,10 @@ final class Asking {
     ///
     /// @param subject number of what was made or changed
     /// @param replayed whether an earlier request with the same key did it
-    record Done(long subject, boolean replayed) {}
+    public record Done(long subject, boolean replayed) {}
 
     /// {@return the future's value, waiting for it}
-    static <T> T await(CompletableFuture<T> future) {
+    public static <T> T await(CompletableFuture<T> future) {
         try {
             return future.get(PATIENCE_SECONDS, TimeUnit.SECONDS);
         } catch (ExecutionException failed) {

@@ -20,14 +20,14 @@ import java.util.OptionalLong;
 import java.util.function.Function;
 
 /// Reads request bodies.
-final class Bodies {
+public final class Bodies {
 
     private Bodies() {}
 
     /// {@return the job that the body describes}
     ///
     /// @param views where jobs are looked up by task_id
-    static JobSpec job(Request request, long now, Views views) {
+    public static JobSpec job(Request request, long now, Views views) {
         JobFile.Accepted file = file(request, now, views);
         if (file.schedule().isPresent()) {
             throw new ProblemException(
@@ -39,12 +39,12 @@ final class Bodies {
     }
 
     /// {@return what the body describes: a job, or a schedule of it}
-    static JobFile.Accepted file(Request request, long now, Views views) {
+    public static JobFile.Accepted file(Request request, long now, Views views) {
         return file(tree(request), request, now, views);
     }
 
     /// {@return the same of a body that was read already}
-    static JobFile.Accepted file(Tree body, Request request, long now, Views views) {
+    public static JobFile.Accepted file(Tree body, Request request, long now, Views views) {
         JobFile.Result result = JobFile.parse(body, defaults(request, now, views));
         return switch (result) {
             case JobFile.Accepted accepted -> accepted;
@@ -58,12 +58,12 @@ final class Bodies {
     }
 
     /// {@return the body, which is JSON or YAML}
-    static Tree tree(Request request) {
+    public static Tree tree(Request request) {
         return tree(request, true);
     }
 
     /// {@return the workflow that the body describes}
-    static Workflow workflow(Tree body, Request request, long now, Views views) {
+    public static Workflow workflow(Tree body, Request request, long now, Views views) {
         WorkflowFile.Result result = WorkflowFile.parse(body, defaults(request, now, views));
         return switch (result) {
             case WorkflowFile.Accepted accepted -> accepted.workflow();
@@ -73,7 +73,7 @@ final class Bodies {
     }
 
     /// {@return the way from a task_id to the job's number}
-    static Function<String, OptionalLong> jobNamed(Views views) {
+    public static Function<String, OptionalLong> jobNamed(Views views) {
         return taskId ->
                 views.jobByExternalId(taskId)
                         .map(job -> OptionalLong.of(job.id()))
@@ -81,7 +81,7 @@ final class Bodies {
     }
 
     /// {@return what `reader` makes of the body's fields; an absent body counts as `{}`}
-    static <T> T fields(Request request, Function<Fields, T> reader) {
+    public static <T> T fields(Request request, Function<Fields, T> reader) {
         List<FileProblem> problems = new ArrayList<>();
         Tree tree =
                 request.body().length == 0

@@ -5,17 +5,17 @@ import java.util.Optional;
 
 /// Names who asks. Administrators of the whole cluster may speak for others, as the `stoker`
 /// command does for the user who types; everybody else is who his token says.
-final class Callers {
+public final class Callers {
 
     private Callers() {}
 
     /// {@return whose name a deed bears}
-    static String by(Request request) {
+    public static String by(Request request) {
         return named(request, request.header("x-stoker-user"), "api");
     }
 
     /// {@return whose a job is that names nobody}
-    static String submitter(Request request) {
+    public static String submitter(Request request) {
         return named(request, request.query().value("user"), "unknown");
     }
 

@@ -5,18 +5,18 @@ import java.util.Arrays;
 import java.util.Optional;
 
 /// The key that a request carries so that repeating it does nothing.
-final class IdempotencyKeys {
+public final class IdempotencyKeys {
 
     private IdempotencyKeys() {}
 
     /// {@return the request's key with the hash of its body, empty when it has none}
-    static Optional<IdempotencyKey> of(Request request) {
+    public static Optional<IdempotencyKey> of(Request request) {
         return request.header("idempotency-key")
                 .map(text -> key(own(request, text), request.body()));
     }
 
     /// {@return the key as it is remembered: each caller has keys of his own}
-    static String own(Request request, String key) {
+    public static String own(Request request, String key) {
         String user = request.caller().user();
         return user.isEmpty() ? key : user + "/" + key;
     }

@@ -38,29 +38,29 @@ public final class Json {
         }
     }
 
-    static JsonNode tree(Object value) {
+    public static JsonNode tree(Object value) {
         return MAPPER.valueToTree(value);
     }
 
     /// {@return the value in a text that this program wrote}
-    static <T> T read(String text, Class<T> type) throws JsonProcessingException {
+    public static <T> T read(String text, Class<T> type) throws JsonProcessingException {
         return MAPPER.readValue(text, type);
     }
 
-    static @Nullable String time(long millis) {
+    public static @Nullable String time(long millis) {
         return millis == 0 ? null : Instant.ofEpochMilli(millis).toString();
     }
 
-    static @Nullable String orNull(String text) {
+    public static @Nullable String orNull(String text) {
         return text.isEmpty() ? null : text;
     }
 
-    static @Nullable Double secondsOrNull(long millis) {
+    public static @Nullable Double secondsOrNull(long millis) {
         return millis == 0 ? null : millis / 1000.0;
     }
 
     /// {@return an enum's name in lower case}
-    static String lower(Enum<?> word) {
+    public static String lower(Enum<?> word) {
         return word.name().toLowerCase(Locale.ROOT);
     }
 

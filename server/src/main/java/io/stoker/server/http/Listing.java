@@ -14,7 +14,7 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /// One page of a list: reads the parameters, writes the envelope.
-final class Listing {
+public final class Listing {
 
     static final int DEFAULT_LIMIT = 100;
     static final int MAX_LIMIT = 1_000;
@@ -29,7 +29,7 @@ final class Listing {
         this.projection = projection;
     }
 
-    static Listing of(Request.Query query) {
+    public static Listing of(Request.Query query) {
         long wanted = query.number("limit").orElse((long) DEFAULT_LIMIT);
         if (wanted < 1) {
             throw Problem.parameter(
@@ -55,16 +55,16 @@ final class Listing {
                 "continue", "expected the token of the page before, found " + token);
     }
 
-    int limit() {
+    public int limit() {
         return limit;
     }
 
-    Optional<Projection> projection() {
+    public Optional<Projection> projection() {
         return projection;
     }
 
     /// {@return the id after which the page begins, `otherwise` on the first page}
-    long afterId(long otherwise) {
+    public long afterId(long otherwise) {
         return after("id:", otherwise);
     }
 
@@ -83,7 +83,7 @@ final class Listing {
         return Long.parseLong(position.get().substring(kind.length()));
     }
 
-    static String idToken(long id) {
+    public static String idToken(long id) {
         return token("id:" + id);
     }
 
@@ -94,7 +94,7 @@ final class Listing {
     }
 
     /// {@return the page of a list that is there as a whole}
-    <T> Reply page(String kind, long index, List<T> all, Function<T, Record> shape) {
+    public <T> Reply page(String kind, long index, List<T> all, Function<T, Record> shape) {
         int from = Math.min(offset(), all.size());
         int to = Math.min(all.size(), from + limit);
         Optional<String> next = to < all.size() ? Optional.of(token("at:" + to)) : Optional.empty();
@@ -111,10 +111,10 @@ final class Listing {
     /// @param next token of the next page
     /// @param remaining entries after this page
     /// @param total entries that the filters let through
-    record Rest(Optional<String> next, long remaining, long total) {}
+    public record Rest(Optional<String> next, long remaining, long total) {}
 
     /// {@return a page that somebody else cut out}
-    <T> Reply envelope(
+    public <T> Reply envelope(
             String kind, long index, List<T> page, Function<T, Record> shape, Rest rest) {
         ListMetadata metadata =
                 new ListMetadata(
@@ -126,7 +126,7 @@ final class Listing {
     }
 
     /// {@return the reply for a list, whose `items` have only the fields that the query asks for}
-    Reply reply(Record list) {
+    public Reply reply(Record list) {
         if (projection.isEmpty()) {
             return Reply.json(list);
         }
@@ -135,7 +135,7 @@ final class Listing {
     }
 
     /// {@return the items whose name contains the query's `q`, in any case}
-    static <T> List<T> search(Request request, Collection<T> all, Function<T, String> name) {
+    public static <T> List<T> search(Request request, Collection<T> all, Function<T, String> name) {
         String text = request.query().value("q").orElse("").toLowerCase(Locale.ROOT);
         return all.stream()
                 .filter(one -> name.apply(one).toLowerCase(Locale.ROOT).contains(text))
@@ -143,7 +143,7 @@ final class Listing {
     }
 
     /// {@return the reply for one object, with only the fields that the query asks for}
-    static Reply one(Request request, Record value) {
+    public static Reply one(Request request, Record value) {
         Optional<Projection> projection = Projection.of(request.query());
         return Reply.json(
                 200, projection.isPresent() ? projection.get().of(Json.tree(value)) : value);

@@ -13,7 +13,7 @@ import java.util.List;
 /// @param retryAfterSeconds when to come again, 0 when that would not help
 /// @param feasibleEndAt the earliest deadline that could be promised, epoch ms; 0 where none was
 ///   asked for or none can
-record Problem(
+public record Problem(
         ProblemCode code,
         String detail,
         List<FileProblem> errors,
@@ -21,11 +21,11 @@ record Problem(
         int retryAfterSeconds,
         long feasibleEndAt) {
 
-    Problem {
+    public Problem {
         errors = List.copyOf(errors);
     }
 
-    Problem(
+    public Problem(
             ProblemCode code,
             String detail,
             List<FileProblem> errors,
@@ -34,7 +34,7 @@ record Problem(
         this(code, detail, errors, jobId, retryAfterSeconds, 0);
     }
 
-    static Problem of(ProblemCode code, String detail) {
+    public static Problem of(ProblemCode code, String detail) {
         int retry =
                 switch (code) {
                     case OVERLOADED, NO_LEADER, UNCERTAIN, NOT_LEADER, NOT_READY -> 1;
@@ -48,7 +48,7 @@ record Problem(
     }
 
     /// {@return a wrong query parameter, to be thrown}
-    static ProblemException parameter(String name, String detail) {
+    public static ProblemException parameter(String name, String detail) {
         return new ProblemException(of(ProblemCode.INVALID_PARAMETER, name + ": " + detail));
     }
 
@@ -64,7 +64,7 @@ record Problem(
     }
 
     /// {@return the brain's refusal}
-    static Problem of(Rejection rejection) {
+    public static Problem of(Rejection rejection) {
         long feasible =
                 rejection instanceof Rejection.DeadlineInfeasible no ? no.earliestEndAt() : 0;
         return new Problem(
@@ -98,7 +98,7 @@ record Problem(
         return rejection instanceof Rejection.KeyReused reused ? reused.jobId() : 0;
     }
 
-    int status() {
+    public int status() {
         return code.status();
     }
 

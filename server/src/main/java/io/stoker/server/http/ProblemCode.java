@@ -6,7 +6,7 @@ import java.util.Locale;
 import java.util.Optional;
 
 /// The kinds of errors that the API answers with, as `/problems/{code}` explains them.
-enum ProblemCode {
+public enum ProblemCode {
     MALFORMED_JSON(400, "The body is not valid JSON", "Check the place that line and column name."),
     MALFORMED_YAML(400, "The body is not valid YAML", "Check the place that line and column name."),
     MALFORMED_REQUEST(400, "The request is not valid HTTP", "Check the client."),
@@ -183,25 +183,25 @@ enum ProblemCode {
         this.wayOut = wayOut;
     }
 
-    int status() {
+    public int status() {
         return status;
     }
 
-    String title() {
+    public String title() {
         return title;
     }
 
-    String wayOut() {
+    public String wayOut() {
         return wayOut;
     }
 
     /// {@return the word on the wire}
-    String code() {
+    public String code() {
         return name().toLowerCase(Locale.ROOT);
     }
 
     /// {@return the kind with this word on the wire}
-    static Optional<ProblemCode> ofCode(String code) {
+    public static Optional<ProblemCode> ofCode(String code) {
         return Arrays.stream(values()).filter(value -> value.code().equals(code)).findFirst();
     }
 

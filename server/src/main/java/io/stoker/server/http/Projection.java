@@ -8,7 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /// The fields that a caller asked for with `fields=metadata.name,status.state`.
-final class Projection {
+public final class Projection {
 
     private final Map<String, Projection> children = new LinkedHashMap<>();
 
@@ -34,7 +34,7 @@ final class Projection {
     }
 
     /// {@return whether something at or below the path is asked for}
-    boolean names(String... path) {
+    public boolean names(String... path) {
         Projection at = this;
         for (String name : path) {
             Projection next = at.children.get(name);

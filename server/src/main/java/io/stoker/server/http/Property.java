@@ -10,7 +10,8 @@ import org.jspecify.annotations.Nullable;
 /// A component of an API record, as JSON has it.
 ///
 /// @param presentWith the component that must be non-null for this one to be written, if any
-record Property(String name, RecordComponent component, Optional<RecordComponent> presentWith) {
+public record Property(
+        String name, RecordComponent component, Optional<RecordComponent> presentWith) {
     private static final ClassValue<List<Property>> OF_TYPE =
             new ClassValue<>() {
                 @Override
@@ -20,7 +21,7 @@ record Property(String name, RecordComponent component, Optional<RecordComponent
             };
 
     /// {@return the properties of a record class, in the order of its components}
-    static List<Property> all(Class<?> type) {
+    public static List<Property> all(Class<?> type) {
         return OF_TYPE.get(type);
     }
 

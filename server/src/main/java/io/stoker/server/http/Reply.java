@@ -23,7 +23,7 @@ public sealed interface Reply {
             implements Reply {
 
         /// {@return the same reply with one more header}
-        Full with(String name, String value) {
+        public Full with(String name, String value) {
             Map<String, String> more = new LinkedHashMap<>(headers);
             more.put(name, value);
             return new Full(status, contentType, body, more);
@@ -35,7 +35,7 @@ public sealed interface Reply {
             implements Reply {
 
         /// {@return the same reply, written while `who` is served}
-        Live within(Caller caller, Identity who) {
+        public Live within(Caller caller, Identity who) {
             Writer served =
                     out -> {
                         Optional<IOException> broken =

@@ -23,7 +23,7 @@ public final class Request {
     private Optional<Identity> caller = Optional.empty();
 
     /// @param body empty when it was too large to be read
-    Request(
+    public Request(
             String method,
             String path,
             Query query,
@@ -38,37 +38,37 @@ public final class Request {
         this.id = id;
     }
 
-    String method() {
+    public String method() {
         return method;
     }
 
-    String path() {
+    public String path() {
         return path;
     }
 
-    Query query() {
+    public Query query() {
         return query;
     }
 
-    Optional<String> header(String name) {
+    public Optional<String> header(String name) {
         return headers.apply(name);
     }
 
-    byte[] body() {
+    public byte[] body() {
         return body.orElseGet(() -> new byte[0]);
     }
 
-    boolean bodyTooLarge() {
+    public boolean bodyTooLarge() {
         return body.isEmpty();
     }
 
     /// {@return the id that replies and logs carry}
-    String id() {
+    public String id() {
         return id;
     }
 
     /// {@return the part of the path that stands for `{name}`}
-    String pathValue(String name) {
+    public String pathValue(String name) {
         String value = found().pathValues().get(name);
         if (value == null) {
             throw new IllegalStateException("the route has no {" + name + "}");
@@ -77,7 +77,7 @@ public final class Request {
     }
 
     /// {@return the number in the path, or a problem that says that there is no such thing}
-    long pathNumber(String name, String code, String thing) {
+    public long pathNumber(String name, String code, String thing) {
         String text = pathValue(name);
         if (NUMBER.matcher(text).matches()) {
             return Long.parseLong(text);
@@ -87,7 +87,7 @@ public final class Request {
     }
 
     /// {@return whether the caller takes this media type rather than JSON}
-    boolean prefers(String mediaType) {
+    public boolean prefers(String mediaType) {
         String accept = header("accept").orElse("");
         int wanted = accept.indexOf(mediaType);
         int json = accept.indexOf("application/json");
@@ -104,15 +104,15 @@ public final class Request {
     }
 
     /// Notes what the path leads to.
-    void matched(RouteTable.Match value) {
+    public void matched(RouteTable.Match value) {
         match = value;
     }
 
-    RouteTable.Match match() {
+    public RouteTable.Match match() {
         return match;
     }
 
-    Route route() {
+    public Route route() {
         return found().route();
     }
 
@@ -124,23 +124,23 @@ public final class Request {
     }
 
     /// Notes who calls.
-    void identified(Identity who) {
+    public void identified(Identity who) {
         caller = Optional.of(who);
     }
 
     /// {@return who calls; empty on open routes and before the token is checked}
-    Optional<Identity> knownCaller() {
+    public Optional<Identity> knownCaller() {
         return caller;
     }
 
     /// {@return who calls}
-    Identity caller() {
+    public Identity caller() {
         return caller.orElseThrow(
                 () -> new IllegalStateException("%s is open: nobody is known".formatted(path)));
     }
 
     /// {@return whether it may change something}
-    boolean changes() {
+    public boolean changes() {
         return switch (method) {
             case "GET", "HEAD", "OPTIONS" -> false;
             default -> true;
@@ -148,7 +148,7 @@ public final class Request {
     }
 
     /// {@return the same request with one more header}
-    Request withHeader(String name, String value) {
+    public Request withHeader(String name, String value) {
         Function<String, Optional<String>> more =
                 asked -> asked.equals(name) ? Optional.of(value) : headers.apply(asked);
         Request copy = new Request(method, path, query, more, body, id);
@@ -158,7 +158,7 @@ public final class Request {
     }
 
     /// {@return path and query as they are sent}
-    String pathAndQuery() {
+    public String pathAndQuery() {
         StringBuilder out = new StringBuilder(path);
         char joint = '?';
         for (Map.Entry<String, String> entry : query.entries()) {
@@ -174,15 +174,15 @@ public final class Request {
     }
 
     /// Query parameters, in the order they came.
-    record Query(List<Map.Entry<String, String>> entries) {
-        static final Query EMPTY = new Query(List.of());
+    public record Query(List<Map.Entry<String, String>> entries) {
+        public static final Query EMPTY = new Query(List.of());
 
-        Query {
+        public Query {
             entries = List.copyOf(entries);
         }
 
         /// {@return the parameter's last value, unless it is absent or empty}
-        Optional<String> value(String name) {
+        public Optional<String> value(String name) {
             String found = "";
             for (Map.Entry<String, String> entry : entries) {
                 if (entry.getKey().equals(name)) {
@@ -193,7 +193,7 @@ public final class Request {
         }
 
         /// {@return the whole number under the name}
-        Optional<Long> number(String name) {
+        public Optional<Long> number(String name) {
             return value(name)
                     .map(text -> {
                         if (!text.matches("-?\\d{1,18}")) {
@@ -204,7 +204,7 @@ public final class Request {
         }
 
         /// {@return whether the parameter is there and not `false`}
-        boolean flag(String name) {
+        public boolean flag(String name) {
             for (Map.Entry<String, String> entry : entries) {
                 if (entry.getKey().equals(name)) {
                     return !entry.getValue().equals("false");
@@ -214,7 +214,7 @@ public final class Request {
         }
 
         /// {@return what stands after the `?`, decoded}
-        static Query parse(String raw) {
+        public static Query parse(String raw) {
             if (raw.isEmpty()) {
                 return EMPTY;
             }

@@ -30,12 +30,12 @@ public final class Route {
 
     /// Answers requests. May block; may throw [ProblemException].
     @FunctionalInterface
-    interface Handler {
+    public interface Handler {
         Reply handle(Request request);
     }
 
     /// Whose answer it is, where there are several controllers.
-    enum Source {
+    public enum Source {
         /// Each controller's own: whether it is well, its documentation.
         SELF,
         /// Any controller's, from its views; a follower's may be a little older than the leader's.
@@ -234,7 +234,7 @@ public final class Route {
     }
 
     /// {@return names of the path's variable parts}
-    List<String> pathNames() {
+    public List<String> pathNames() {
         List<String> names = new ArrayList<>();
         for (String part : template.split("/")) {
             if (part.startsWith("{")) {
@@ -244,7 +244,7 @@ public final class Route {
         return names;
     }
 
-    static String nameOf(String part) {
+    public static String nameOf(String part) {
         String name = part.substring(1, part.length() - 1);
         return name.endsWith("...") ? name.substring(0, name.length() - 3) : name;
     }

@@ -8,12 +8,12 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /// All routes, found by walking the path's parts down a tree. Immutable once built.
-final class RouteTable {
+public final class RouteTable {
 
     private final List<Route> routes;
     private final Branch root = new Branch();
 
-    RouteTable(List<Route> routes) {
+    public RouteTable(List<Route> routes) {
         this.routes = List.copyOf(routes);
         for (Route route : routes) {
             add(route);
@@ -21,7 +21,7 @@ final class RouteTable {
     }
 
     /// {@return every route, in the order of the documentation}
-    List<Route> routes() {
+    public List<Route> routes() {
         return routes;
     }
 
@@ -49,20 +49,20 @@ final class RouteTable {
     sealed interface Match {}
 
     /// A route and the values of its path.
-    record Found(Route route, Map<String, String> pathValues) implements Match {}
+    public record Found(Route route, Map<String, String> pathValues) implements Match {}
 
     /// The path is known, the method is not.
-    record OtherMethods(List<String> allowed) implements Match {
-        OtherMethods {
+    public record OtherMethods(List<String> allowed) implements Match {
+        public OtherMethods {
             allowed = List.copyOf(allowed);
         }
     }
 
     /// The path is not known.
-    record Nothing() implements Match {}
+    public record Nothing() implements Match {}
 
     /// {@return what answers; `HEAD` is answered by `GET`}
-    Match find(String method, String path) {
+    public Match find(String method, String path) {
         List<String> values = new ArrayList<>(4);
         Branch branch = root;
         List<String> parts = parts(path);

@@ -7,6 +7,7 @@ import io.stoker.model.AccessRole;
 import io.stoker.model.Realm;
 import io.stoker.server.access.AccessConfig;
 import io.stoker.server.access.AuditFiles;
+import io.stoker.server.api.node.FaultInjector;
 import io.stoker.server.http.TestServer.Got;
 import java.io.BufferedReader;
 import java.io.IOException;

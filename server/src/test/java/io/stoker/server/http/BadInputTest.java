@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.stoker.model.Realm;
+import io.stoker.server.api.HttpFaces;
 import io.stoker.server.http.TestServer.Got;
+import io.stoker.server.http.pipeline.HttpConfig;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;

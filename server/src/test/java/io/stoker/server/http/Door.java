@@ -7,17 +7,19 @@ import io.stoker.model.Command;
 import io.stoker.protocol.net.FreePorts;
 import io.stoker.server.access.AccessConfig;
 import io.stoker.server.access.TokenText;
+import io.stoker.server.api.node.FaultInjector;
+import io.stoker.server.http.pipeline.HttpConfig;
 import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
 
 /// A [TestServer] that lets in only who has a token, and makes tokens.
-final class Door implements AutoCloseable {
+public final class Door implements AutoCloseable {
 
-    final TestServer server;
+    public final TestServer server;
     private final SplittableRandom random = new SplittableRandom(7);
 
-    Door() {
+    public Door() {
         this(AccessConfig.TOKENS.withRequestsPerSecond(10_000));
     }
 

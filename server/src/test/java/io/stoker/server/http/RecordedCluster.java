@@ -7,6 +7,7 @@ import io.stoker.model.Command;
 import io.stoker.protocol.net.FreePorts;
 import io.stoker.server.access.AccessConfig;
 import io.stoker.server.http.TestServer.Got;
+import io.stoker.server.http.pipeline.HttpConfig;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;

@@ -63,7 +63,7 @@ public final class TestCluster implements AutoCloseable {
     }
 
     /// Lets this controller lead or follow among these, and waits until it does.
-    void among(Members all, boolean leads) {
+    public void among(Members all, boolean leads) {
         members = all;
         shell.leading(leads, 1);
         shell.image().join();
@@ -99,7 +99,7 @@ public final class TestCluster implements AutoCloseable {
     }
 
     /// Says what rank 0 of a job would: that it is at a step, and what became of a checkpoint.
-    void hear(long jobId, long step, CheckpointReport report) {
+    public void hear(long jobId, long step, CheckpointReport report) {
         long epoch = shell.views().job(jobId).orElseThrow().attempts().getLast().epoch();
         var loss = new JobProgress.StepValue(step, 1.0 / step);
         shell.viewStore()

@@ -3,6 +3,9 @@ package io.stoker.server.http;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.stoker.protocol.net.FreePorts;
+import io.stoker.server.api.HttpFaces;
+import io.stoker.server.api.node.FaultInjector;
+import io.stoker.server.http.pipeline.HttpConfig;
 import io.stoker.server.metrics.Metrics;
 import java.io.IOException;
 import java.net.URI;
@@ -16,14 +19,14 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
 
 /// The faces of a [TestCluster] on a free port, and a client for them.
-final class TestServer implements AutoCloseable {
+public final class TestServer implements AutoCloseable {
 
-    final TestCluster cluster;
-    final Metrics metrics;
+    public final TestCluster cluster;
+    public final Metrics metrics;
     private final HttpFaces faces;
     private final HttpClient client = HttpClient.newHttpClient();
 
-    TestServer() {
+    public TestServer() {
         this(HttpConfig.loopback(FreePorts.next(), "1.2.3"), Optional.empty());
     }
 
@@ -41,11 +44,11 @@ final class TestServer implements AutoCloseable {
         }
     }
 
-    String url(String path) {
+    public String url(String path) {
         return "http://127.0.0.1:" + faces.port() + path;
     }
 
-    List<Route> routes() {
+    public List<Route> routes() {
         return faces.routes();
     }
 
@@ -54,8 +57,8 @@ final class TestServer implements AutoCloseable {
     }
 
     /// A reply with its body.
-    record Got(int status, String body, HttpResponse<?> raw) {
-        JsonNode json() {
+    public record Got(int status, String body, HttpResponse<?> raw) {
+        public JsonNode json() {
             try {
                 return JsonMapper.builder().build().readTree(body);
             } catch (IOException notJson) {
@@ -63,20 +66,20 @@ final class TestServer implements AutoCloseable {
             }
         }
 
-        String header(String name) {
+        public String header(String name) {
             return raw.headers().firstValue(name).orElse("");
         }
     }
 
-    Got get(String path, String... headers) {
+    public Got get(String path, String... headers) {
         return send("GET", path, "", headers);
     }
 
-    Got post(String path, String body, String... headers) {
+    public Got post(String path, String body, String... headers) {
         return send("POST", path, body, headers);
     }
 
-    Got send(String method, String path, String body, String... headers) {
+    public Got send(String method, String path, String body, String... headers) {
         HttpRequest.BodyPublisher publisher =
                 body.isEmpty()
                         ? HttpRequest.BodyPublishers.noBody()
@@ -98,7 +101,7 @@ final class TestServer implements AutoCloseable {
     }
 
     /// {@return the number of a job that was accepted}
-    long submit(String body) {
+    public long submit(String body) {
         Got got = post("/api/v1/jobs", body, "Content-Type", "application/json");
         if (got.status() != 201) {
             throw new AssertionError(got.body());
@@ -120,7 +123,7 @@ final class TestServer implements AutoCloseable {
         return last;
     }
 
-    JsonNode untilState(long job, String state) {
+    public JsonNode untilState(long job, String state) {
         return until(
                 "/api/v1/jobs/" + job, node -> node.at("/status/state").asText().equals(state));
     }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.stoker.protocol.net.FreePorts;
+import io.stoker.server.http.pipeline.HttpConfig;
 import io.stoker.server.trust.Doorkeeper;
 import io.stoker.trust.Authority;
 import java.io.IOException;

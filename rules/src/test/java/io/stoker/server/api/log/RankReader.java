@@ -1,0 +1,11 @@
+package io.stoker.server.api.log;
+
+/// Lets the fuzz test reach a reader that is not public.
+public final class RankReader {
+
+    private RankReader() {}
+
+    public static Object ranks(String text) {
+        return RankSet.read(text).map(ranks -> ranks.has(3));
+    }
+}

@@ -1,0 +1,191 @@
+package io.stoker.server.api;
+
+import io.stoker.model.AccessRole;
+import io.stoker.server.access.AuditLog;
+import io.stoker.server.access.Caller;
+import io.stoker.server.access.GuardedController;
+import io.stoker.server.access.Identity;
+import io.stoker.server.access.SignInCodes;
+import io.stoker.server.access.Tokens;
+import io.stoker.server.api.access.AuditRoutes;
+import io.stoker.server.api.access.SessionRoutes;
+import io.stoker.server.api.access.TokenRoutes;
+import io.stoker.server.api.cluster.ClusterRoutes;
+import io.stoker.server.api.cluster.ClusterShape;
+import io.stoker.server.api.cluster.ControllerRoutes;
+import io.stoker.server.api.cluster.Generator;
+import io.stoker.server.api.cluster.MetricsRoutes;
+import io.stoker.server.api.cluster.Pulse;
+import io.stoker.server.api.cluster.StateRoutes;
+import io.stoker.server.api.compat.SeedRoutes;
+import io.stoker.server.api.compat.SlurmRoutes;
+import io.stoker.server.api.docs.DocsRoutes;
+import io.stoker.server.api.docs.StaticFiles;
+import io.stoker.server.api.explain.DecisionRoutes;
+import io.stoker.server.api.explain.EstimateRoutes;
+import io.stoker.server.api.job.JobRoutes;
+import io.stoker.server.api.job.ScheduleRoutes;
+import io.stoker.server.api.job.WorkflowRoutes;
+import io.stoker.server.api.log.LogRoutes;
+import io.stoker.server.api.node.FaultInjector;
+import io.stoker.server.api.node.FaultRoutes;
+import io.stoker.server.api.node.NodeRoutes;
+import io.stoker.server.api.policy.PolicyRoutes;
+import io.stoker.server.api.policy.PowerRoutes;
+import io.stoker.server.api.policy.QueueRoutes;
+import io.stoker.server.api.policy.ReservationRoutes;
+import io.stoker.server.api.resource.EventShape;
+import io.stoker.server.api.resource.ResourceApi;
+import io.stoker.server.api.stream.Stream;
+import io.stoker.server.http.Asking;
+import io.stoker.server.http.Route;
+import io.stoker.server.http.RouteTable;
+import io.stoker.server.http.pipeline.Front;
+import io.stoker.server.http.pipeline.HttpConfig;
+import io.stoker.server.http.pipeline.HttpEdge;
+import io.stoker.server.listener.HttpListener;
+import io.stoker.server.metrics.Metrics;
+import io.stoker.server.port.Controller;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/// Everything that people and programs reach over HTTP, assembled. Start it last, close it first.
+public final class HttpFaces implements AutoCloseable {
+    private final Controller whole;
+    private final Caller caller = new Caller();
+    private final SignInCodes codes = new SignInCodes();
+    private final Pulse pulse = new Pulse();
+    private final Tokens tokens;
+    private final Optional<AuditLog> audit;
+    private final Stream stream;
+    private final RouteTable table;
+    private final HttpListener edge;
+    private final AutoCloseable subscription;
+
+    /// Opens the port.
+    ///
+    /// @param whole the controller; callers get to see and do what they may
+    /// @param injector breaks simulated nodes on purpose, where a simulated fleet runs
+    /// @param metrics what `/metrics` shows; stays open when the faces close
+    /// @throws IOException when the port cannot be bound, naming the setting that moves it
+    public static HttpFaces start(
+            HttpConfig config, Controller whole, Optional<FaultInjector> injector, Metrics metrics)
+            throws IOException {
+        return new HttpFaces(config, whole, injector, metrics);
+    }
+
+    private HttpFaces(
+            HttpConfig config, Controller whole, Optional<FaultInjector> injector, Metrics metrics)
+            throws IOException {
+        this.whole = whole;
+        this.tokens = new Tokens(whole, config.access().issuer());
+        Optional<Path> folder = config.access().audit();
+        this.audit =
+                folder.isPresent() ? Optional.of(AuditLog.open(folder.get())) : Optional.empty();
+        Controller guarded = new GuardedController(whole, caller);
+        List<ResourceApi> kinds = kinds(config, guarded, injector, metrics);
+        this.stream =
+                new Stream(
+                        guarded, whole.views(), kinds, metrics.http(), caller, tokens::stillLetsIn);
+        StaticFiles files = new StaticFiles();
+        DocsRoutes docs = new DocsRoutes(config.version(), files);
+        List<Route> all = new ArrayList<>();
+        kinds.forEach(kind -> all.addAll(kind.routes()));
+        List.of(stream, docs, files).forEach(part -> all.addAll(part.routes()));
+        this.table = new RouteTable(all);
+        docs.describe(table);
+        Front front = new Front(config, table, whole, tokens, caller, audit, metrics.http());
+        this.subscription = whole.views().subscribe(pulse);
+        try {
+            this.edge = HttpEdge.open(config, front);
+        } catch (IOException | RuntimeException cannotOpen) {
+            end(subscription);
+            front.close();
+            throw cannotOpen;
+        }
+        stream.start();
+    }
+
+    /// {@return the API of every kind of resource, in the order of the documentation}
+    ///
+    /// @param guarded the controller as each caller may use it
+    private List<ResourceApi> kinds(
+            HttpConfig config,
+            Controller guarded,
+            Optional<FaultInjector> injector,
+            Metrics metrics) {
+        Asking asking = new Asking(guarded);
+        EventShape events = new EventShape(guarded.views());
+        JobRoutes jobs = new JobRoutes(asking, events);
+        Generator generator = new Generator(asking, injector.isPresent());
+        ClusterShape cluster = new ClusterShape(guarded, pulse, generator, config.version());
+        List<ResourceApi> kinds =
+                List.of(
+                        jobs,
+                        new LogRoutes(guarded),
+                        new EstimateRoutes(guarded),
+                        new DecisionRoutes(guarded.views()),
+                        new WorkflowRoutes(asking),
+                        new ScheduleRoutes(asking),
+                        new QueueRoutes(asking),
+                        new PolicyRoutes(asking),
+                        new PowerRoutes(asking),
+                        new ReservationRoutes(asking),
+                        new NodeRoutes(asking, events),
+                        new FaultRoutes(asking, injector),
+                        new ClusterRoutes(guarded, cluster, events, config.version()),
+                        new StateRoutes(guarded),
+                        new ControllerRoutes(whole),
+                        new MetricsRoutes(whole, metrics),
+                        generator,
+                        new TokenRoutes(asking, tokens),
+                        new SessionRoutes(asking, caller, tokens, codes, config.secureCookies()),
+                        new AuditRoutes(audit),
+                        new SlurmRoutes(guarded),
+                        new SeedRoutes(guarded, jobs, cluster));
+        events.describeWith(kinds);
+        return kinds;
+    }
+
+    /// {@return every route that is served}
+    public List<Route> routes() {
+        return table.routes();
+    }
+
+    /// {@return path of a link that signs who started this process in to the dashboard, once}
+    public String signInPath() {
+        Identity starter =
+                new Identity(
+                        System.getProperty("user.name", "admin"),
+                        AccessRole.ADMIN,
+                        List.of(),
+                        "",
+                        0,
+                        0);
+        return SessionRoutes.path(codes.make(starter, whole.now()));
+    }
+
+    /// {@return the port that is open}
+    public int port() {
+        return edge.port();
+    }
+
+    private static void end(AutoCloseable subscription) {
+        try {
+            subscription.close();
+        } catch (Exception never) {
+            throw new IllegalStateException("ending a subscription cannot fail", never);
+        }
+    }
+
+    @Override
+    public void close() {
+        stream.close();
+        end(subscription);
+        edge.close();
+        audit.ifPresent(AuditLog::close);
+    }
+}

@@ -1,0 +1,72 @@
+package io.stoker.server.api.cluster;
+
+import io.stoker.model.AccessRole;
+import io.stoker.model.StateImage;
+import io.stoker.protocol.SnapshotCodec;
+import io.stoker.raft.Backup;
+import io.stoker.server.api.resource.ResourceApi;
+import io.stoker.server.http.Asking;
+import io.stoker.server.http.Problem;
+import io.stoker.server.http.ProblemCode;
+import io.stoker.server.http.ProblemException;
+import io.stoker.server.http.Reply;
+import io.stoker.server.http.Route;
+import io.stoker.server.port.Controller;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
+
+/// The whole state in one piece: `/api/v1/state` for who runs it ahead on a machine of their own,
+/// `/api/v1/backup` for who wants to have the cluster back. One copy is made at a time, and none of
+/// a state so large that it would take up the memory.
+public final class StateRoutes implements ResourceApi {
+
+    /// About 200 MiB.
+    static final int MOST_JOBS = 500_000;
+
+    private final Controller controller;
+    private final AtomicBoolean busy = new AtomicBoolean();
+
+    public StateRoutes(Controller controller) {
+        this.controller = controller;
+    }
+
+    @Override
+    public List<Route> routes() {
+        return List.of(
+                Route.get(
+                                "/api/v1/state",
+                                "cluster",
+                                "The whole state as planning sees it, as a snapshot of the journal, without programs, environments or keys; one at a time, at most 500,000 jobs",
+                                _ -> copy(image -> SnapshotCodec.encode(image.forPlanning())))
+                        .needsClusterWide(AccessRole.VIEWER),
+                Route.get(
+                                "/api/v1/backup",
+                                "cluster",
+                                "A backup of the cluster with all its secrets, for `stoker restore`",
+                                _ -> copy(Backup::encode))
+                        .needsClusterWide(AccessRole.ADMIN)
+                        .audited());
+    }
+
+    private Reply copy(Function<StateImage, byte[]> form) {
+        if (controller.views().jobs().size() > MOST_JOBS) {
+            throw new ProblemException(
+                    Problem.of(
+                            ProblemCode.STATE_TOO_LARGE,
+                            "expected at most %d jobs, found %d"
+                                    .formatted(MOST_JOBS, controller.views().jobs().size())));
+        }
+        if (!busy.compareAndSet(false, true)) {
+            throw new ProblemException(
+                    Problem.of(ProblemCode.OVERLOADED, "another copy of the state is being made"));
+        }
+        try {
+            StateImage image = Asking.await(controller.image());
+            return new Reply.Full(200, "application/octet-stream", form.apply(image), Map.of());
+        } finally {
+            busy.set(false);
+        }
+    }
+}

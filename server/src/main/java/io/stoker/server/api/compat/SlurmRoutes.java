@@ -1,0 +1,77 @@
+package io.stoker.server.api.compat;
+
+import io.stoker.api.compat.SlurmReply;
+import io.stoker.api.compat.SlurmRequest;
+import io.stoker.model.AccessRole;
+import io.stoker.server.api.resource.ResourceApi;
+import io.stoker.server.http.Bodies;
+import io.stoker.server.http.Callers;
+import io.stoker.server.http.Problem;
+import io.stoker.server.http.Reply;
+import io.stoker.server.http.Request;
+import io.stoker.server.http.Route;
+import io.stoker.server.port.Controller;
+import io.stoker.server.port.ScriptCommands.Question;
+import io.stoker.server.port.ScriptCommands.Reply.Answer;
+import io.stoker.server.port.ScriptCommands.Reply.Later;
+import io.stoker.server.port.ScriptCommands.Reply.Wants;
+import io.stoker.server.slurm.SlurmCommands;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.TreeMap;
+
+/// `/api/v1/slurm`: what Slurm's commands print, for users outside a job.
+public final class SlurmRoutes implements ResourceApi {
+    private static final String PATH = "/api/v1/slurm/{command}";
+    private static final List<String> COMMANDS =
+            List.of("squeue", "sinfo", "sacct", "scontrol", "scancel");
+
+    private final SlurmCommands commands;
+
+    public SlurmRoutes(Controller controller) {
+        this.commands = new SlurmCommands(controller);
+    }
+
+    @Override
+    public List<Route> routes() {
+        return List.of(
+                Route.post(
+                                PATH,
+                                "jobs",
+                                "Does what squeue, sinfo, sacct, scontrol or scancel does",
+                                this::answer)
+                        .needs(AccessRole.VIEWER)
+                        .query("user", "string", "who asks; changes only jobs of his own")
+                        .takes(SlurmRequest.class)
+                        .replies(SlurmReply.class));
+    }
+
+    private Reply answer(Request request) {
+        String command = request.pathValue("command");
+        if (!COMMANDS.contains(command)) {
+            throw Problem.parameter(
+                    "command",
+                    "expected one of %s, found %s".formatted(String.join(", ", COMMANDS), command));
+        }
+        Question question =
+                Bodies.fields(
+                        request,
+                        fields ->
+                                new Question(
+                                        Callers.submitter(request),
+                                        command,
+                                        fields.textMap("options"),
+                                        fields.texts("words").orElse(List.of()),
+                                        Optional.empty(),
+                                        new TreeMap<>(),
+                                        "",
+                                        "",
+                                        OptionalLong.empty()));
+        return switch (commands.answer(question)) {
+            case Answer(int code, String output, String errors) ->
+                    Reply.json(new SlurmReply(code, output, errors));
+            case Wants _, Later _ -> throw new IllegalStateException("only sbatch asks back");
+        };
+    }
+}

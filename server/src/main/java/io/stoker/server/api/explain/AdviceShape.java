@@ -1,0 +1,46 @@
+package io.stoker.server.api.explain;
+
+import io.stoker.api.explain.BlockingJob;
+import io.stoker.api.explain.EvaluatedNodes;
+import io.stoker.api.explain.Remedy;
+import io.stoker.api.explain.WaitReason;
+import io.stoker.control.advice.Advice;
+import io.stoker.model.PendingReason;
+import io.stoker.server.http.Json;
+import java.util.List;
+
+/// What trying a job on a fork of the state found out, as JSON.
+final class AdviceShape {
+    private AdviceShape() {}
+
+    static WaitReason reason(PendingReason reason) {
+        return new WaitReason(reason.code(), reason.message());
+    }
+
+    static List<BlockingJob> blockers(Advice advice) {
+        return advice.blockers().stream().map(AdviceShape::blocker).toList();
+    }
+
+    private static BlockingJob blocker(Advice.Blocker job) {
+        return new BlockingJob(
+                job.jobId(),
+                job.user(),
+                job.gpuMilli() / 1000.0,
+                Json.time(job.expectedReleaseAt()));
+    }
+
+    static List<Remedy> remedies(Advice advice) {
+        return advice.whatWouldHelp().stream().map(AdviceShape::remedy).toList();
+    }
+
+    private static Remedy remedy(Advice.Help help) {
+        String startsIn =
+                help.evictions() == 0 ? "now" : "after %d evictions".formatted(help.evictions());
+        return new Remedy(help.change(), startsIn, Json.lower(help.who()));
+    }
+
+    static EvaluatedNodes evaluated(Advice advice) {
+        return new EvaluatedNodes(
+                advice.nodes().nodes(), advice.nodes().fitting(), advice.nodes().rejected());
+    }
+}

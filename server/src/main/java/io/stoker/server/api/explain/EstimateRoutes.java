@@ -1,0 +1,185 @@
+package io.stoker.server.api.explain;
+
+import static io.stoker.api.ApiVersion.V1;
+
+import io.stoker.api.explain.Estimate;
+import io.stoker.api.explain.EstimateCalibration;
+import io.stoker.api.explain.Why;
+import io.stoker.api.job.EstimatedStart;
+import io.stoker.api.job.JobSubmission;
+import io.stoker.control.advice.Advice;
+import io.stoker.control.advice.Advisor;
+import io.stoker.control.forecast.Calibration;
+import io.stoker.control.forecast.Forecast;
+import io.stoker.control.forecast.StartEstimate;
+import io.stoker.model.AccessRole;
+import io.stoker.model.Allocation;
+import io.stoker.model.JobImage;
+import io.stoker.model.JobSpec;
+import io.stoker.model.NodeImage;
+import io.stoker.model.Rejection;
+import io.stoker.model.StateImage;
+import io.stoker.scheduler.explain.Standing;
+import io.stoker.server.api.job.JobNumbers;
+import io.stoker.server.api.job.JobShape;
+import io.stoker.server.api.resource.ResourceApi;
+import io.stoker.server.http.Asking;
+import io.stoker.server.http.Bodies;
+import io.stoker.server.http.Problem;
+import io.stoker.server.http.ProblemException;
+import io.stoker.server.http.Reply;
+import io.stoker.server.http.Request;
+import io.stoker.server.http.Route;
+import io.stoker.server.port.Controller;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/// Why a job waits and what would happen to a new one, tried on a fork of the state. Nothing is
+/// submitted, and the work is done on the request's own thread.
+public final class EstimateRoutes implements ResourceApi {
+
+    private static final String TAG = "Estimates";
+
+    private final Controller controller;
+    private final ForkTurns turns = new ForkTurns();
+
+    public EstimateRoutes(Controller controller) {
+        this.controller = controller;
+    }
+
+    @Override
+    public List<Route> routes() {
+        return List.of(
+                Route.get(
+                                "/api/v1/jobs/{id}/why",
+                                "jobs",
+                                "Why a job waits, or where it stands",
+                                this::why)
+                        .needs(AccessRole.VIEWER)
+                        .query("quick", "boolean", "only what is known without trying changes")
+                        .from(Route.Source.LEADER)
+                        .replies(Why.class),
+                Route.post(
+                                "/api/v1/estimates",
+                                TAG,
+                                "What would happen to a job file, without submitting it",
+                                request -> turns.take(request, () -> estimate(request)))
+                        .needs(AccessRole.VIEWER)
+                        .query("user", "string", "who would submit, when the file names nobody")
+                        .takesFile(JobSubmission.class)
+                        .idempotency(Route.Idempotency.BY_HANDLER)
+                        .replies(Estimate.class),
+                Route.get(
+                                "/api/v1/estimates/calibration",
+                                TAG,
+                                "How estimated starts compare with the real ones",
+                                _ -> Reply.json(calibration(controller.views().calibration())))
+                        .needs(AccessRole.VIEWER)
+                        .from(Route.Source.LEADER)
+                        .replies(EstimateCalibration.class));
+    }
+
+    /// {@return when a waiting job is expected to start: the newest estimate, or one made now}
+    private Optional<StartEstimate> start(long jobId) {
+        Optional<StartEstimate> known = controller.views().estimate(jobId);
+        if (known.isPresent()) {
+            return known;
+        }
+        StateImage image = Asking.await(controller.image());
+        return Forecast.over(image, controller.now(), Forecast.DEFAULT_STEPS).waiting(jobId);
+    }
+
+    private Reply why(Request request) {
+        JobImage job = JobNumbers.job(request, controller.views());
+        return JobShape.waits(job) && !request.query().flag("quick")
+                ? turns.take(request, () -> whyOnFork(request))
+                : quickWhy(job);
+    }
+
+    private Reply quickWhy(JobImage job) {
+        return Reply.json(
+                new WhyShape(controller)
+                        .why(job, Optional.empty(), Optional.empty(), Optional.empty()));
+    }
+
+    private Reply whyOnFork(Request request) {
+        // The job may have started while the request waited for its turn.
+        JobImage job = JobNumbers.job(request, controller.views());
+        if (!JobShape.waits(job)) {
+            return quickWhy(job);
+        }
+        Advisor advisor = Advisor.over(Asking.await(controller.image()), controller.now());
+        Optional<Standing> standing = advisor.standing(job.id());
+        Optional<Advice> advice = advisor.waiting(job.id());
+        Optional<StartEstimate> start = start(job.id());
+        return Reply.json(new WhyShape(controller).why(job, advice, standing, start));
+    }
+
+    private static EstimateCalibration calibration(Calibration known) {
+        boolean any = known.starts() > 0;
+        return new EstimateCalibration(
+                V1,
+                "EstimateCalibration",
+                known.starts(),
+                known.open(),
+                known.before(),
+                known.byMedian(),
+                known.after(),
+                any ? known.insideRatio() : null,
+                any
+                        ? new EstimateCalibration.PinballLoss(
+                                known.meanSeconds(known.pinball10Millis()),
+                                known.meanSeconds(known.pinball50Millis()),
+                                known.meanSeconds(known.pinball90Millis()))
+                        : null);
+    }
+
+    private Reply estimate(Request request) {
+        long now = controller.now();
+        JobSpec spec = Bodies.job(request, now, controller.views());
+        StateImage image = Asking.await(controller.image());
+        Advisor advisor = Advisor.over(image, now);
+        Optional<Rejection> refusal = advisor.refuses(spec);
+        if (refusal.isPresent()) {
+            throw new ProblemException(Problem.of(refusal.get()));
+        }
+        Advice advice = advisor.estimate(spec);
+        boolean startsNow = !advice.startsNow().isEmpty();
+        EstimatedStart start =
+                startsNow
+                        ? null
+                        : JobShape.estimate(
+                                Forecast.over(image, now, Forecast.DEFAULT_STEPS).submitted(spec),
+                                now);
+        List<Estimate.WorkerPlace> place = new ArrayList<>();
+        for (Allocation worker : advice.startsNow()) {
+            place.add(
+                    new Estimate.WorkerPlace(
+                            worker.rank(),
+                            name(image, worker.nodeId()),
+                            worker.gpuMilli() / 1000.0));
+        }
+        return Reply.json(
+                new Estimate(
+                        V1,
+                        "Estimate",
+                        spec.name(),
+                        startsNow,
+                        AdviceShape.blockers(advice),
+                        AdviceShape.remedies(advice),
+                        AdviceShape.evaluated(advice),
+                        advice.reason().map(AdviceShape::reason).orElse(null),
+                        advice.reasons().stream().map(AdviceShape::reason).toList(),
+                        start,
+                        place));
+    }
+
+    private static String name(StateImage image, int nodeId) {
+        return image.nodes().stream()
+                .filter(node -> node.id() == nodeId)
+                .map((NodeImage node) -> node.spec().name())
+                .findFirst()
+                .orElse("");
+    }
+}

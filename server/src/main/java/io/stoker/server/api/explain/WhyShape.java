@@ -1,0 +1,153 @@
+package io.stoker.server.api.explain;
+
+import static io.stoker.api.ApiVersion.V1;
+
+import io.stoker.api.explain.PolicySummary;
+import io.stoker.api.explain.WaitReason;
+import io.stoker.api.explain.Why;
+import io.stoker.control.advice.Advice;
+import io.stoker.control.forecast.StartEstimate;
+import io.stoker.model.AttemptImage;
+import io.stoker.model.JobImage;
+import io.stoker.model.PendingReason;
+import io.stoker.model.PolicySpec;
+import io.stoker.scheduler.explain.Standing;
+import io.stoker.server.api.job.JobShape;
+import io.stoker.server.api.job.Reasons;
+import io.stoker.server.http.Json;
+import io.stoker.server.port.Controller;
+import io.stoker.server.view.DecisionId;
+import io.stoker.server.view.Views;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/// Why a job waits, or where it stands.
+public final class WhyShape {
+
+    private final Views views;
+    private final long now;
+
+    WhyShape(Controller controller) {
+        this.views = controller.views();
+        this.now = controller.now();
+    }
+
+    /// The three optional parts come from a fork of the state.
+    Why why(
+            JobImage job,
+            Optional<Advice> advice,
+            Optional<Standing> standing,
+            Optional<StartEstimate> start) {
+        boolean waits = JobShape.waits(job);
+        List<WaitReason> all = waits ? reasons(job, advice) : List.of();
+        return new Why(
+                V1,
+                "Why",
+                job.id(),
+                job.state().name(),
+                waits ? Math.max(0, now - job.queuedAt()) / 1000.0 : 0.0,
+                standing.map(WhyShape::position).orElse(waits ? position(job) : null),
+                waits ? all.getFirst() : null,
+                all,
+                waits ? summary(all.getFirst()) : summary(job),
+                views.decision(job.id()).map(DecisionId::toString).orElse(null),
+                JobShape.deadline(job),
+                advice.map(tried -> !tried.startsNow().isEmpty()).orElse(null),
+                advice.map(AdviceShape::blockers).orElse(null),
+                advice.map(AdviceShape::remedies).orElse(null),
+                advice.map(AdviceShape::evaluated).orElse(null),
+                job.attempts().stream()
+                        .filter(attempt -> attempt.endedAt() != 0)
+                        .map(WhyShape::ended)
+                        .toList(),
+                policy(views.policy()),
+                standing.map(WhyShape::priority).orElse(null),
+                start.map(one -> JobShape.estimate(one, now)).orElse(null));
+    }
+
+    /// {@return the scheduler's reason, followed by the others that the fork found}
+    private List<WaitReason> reasons(JobImage job, Optional<Advice> advice) {
+        PendingReason primary = Reasons.of(views, job);
+        List<WaitReason> all = new ArrayList<>(List.of(AdviceShape.reason(primary)));
+        advice.stream()
+                .flatMap(tried -> tried.reasons().stream())
+                .filter(more -> !more.code().equals(primary.code()))
+                .forEach(more -> all.add(AdviceShape.reason(more)));
+        return all;
+    }
+
+    private static Why.HistoryEntry ended(AttemptImage attempt) {
+        String cause = attempt.cause().map(Enum::name).orElse("unknown");
+        String remark = attempt.message().isEmpty() ? "" : ", " + attempt.message();
+        return new Why.HistoryEntry(
+                Json.time(attempt.endedAt()),
+                "attempt %d ended: %s%s".formatted(attempt.number(), cause, remark));
+    }
+
+    public static PolicySummary policy(PolicySpec policy) {
+        return new PolicySummary(policy.order(), policy.place(), policy.strict());
+    }
+
+    private static Why.Priority priority(Standing standing) {
+        return new Why.Priority(
+                standing.order(),
+                standing.ownOrder(),
+                standing.priorityClass().name(),
+                standing.priority(),
+                standing.ageingMilli() / 1000.0,
+                standing.shareMilli() / 1000.0,
+                standing.shareCounts(),
+                standing.totalMilli() / 1000.0);
+    }
+
+    private static Why.Position position(Standing standing) {
+        return new Why.Position(standing.inQueue(), standing.overall(), standing.waiting());
+    }
+
+    // Counts the waiting jobs that the order in force puts first.
+    private Why.Position position(JobImage job) {
+        WaitingOrder order = new WaitingOrder(views.policy(), views.jobs());
+        int inQueue = 1;
+        int overall = 1;
+        int waiting = 0;
+        for (JobImage other : views.jobs()) {
+            if (JobShape.waits(other) && other.spec().realm() == job.spec().realm()) {
+                waiting++;
+                if (order.compare(other, job) < 0) {
+                    overall++;
+                    inQueue += other.spec().queue().equals(job.spec().queue()) ? 1 : 0;
+                }
+            }
+        }
+        return new Why.Position(inQueue, overall, waiting);
+    }
+
+    private static String summary(WaitReason reason) {
+        return reason.message().startsWith("waits")
+                ? reason.message()
+                : "waits: " + reason.message();
+    }
+
+    private String summary(JobImage job) {
+        JobShape shape = new JobShape(views, now);
+        String where = String.join(", ", shape.nodeNames(job).stream().limit(5).toList());
+        return switch (job.state()) {
+            case PENDING -> "waits";
+            case SCHEDULED -> "has its GPUs on %s and starts".formatted(where);
+            case RUNNING ->
+                    "runs on %s for %.1f s, attempt %d"
+                            .formatted(
+                                    where,
+                                    JobShape.runMillis(job, now) / 1000.0,
+                                    job.attemptCount());
+            case COMPLETED ->
+                    "completed after %.1f s".formatted(JobShape.runMillis(job, now) / 1000.0);
+            case FAILED, CANCELLED, TIMED_OUT, DEADLINE_MISSED, REJECTED ->
+                    "ended as %s%s"
+                            .formatted(
+                                    job.state(),
+                                    job.message().isEmpty() ? "" : ": " + job.message());
+        };
+    }
+}

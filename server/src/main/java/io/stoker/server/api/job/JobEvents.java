@@ -1,0 +1,268 @@
+package io.stoker.server.api.job;
+
+import static io.stoker.server.api.resource.EventText.of;
+import static io.stoker.server.api.resource.EventText.tail;
+
+import io.stoker.model.Allocation;
+import io.stoker.model.CheckpointReport;
+import io.stoker.model.Checkpoints;
+import io.stoker.model.Event;
+import io.stoker.model.JobState;
+import io.stoker.model.Promise;
+import io.stoker.model.SaveReason;
+import io.stoker.model.WorkerExit;
+import io.stoker.server.api.resource.EventText;
+import io.stoker.server.api.resource.Names;
+import io.stoker.server.http.Json;
+import io.stoker.server.view.Views;
+import java.time.Instant;
+import java.util.List;
+
+/// The events of jobs, as sentences and fields.
+final class JobEvents {
+    private static final int MAX_NODE_IDS = 64;
+
+    private JobEvents() {}
+
+    static EventText describe(Event.KeyEvent event, Views views) {
+        return switch (event) {
+            case Event.KeyUsed e ->
+                    of(
+                            "an idempotency key now names %s",
+                            e.jobId() == 0 ? "a schedule" : Names.job(views, e.jobId()));
+            case Event.KeyForgotten _ -> of("an idempotency key grew old");
+        };
+    }
+
+    static EventText describe(Event.JobEvent event, Views views) {
+        String job = Names.job(views, event.jobId());
+        return switch (event) {
+            case Event.JobSubmitted e -> submitted(e);
+            case Event.TaskDiverged e ->
+                    of("%s got a record of its own in array %d", job, e.arrayId())
+                            .with("arrayId", e.arrayId());
+            case Event.JobHeld e -> of("%s is held by %s", job, e.by()).by(e.by());
+            case Event.JobReleased e -> of("%s was released by %s", job, e.by()).by(e.by());
+            case Event.JobResumed _ -> of("%s may start again", job);
+            case Event.PriorityChanged e ->
+                    of("%s has priority %d, set by %s", job, e.priority(), e.by())
+                            .with("priority", e.priority())
+                            .by(e.by());
+            case Event.JobScaled e -> scaled(job, e);
+            case Event.DependenciesChanged e -> dependencies(job, e);
+            case Event.GangClaimed e -> claimed(job, e.workers());
+            case Event.ClaimDropped e ->
+                    of("no place is kept for %s any more%s", job, tail(e.reason()))
+                            .with("reason", e.reason());
+            case Event.DeadlinePromised e ->
+                    promise("%s will end by %s: its deadline is guaranteed", job, e.promise());
+            case Event.DeadlineAtRisk e -> atRisk(job, e.promise());
+            case Event.GangPlaced e -> placed(job, e);
+            case Event.GangGrown e ->
+                    of("%s grows by %d worker(s)", job, e.joining().size())
+                            .with("epoch", e.epoch())
+                            .with("joining", e.joining().stream().map(Allocation::rank).toList());
+            case Event.GangShrunk e ->
+                    of("%s shrinks by %d worker(s)", job, e.leaving().size())
+                            .with("epoch", e.epoch())
+                            .with("leaving", e.leaving());
+            case Event.WorkerStarted e ->
+                    worker(of("rank %d of %s runs", e.rank(), job), e.epoch(), e.rank());
+            case Event.JobStarted e ->
+                    of("%s runs, attempt %d", job, e.attempt()).with("attempt", e.attempt());
+            case Event.WorkerExited e -> exited(job, e);
+            case Event.CheckpointReported e -> reported(job, e);
+            case Event.CheckpointAsked e -> asked(job, e.asked());
+            case Event.CheckpointMissed e -> missed(job, e.asked());
+            case Event.StragglerFound e -> straggler(job, e);
+            case Event.AttemptEnded e -> ended(job, e);
+            case Event.AllocationReleased e ->
+                    worker(
+                            of("rank %d of %s gave its GPUs back", e.rank(), job),
+                            e.epoch(),
+                            e.rank());
+            case Event.JobRequeued e -> requeued(job, e);
+            case Event.JobFinished e -> finished(job, e);
+            case Event.JobForgotten e -> of("job %d left the memory of finished jobs", e.jobId());
+        };
+    }
+
+    private static EventText submitted(Event.JobSubmitted e) {
+        return of("job %d (%s) was submitted to %s", e.jobId(), e.spec().name(), e.spec().queue())
+                .with("queue", e.spec().queue())
+                .with("pausedUntil", Json.time(e.pausedUntil()));
+    }
+
+    private static EventText scaled(String job, Event.JobScaled e) {
+        EventText text =
+                e.workers() == 0
+                        ? of("the scheduler chooses the size of %s again", job)
+                        : of("%s is to have %d worker(s), said %s", job, e.workers(), e.by());
+        return text.with("workers", e.workers()).by(e.by());
+    }
+
+    private static EventText dependencies(String job, Event.DependenciesChanged e) {
+        String awaited = e.dependencies().text();
+        return of(
+                        "%s waits for %s",
+                        job, e.dependencies().isNone() ? "no other job any more" : awaited)
+                .with("dependencies", awaited)
+                .by(e.by());
+    }
+
+    private static EventText claimed(String job, List<Allocation> workers) {
+        return places(
+                of(
+                        "a place for %d worker(s) is kept for %s until others have left it",
+                        workers.size(), job),
+                workers);
+    }
+
+    private static EventText placed(String job, Event.GangPlaced e) {
+        EventText text =
+                of(
+                        "%s has its GPUs for attempt %d, %d worker(s)",
+                        job, e.attempt(), e.workers().size());
+        return places(text.with("attempt", e.attempt()).with("epoch", e.epoch()), e.workers());
+    }
+
+    private static EventText places(EventText text, List<Allocation> workers) {
+        return text.with("workers", workers.size())
+                .with(
+                        "nodeIds",
+                        workers.stream()
+                                .map(Allocation::nodeId)
+                                .distinct()
+                                .limit(MAX_NODE_IDS)
+                                .toList());
+    }
+
+    private static EventText atRisk(String job, Promise promise) {
+        String why =
+                promise.endAt() == 0
+                        ? "no place is foreseen for it"
+                        : "it is expected to end by %s";
+        return promise("%s will miss its deadline: " + why, job, promise).warning(true);
+    }
+
+    private static EventText promise(String format, String job, Promise promise) {
+        return of(format, job, Instant.ofEpochMilli(promise.endAt()))
+                .with("startsBy", Json.time(promise.startAt()))
+                .with("endsBy", Json.time(promise.endAt()));
+    }
+
+    private static EventText worker(EventText text, long epoch, int rank) {
+        return text.with("epoch", epoch).with("rank", rank);
+    }
+
+    private static EventText exited(String job, Event.WorkerExited e) {
+        WorkerExit exit = e.exit();
+        EventText text =
+                of(
+                        "rank %d of %s exited with %d%s",
+                        e.rank(), job, exit.code(), tail(exit.message()));
+        return worker(text, e.epoch(), e.rank())
+                .with("exitCode", exit.code())
+                .with("cause", exit.cause().name())
+                .warning(exit.code() != 0);
+    }
+
+    private static EventText reported(String job, Event.CheckpointReported e) {
+        CheckpointReport report = e.report();
+        return worker(of("%s", sentence(job, e)), e.epoch(), e.rank())
+                .with("outcome", Json.lower(report.outcome()))
+                .with("why", Json.lower(e.why()))
+                .with("complete", e.complete())
+                .with("step", CheckpointShape.step(report.step()))
+                .with("path", Json.orNull(report.path()))
+                .with("bytes", report.bytes())
+                .with("tookSeconds", Json.secondsOrNull(report.tookMillis()))
+                .warning(!report.saved());
+    }
+
+    /// @param job the job's number and name
+    private static String sentence(String job, Event.CheckpointReported e) {
+        CheckpointReport report = e.report();
+        String step = report.step() < 0 ? "" : " of step " + report.step();
+        return switch (report.outcome()) {
+            case SAVED ->
+                    report.parts() == 1
+                            ? "%s saved a checkpoint%s%s"
+                                    .formatted(
+                                            job,
+                                            step,
+                                            e.why() == SaveReason.PERIODIC
+                                                    ? ""
+                                                    : ", " + e.why().words())
+                            : "%s saved part %d of %d of a checkpoint%s%s"
+                                    .formatted(
+                                            job,
+                                            report.part() + 1,
+                                            report.parts(),
+                                            step,
+                                            e.complete() ? ", which is whole now" : "");
+            case REFUSED ->
+                    "rank %d of %s would not save%s"
+                            .formatted(e.rank(), job, tail(report.message()));
+            case FAILED ->
+                    "a checkpoint of %s does not count%s".formatted(job, tail(report.message()));
+            case UNANSWERED ->
+                    "%s was asked to save and did not answer%s"
+                            .formatted(job, tail(report.message()));
+        };
+    }
+
+    private static EventText asked(String job, Checkpoints.Asked asked) {
+        String by = asked.by().isEmpty() ? "" : ", by " + asked.by();
+        return request(of("%s is asked to save %s%s", job, asked.why().words(), by), asked);
+    }
+
+    private static EventText missed(String job, Checkpoints.Asked asked) {
+        EventText text = of("%s was asked to save %s and did not answer", job, asked.why().words());
+        return request(text, asked).warning(true);
+    }
+
+    private static EventText request(EventText text, Checkpoints.Asked asked) {
+        return text.with("why", Json.lower(asked.why()))
+                .by(asked.by())
+                .with("at", Json.time(asked.at()))
+                .with("until", Json.time(asked.untilAt()));
+    }
+
+    private static EventText straggler(String job, Event.StragglerFound e) {
+        double step = e.stepMicros() / 1e6;
+        double median = e.medianMicros() / 1e6;
+        String format =
+                "rank %d of %s is slow: %.3g s for its part of a step, where the gang's median is %.3g s";
+        return worker(of(format, e.rank(), job, step, median), e.epoch(), e.rank())
+                .with("stepSeconds", step)
+                .with("medianSeconds", median)
+                .warning(true);
+    }
+
+    private static EventText ended(String job, Event.AttemptEnded e) {
+        return of("attempt %d of %s ended: %s%s", e.attempt(), job, e.cause(), tail(e.message()))
+                .with("attempt", e.attempt())
+                .with("epoch", e.epoch())
+                .with("cause", e.cause().name());
+    }
+
+    private static EventText requeued(String job, Event.JobRequeued e) {
+        return of("%s waits again after %s", job, e.cause())
+                .with("cause", e.cause().name())
+                .with("retries", e.retries())
+                .with("pausedUntil", Json.time(e.pausedUntil()))
+                .warning(true);
+    }
+
+    private static EventText finished(String job, Event.JobFinished e) {
+        boolean completed = e.state() == JobState.COMPLETED;
+        return of(
+                        "%s %s%s",
+                        job, completed ? "completed" : "ended as " + e.state(), tail(e.message()))
+                .with("state", e.state().name())
+                .with("cause", e.cause().name())
+                .with("exitCode", e.exitCode())
+                .error(!completed && e.state() != JobState.CANCELLED);
+    }
+}

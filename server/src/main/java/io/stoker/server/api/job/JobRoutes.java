@@ -1,0 +1,409 @@
+package io.stoker.server.api.job;
+
+import static io.stoker.api.ApiVersion.V1;
+
+import io.stoker.api.ReasonRequest;
+import io.stoker.api.cluster.EventList;
+import io.stoker.api.job.CheckpointRequest;
+import io.stoker.api.job.DependenciesRequest;
+import io.stoker.api.job.Efficiency;
+import io.stoker.api.job.Job;
+import io.stoker.api.job.JobDryRun;
+import io.stoker.api.job.JobSubmission;
+import io.stoker.api.job.PriorityRequest;
+import io.stoker.api.job.ScaleRequest;
+import io.stoker.api.job.Schedule;
+import io.stoker.api.job.SeriesList;
+import io.stoker.api.job.SubmittedWorkflow;
+import io.stoker.api.stream.JobChanges;
+import io.stoker.api.stream.RemovedJob;
+import io.stoker.model.AccessRole;
+import io.stoker.model.ArrayRules;
+import io.stoker.model.Command;
+import io.stoker.model.DependencyRules;
+import io.stoker.model.Event;
+import io.stoker.model.JobImage;
+import io.stoker.model.JobSpec;
+import io.stoker.model.SaveReason;
+import io.stoker.server.api.resource.EventFamily;
+import io.stoker.server.api.resource.EventShape;
+import io.stoker.server.api.resource.ResourceApi;
+import io.stoker.server.api.resource.Topic;
+import io.stoker.server.http.Asking;
+import io.stoker.server.http.Bodies;
+import io.stoker.server.http.Callers;
+import io.stoker.server.http.IdempotencyKeys;
+import io.stoker.server.http.Listing;
+import io.stoker.server.http.Reply;
+import io.stoker.server.http.Request;
+import io.stoker.server.http.Route;
+import io.stoker.server.port.Controller;
+import io.stoker.server.view.EventJobs;
+import io.stoker.server.view.Views;
+import io.stoker.spec.document.Tree;
+import io.stoker.spec.jobfile.JobFile;
+import io.stoker.spec.jobfile.WorkflowFile;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.LongFunction;
+
+/// `/api/v1/jobs`.
+public final class JobRoutes implements ResourceApi {
+
+    private static final String TAG = "jobs";
+    private static final int MAX_JOBS_PER_TICK = 500;
+    private static final long PATIENCE_MILLIS = 60_000;
+    private static final long MOST_PATIENCE_MILLIS = 3_600_000;
+
+    private final Asking asking;
+    private final Controller controller;
+    private final Views views;
+    private final EventShape events;
+
+    public JobRoutes(Asking asking, EventShape events) {
+        this.events = events;
+        this.asking = asking;
+        this.controller = asking.controller();
+        this.views = controller.views();
+    }
+
+    @Override
+    public List<Route> routes() {
+
+        return List.of(
+                Route.get("/api/v1/jobs", TAG, "Jobs, newest first", this::list)
+                        .needs(AccessRole.VIEWER)
+                        .paged()
+                        .query("state", "string", "active, finished, or states with commas between")
+                        .query("queue", "string", "queues with commas between")
+                        .query("user", "string", "users with commas between")
+                        .query("realm", "string", "real or simulated")
+                        .query("kind", "string", "training, batch or service")
+                        .query("array", "integer", "only tasks of this array that have a record")
+                        .query(
+                                "fieldSelector",
+                                "string",
+                                "such as status.state=PENDING,spec.queue=a/b")
+                        .query("labelSelector", "string", "such as team=nlp,model!=llama")
+                        .query(
+                                "sort",
+                                "string",
+                                "such as -metadata.id (default) or status.waitSeconds")
+                        .lists(Job.class),
+                Route.post("/api/v1/jobs", TAG, "Submits a job file", this::submit)
+                        .needs(AccessRole.SUBMITTER)
+                        .query("dryRun", "boolean", "only check the file")
+                        .query("user", "string", "who submits, when the file names nobody")
+                        .takesFile(JobSubmission.class)
+                        .idempotency(Route.Idempotency.BY_HANDLER)
+                        .replies(Job.class)
+                        .orReplies(JobDryRun.class, Schedule.class, SubmittedWorkflow.class),
+                Route.get("/api/v1/jobs/{id}", TAG, "One job", this::one)
+                        .needs(AccessRole.VIEWER)
+                        .fields()
+                        .replies(Job.class),
+                Route.delete("/api/v1/jobs/{id}", TAG, "Cancels a job", this::cancel)
+                        .needs(AccessRole.SUBMITTER)
+                        .replies(Job.class),
+                Route.get(
+                                "/api/v1/jobs/{id}/events",
+                                TAG,
+                                "A job's events, oldest first",
+                                this::events)
+                        .needs(AccessRole.VIEWER)
+                        .query("limit", "integer", "most events, default 100")
+                        .query("after", "integer", "only events with a higher sequence")
+                        .replies(EventList.class),
+                Route.get(
+                                "/api/v1/jobs/{id}/series",
+                                TAG,
+                                "Steps, loss and other numbers that a job told, over time",
+                                this::series)
+                        .needs(AccessRole.VIEWER)
+                        .from(Route.Source.LEADER)
+                        .replies(SeriesList.class),
+                Route.get(
+                                "/api/v1/jobs/{id}/efficiency",
+                                TAG,
+                                "What a job used of what it held, and where its time went",
+                                this::efficiency)
+                        .needs(AccessRole.VIEWER)
+                        .from(Route.Source.LEADER)
+                        .replies(Efficiency.class),
+                Route.post("/api/v1/jobs/{id}/cancel", TAG, "Cancels a job", this::cancel)
+                        .needs(AccessRole.SUBMITTER)
+                        .takes(ReasonRequest.class)
+                        .replies(Job.class),
+                Route.post(
+                                "/api/v1/jobs/{id}/hold",
+                                TAG,
+                                "Keeps a pending job from starting",
+                                this::hold)
+                        .needs(AccessRole.SUBMITTER)
+                        .replies(Job.class),
+                Route.post("/api/v1/jobs/{id}/release", TAG, "Lets a held job start", this::release)
+                        .needs(AccessRole.SUBMITTER)
+                        .replies(Job.class),
+                Route.post(
+                                "/api/v1/jobs/{id}/requeue",
+                                TAG,
+                                "Stops a job and puts it back into its queue",
+                                this::requeue)
+                        .needs(AccessRole.SUBMITTER)
+                        .takes(ReasonRequest.class)
+                        .replies(Job.class),
+                Route.post(
+                                "/api/v1/jobs/{id}/checkpoint",
+                                TAG,
+                                "Asks a running job to save and go on",
+                                this::checkpoint)
+                        .needs(AccessRole.SUBMITTER)
+                        .takes(CheckpointRequest.class)
+                        .replies(Job.class),
+                Route.post(
+                                "/api/v1/jobs/{id}/priority",
+                                TAG,
+                                "Changes a job's priority",
+                                this::priority)
+                        .needs(AccessRole.SUBMITTER)
+                        .takes(PriorityRequest.class)
+                        .replies(Job.class),
+                Route.post(
+                                "/api/v1/jobs/{id}/scale",
+                                TAG,
+                                "Changes how many workers an elastic job has",
+                                this::scale)
+                        .needs(AccessRole.SUBMITTER)
+                        .takes(ScaleRequest.class)
+                        .replies(Job.class),
+                Route.post(
+                                "/api/v1/jobs/{id}/dependencies",
+                                TAG,
+                                "Changes what a pending job waits for",
+                                this::dependencies)
+                        .needs(AccessRole.SUBMITTER)
+                        .takes(DependenciesRequest.class)
+                        .replies(Job.class));
+    }
+
+    @Override
+    public List<EventFamily<?>> events() {
+        return List.of(
+                new EventFamily<>(Event.JobEvent.class, event -> JobEvents.describe(event, views)),
+                new EventFamily<>(Event.KeyEvent.class, event -> JobEvents.describe(event, views)));
+    }
+
+    @Override
+    public List<Topic> topics() {
+        return List.of(Topic.of("jobs", this::changed), Topic.withId("job", this::changed));
+    }
+
+    private static List<Long> jobsIn(Topic.Changes changes) {
+        return changes.events().stream()
+                .map(one -> EventJobs.of(one.event()))
+                .filter(id -> id >= 0)
+                .distinct()
+                .toList();
+    }
+
+    private Optional<Record> changed(Topic.Changes changes) {
+        List<Long> ids = jobsIn(changes);
+        if (ids.isEmpty() && !changes.gap()) {
+            return Optional.empty();
+        }
+        JobShape shape = new JobShape(views, controller.now());
+        List<Job> changed = new ArrayList<>();
+        List<Long> removed = new ArrayList<>();
+        for (long id : ids.subList(0, Math.min(ids.size(), MAX_JOBS_PER_TICK))) {
+            views.job(id)
+                    .ifPresentOrElse(job -> changed.add(shape.brief(job)), () -> removed.add(id));
+        }
+        return Optional.of(
+                new JobChanges(changed, removed, changes.gap() || ids.size() > MAX_JOBS_PER_TICK));
+    }
+
+    private Optional<Record> changed(Topic.Changes changes, long id) {
+        if (!changes.first()
+                && !changes.gap()
+                && changes.events().stream().noneMatch(one -> EventJobs.of(one.event()) == id)) {
+            return Optional.empty();
+        }
+        JobShape shape = new JobShape(views, controller.now());
+        return Optional.of(views.job(id).<Record>map(shape::full).orElse(new RemovedJob(id)));
+    }
+
+    private Reply list(Request request) {
+        return new JobList(views, controller.now()).page(request.query(), job -> true);
+    }
+
+    private Reply submit(Request request) {
+        long now = controller.now();
+        Tree body = Bodies.tree(request);
+        if (WorkflowFile.isWorkflow(body)) {
+            return new WorkflowRoutes(asking).submit(request, body);
+        }
+        JobFile.Accepted file = Bodies.file(body, request, now, views);
+        if (file.schedule().isPresent()) {
+            ScheduleRoutes schedules = new ScheduleRoutes(asking);
+            return request.query().flag("dryRun")
+                    ? Reply.json(schedules.planned(file.schedule().get()))
+                    : schedules.put(request, file.schedule().get());
+        }
+        JobSpec spec = file.spec();
+        if (request.query().flag("dryRun")) {
+            return Reply.json(
+                    new JobDryRun(
+                            V1,
+                            "Job",
+                            new JobDryRun.Metadata(null, spec.name()),
+                            JobSpecShape.of(spec),
+                            true));
+        }
+        Asking.Done done = submit(request, spec);
+        JobImage job = job(done.subject());
+        Reply.Full reply =
+                Reply.json(
+                                done.replayed() ? 200 : 201,
+                                new JobShape(views, controller.now()).full(job))
+                        .with("Location", "/api/v1/jobs/" + job.id());
+        return done.replayed() ? reply.with("Idempotency-Replayed", "true") : reply;
+    }
+
+    /// Submits under the request's key, when it has one.
+    public Asking.Done submit(Request request, JobSpec spec) {
+        Optional<Command.IdempotencyKey> key = IdempotencyKeys.of(request);
+        return asking.ask(at -> new Command.SubmitJob(at, spec, key));
+    }
+
+    private JobImage job(Request request) {
+        return JobNumbers.job(request, views);
+    }
+
+    private JobImage job(long id) {
+        return JobNumbers.job(id, views);
+    }
+
+    private Reply one(Request request) {
+        return Listing.one(request, new JobShape(views, controller.now()).full(job(request)));
+    }
+
+    private Reply events(Request request) {
+        JobImage job = job(request);
+        return events.page(request.query(), event -> concerns(EventJobs.of(event), job));
+    }
+
+    private Reply series(Request request) {
+        long id = job(request).id();
+        return Reply.json(CheckpointShape.series(id, views.progressOverTime(id)));
+    }
+
+    private Reply efficiency(Request request) {
+        JobImage job = job(request);
+        return Reply.json(EfficiencyShape.of(job, views.use(job.id()), controller.now()));
+    }
+
+    /// An array's events are also those of its tasks.
+    private static boolean concerns(long jobId, JobImage job) {
+        int tasks = job.spec().array().map(ArrayRules::count).orElse(0);
+        return jobId >= job.id() && jobId <= job.id() + tasks;
+    }
+
+    private Reply act(long id, LongFunction<Command> commandAt) {
+        job(id);
+        asking.ask(commandAt);
+        return Reply.json(new JobShape(views, controller.now()).full(job(id)));
+    }
+
+    private static String reason(Request request) {
+        return Bodies.fields(request, fields -> fields.remark("reason").orElse(""));
+    }
+
+    private Reply cancel(Request request) {
+        long id = JobNumbers.of(request, views);
+        String reason = reason(request);
+        return act(id, at -> new Command.CancelJob(at, id, Callers.by(request), reason));
+    }
+
+    private Reply hold(Request request) {
+        long id = JobNumbers.of(request, views);
+        return act(id, at -> new Command.HoldJob(at, id, Callers.by(request)));
+    }
+
+    private Reply release(Request request) {
+        long id = JobNumbers.of(request, views);
+        return act(id, at -> new Command.ReleaseJob(at, id, Callers.by(request)));
+    }
+
+    private Reply requeue(Request request) {
+        long id = JobNumbers.of(request, views);
+        String reason = reason(request);
+        return act(id, at -> new Command.RequeueJob(at, id, Callers.by(request), reason));
+    }
+
+    private Reply checkpoint(Request request) {
+        long id = JobNumbers.of(request, views);
+        long patience =
+                Bodies.fields(
+                        request,
+                        fields -> {
+                            long millis = fields.durationMillis("timeout").orElse(PATIENCE_MILLIS);
+                            if (millis < 1_000 || millis > MOST_PATIENCE_MILLIS) {
+                                fields.wrong("timeout", "expected 1 second to 1 hour");
+                            }
+                            return millis;
+                        });
+        return act(
+                id,
+                at ->
+                        new Command.AskCheckpoint(
+                                at, id, SaveReason.REQUEST, at + patience, Callers.by(request)));
+    }
+
+    private Reply priority(Request request) {
+        long id = JobNumbers.of(request, views);
+        int priority =
+                Bodies.fields(
+                        request,
+                        fields -> {
+                            if (!fields.has("priority")) {
+                                fields.missing(
+                                        "priority", "expected a number or a class such as high");
+                            }
+                            return JobFile.priority(fields, "priority");
+                        });
+        return act(id, at -> new Command.SetPriority(at, id, priority, Callers.by(request)));
+    }
+
+    private Reply scale(Request request) {
+        long id = JobNumbers.of(request, views);
+        int workers =
+                Bodies.fields(
+                        request,
+                        fields -> {
+                            if (!fields.has("workers")) {
+                                fields.missing(
+                                        "workers",
+                                        "expected how many it is to have; 0 leaves that to the scheduler");
+                            }
+                            return (int) fields.whole("workers", 0, JobSpec.MAX_WORKERS).orElse(0);
+                        });
+        return act(id, at -> new Command.ScaleJob(at, id, workers, Callers.by(request)));
+    }
+
+    private Reply dependencies(Request request) {
+        long id = JobNumbers.of(request, views);
+        DependencyRules rules =
+                Bodies.fields(
+                        request,
+                        fields -> {
+                            if (!fields.has("dependencies")) {
+                                fields.missing(
+                                        "dependencies",
+                                        "expected a text such as afterok:12, \"\" for none, or a map");
+                            }
+                            return JobFile.dependencies(fields, Bodies.jobNamed(views));
+                        });
+        return act(id, at -> new Command.SetDependencies(at, id, rules, Callers.by(request)));
+    }
+}

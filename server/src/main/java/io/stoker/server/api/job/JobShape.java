@@ -1,0 +1,337 @@
+package io.stoker.server.api.job;
+
+import static io.stoker.api.ApiVersion.V1;
+
+import io.stoker.api.job.DeadlineStatus;
+import io.stoker.api.job.EstimatedStart;
+import io.stoker.api.job.GpuSeconds;
+import io.stoker.api.job.Job;
+import io.stoker.api.job.JobStatus;
+import io.stoker.control.forecast.StartEstimate;
+import io.stoker.model.Allocation;
+import io.stoker.model.ArrayImage;
+import io.stoker.model.AttemptImage;
+import io.stoker.model.Cause;
+import io.stoker.model.GpuSpec;
+import io.stoker.model.GpuTime;
+import io.stoker.model.JobImage;
+import io.stoker.model.JobSpec;
+import io.stoker.model.JobState;
+import io.stoker.model.NodeImage;
+import io.stoker.model.PendingReason;
+import io.stoker.model.Promise;
+import io.stoker.model.WorkerExit;
+import io.stoker.model.WorkerImage;
+import io.stoker.server.api.resource.Names;
+import io.stoker.server.http.Json;
+import io.stoker.server.view.DecisionId;
+import io.stoker.server.view.Views;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/// Jobs as JSON. One instance serves one reply.
+public final class JobShape {
+
+    /// Most node names in a list's entries.
+    private static final int MOST_NAMES = 16;
+
+    private final Views views;
+    private final long now;
+    private final String version;
+
+    public JobShape(Views views, long now) {
+        this.views = views;
+        this.now = now;
+        this.version = Long.toString(views.index());
+    }
+
+    /// {@return the whole job}
+    Job full(JobImage job) {
+        return shape(job, true);
+    }
+
+    /// {@return the job as in lists: without workers and attempts}
+    Job brief(JobImage job) {
+        return shape(job, false);
+    }
+
+    private Job shape(JobImage whole, boolean full) {
+        JobImage job = views.shown(whole);
+        JobSpec spec = job.spec();
+        Job.ArrayTask task =
+                spec.task()
+                        .map(one -> new Job.ArrayTask(one.arrayId(), one.index(), one.text()))
+                        .orElse(null);
+        Job.Metadata metadata =
+                new Job.Metadata(
+                        job.id(),
+                        spec.name(),
+                        task,
+                        spec.labels(),
+                        Json.time(job.submittedAt()),
+                        version);
+        return new Job(V1, "Job", metadata, JobSpecShape.of(spec), status(job, full));
+    }
+
+    private JobStatus status(JobImage job, boolean full) {
+        boolean waits = waits(job);
+        Set<String> nodes = nodeNames(job);
+        return new JobStatus(
+                job.state().name(),
+                display(job),
+                flags(job),
+                waits
+                        ? views.estimate(job.id()).map(start -> estimate(start, now)).orElse(null)
+                        : null,
+                waits ? reason(job) : null,
+                Json.orNull(job.heldBy()),
+                views.decision(job.id()).map(DecisionId::toString).orElse(null),
+                deadline(job),
+                JobSpecShape.request(job.spec()),
+                size(job),
+                job.attemptCount(),
+                job.retries(),
+                job.requeues(),
+                Json.time(job.submittedAt()),
+                Json.time(job.queuedAt()),
+                Json.time(job.state() == JobState.PENDING ? job.pausedUntil() : 0),
+                Json.time(job.firstStartedAt()),
+                Json.time(newest(job).map(AttemptImage::startedAt).orElse(0L)),
+                Json.time(job.finishedAt()),
+                waitMillis(job, now) / 1000.0,
+                runMillis(job, now) / 1000.0,
+                nodes.stream().limit(full ? Long.MAX_VALUE : MOST_NAMES).toList(),
+                nodes.size(),
+                onVirtualGpu(job),
+                job.cause().map(Cause::name).orElse(null),
+                exitCode(job),
+                job.message(),
+                job.avoidNodes().stream().map(id -> Names.node(views, id)).toList(),
+                gpuSeconds(job.tasks().map(ArrayImage::account).orElse(job.account())),
+                job.tasks().map(tasks -> tasks(job, tasks)).orElse(null),
+                full ? workers(job) : null,
+                full ? job.attempts().stream().map(this::attempt).toList() : null,
+                full ? CheckpointShape.newest(job, views) : null,
+                full ? CheckpointShape.awaited(job) : null,
+                full ? CheckpointShape.outcomes(job) : null,
+                full ? CheckpointShape.progress(views.progress(job.id())) : null);
+    }
+
+    private static List<String> flags(JobImage job) {
+        List<String> flags = new ArrayList<>();
+        if (newest(job).filter(JobShape::scales).isPresent()) {
+            flags.add("SCALING");
+        }
+        if (job.checkpoints().asked().isPresent()) {
+            flags.add("CHECKPOINTING");
+        }
+        return flags;
+    }
+
+    private JobStatus.Reason reason(JobImage job) {
+        PendingReason reason = Reasons.of(views, job);
+        return new JobStatus.Reason(reason.code(), reason.message());
+    }
+
+    private static @Nullable Integer exitCode(JobImage job) {
+        boolean ran = !job.attempts().isEmpty() || job.tasks().isPresent();
+        // Zero beside a time limit or a cancellation is nobody's exit code.
+        boolean told = job.exitCode() != 0 || job.state() == JobState.COMPLETED;
+        return job.state().terminal() && job.finishedAt() != 0 && ran && told
+                ? job.exitCode()
+                : null;
+    }
+
+    private static JobStatus.Tasks tasks(JobImage job, ArrayImage tasks) {
+        int count = job.spec().array().orElseThrow().count();
+        return new JobStatus.Tasks(
+                count,
+                tasks.pending(count),
+                tasks.running(),
+                tasks.ended(JobState.COMPLETED),
+                tasks.ended(JobState.FAILED),
+                tasks.ended(JobState.CANCELLED),
+                tasks.ended(JobState.TIMED_OUT),
+                tasks.ended(JobState.DEADLINE_MISSED),
+                tasks.ended(JobState.REJECTED));
+    }
+
+    public static @Nullable DeadlineStatus deadline(JobImage job) {
+        long at = job.spec().time().deadlineAt();
+        if (at == 0) {
+            return null;
+        }
+        Optional<Promise> promise = job.promise();
+        return new DeadlineStatus(
+                Json.time(at),
+                promise.isPresent() ? "guaranteed" : "best effort",
+                promise.filter(one -> !one.kept()).isPresent(),
+                Json.time(promise.map(Promise::startAt).orElse(0L)),
+                Json.time(promise.map(Promise::endAt).orElse(0L)));
+    }
+
+    public static EstimatedStart estimate(StartEstimate estimate, long now) {
+        return new EstimatedStart(
+                Json.time(estimate.p10At().orElse(0)),
+                Json.time(estimate.p50At().orElse(0)),
+                Json.time(estimate.p90At().orElse(0)),
+                estimate.basisWords(),
+                estimate.samples(),
+                estimate.expired().orElse(null),
+                Math.max(0, now - estimate.madeAt()) / 1000.0);
+    }
+
+    /// {@return how many workers its live gang has now; 0 while it has none}
+    static int size(JobImage job) {
+        return newest(job)
+                .filter(attempt -> attempt.endedAt() == 0)
+                .map(AttemptImage::size)
+                .orElse(0);
+    }
+
+    /// {@return whether workers that joined are not up yet, or workers that left are not gone}
+    private static boolean scales(AttemptImage attempt) {
+        return attempt.endedAt() == 0
+                && attempt.workers().stream()
+                        .anyMatch(worker ->
+                                worker.member()
+                                        ? worker.joinedAt() != 0 && worker.startedAt() == 0
+                                        : worker.holding());
+    }
+
+    /// {@return whether it, or a task of it, waits}
+    public static boolean waits(JobImage job) {
+        return job.tasks()
+                .map(tasks -> tasks.left().size() < job.spec().array().orElseThrow().count())
+                .orElse(job.state() == JobState.PENDING);
+    }
+
+    /// {@return how long it has waited, or waited before its newest start}
+    static long waitMillis(JobImage job, long now) {
+        long until = now;
+        if (job.state().terminal()) {
+            until = job.finishedAt();
+        }
+        if (job.state() != JobState.PENDING) {
+            long started =
+                    newest(job)
+                            .map(AttemptImage::startedAt)
+                            .orElse(job.tasks().isPresent() ? job.firstStartedAt() : 0L);
+            until = started != 0 ? started : until;
+        }
+        return Math.max(0, until - job.queuedAt());
+    }
+
+    /// {@return how long its newest attempt has run, or ran}
+    public static long runMillis(JobImage job, long now) {
+        if (job.tasks().isPresent() && job.firstStartedAt() != 0) {
+            return (job.finishedAt() == 0 ? now : job.finishedAt()) - job.firstStartedAt();
+        }
+        Optional<AttemptImage> attempt = newest(job);
+        if (attempt.isEmpty() || attempt.get().startedAt() == 0) {
+            return 0;
+        }
+        long end = attempt.get().endedAt() == 0 ? now : attempt.get().endedAt();
+        return Math.max(0, end - attempt.get().startedAt());
+    }
+
+    private List<JobStatus.Worker> workers(JobImage job) {
+        return newest(job).map(AttemptImage::workers).orElse(List.of()).stream()
+                .map(this::worker)
+                .toList();
+    }
+
+    private JobStatus.Worker worker(WorkerImage worker) {
+        Allocation allocation = worker.allocation();
+        List<Integer> gpus = new ArrayList<>();
+        for (long mask = allocation.gpuMask(); mask != 0; mask &= mask - 1) {
+            gpus.add(Long.numberOfTrailingZeros(mask));
+        }
+        Optional<WorkerExit> exit = worker.exit();
+        return new JobStatus.Worker(
+                allocation.rank(),
+                Names.node(views, allocation.nodeId()),
+                allocation.nodeId(),
+                gpus,
+                allocation.milliEach(),
+                worker.state().name(),
+                worker.holding(),
+                worker.member(),
+                Json.time(worker.startedAt()),
+                Json.time(worker.exitedAt()),
+                exit.map(WorkerExit::code).orElse(null),
+                exit.map(one -> one.cause().name()).orElse(null),
+                exit.map(WorkerExit::message).orElse(""));
+    }
+
+    private JobStatus.Attempt attempt(AttemptImage attempt) {
+        return new JobStatus.Attempt(
+                attempt.number(),
+                attempt.epoch(),
+                Json.time(attempt.placedAt()),
+                Json.time(attempt.startedAt()),
+                Json.time(attempt.endedAt()),
+                attempt.cause().map(Cause::name).orElse(null),
+                attempt.message(),
+                List.copyOf(nodeNames(Optional.of(attempt))));
+    }
+
+    private Set<String> nodeNames(Optional<AttemptImage> attempt) {
+        Set<String> names = new LinkedHashSet<>();
+        attempt.ifPresent(one ->
+                one.workers()
+                        .forEach(worker ->
+                                names.add(Names.node(views, worker.allocation().nodeId()))));
+        return names;
+    }
+
+    /// {@return names of the nodes of its newest attempt}
+    public Set<String> nodeNames(JobImage job) {
+        return nodeNames(newest(job));
+    }
+
+    /// {@return whether a GPU of its newest attempt has no hardware behind it}
+    public boolean onVirtualGpu(JobImage job) {
+        for (WorkerImage worker : newest(job).map(AttemptImage::workers).orElse(List.of())) {
+            Optional<NodeImage> node = views.node(worker.allocation().nodeId());
+            List<GpuSpec> gpus = node.map(one -> one.spec().gpus()).orElse(List.of());
+            for (long mask = worker.allocation().gpuMask(); mask != 0; mask &= mask - 1) {
+                int index = Long.numberOfTrailingZeros(mask);
+                if (index < gpus.size() && gpus.get(index).virtual()) {
+                    return true;
+                }
+            }
+        }
+        return false;
+    }
+
+    /// {@return its newest attempt, alive or over}
+    public static Optional<AttemptImage> newest(JobImage job) {
+        return job.attempts().isEmpty() ? Optional.empty() : Optional.of(job.attempts().getLast());
+    }
+
+    /// {@return one word for people}
+    public static String display(JobImage job) {
+        Cause cause = job.cause().orElse(Cause.SUCCESS);
+        if (job.state() == JobState.PENDING && cause == Cause.MIGRATED) {
+            return job.claim().isEmpty() ? "preempted" : "moving";
+        }
+        return job.state() == JobState.PENDING && cause == Cause.PREEMPTED
+                ? "preempted"
+                : Json.lower(job.state());
+    }
+
+    /// {@return an account in GPU-seconds}
+    public static GpuSeconds gpuSeconds(GpuTime time) {
+        return new GpuSeconds(
+                GpuTime.gpuSeconds(time.held()),
+                GpuTime.gpuSeconds(time.startup()),
+                GpuTime.gpuSeconds(time.useful()),
+                GpuTime.gpuSeconds(time.lost()),
+                GpuTime.gpuSeconds(time.draining()));
+    }
+}

@@ -1,0 +1,238 @@
+package io.stoker.server.api.job;
+
+import io.stoker.api.job.JobSpecification;
+import io.stoker.model.Admission;
+import io.stoker.model.ArrayRules;
+import io.stoker.model.Cause;
+import io.stoker.model.CheckpointRules;
+import io.stoker.model.ElasticRules;
+import io.stoker.model.FailureRules;
+import io.stoker.model.GpuRequest;
+import io.stoker.model.JobSpec;
+import io.stoker.model.Level;
+import io.stoker.model.RetryRules;
+import io.stoker.model.Role;
+import io.stoker.model.StopRules;
+import io.stoker.model.TimeRules;
+import io.stoker.model.TopologyRules;
+import io.stoker.model.WorkerRequest;
+import io.stoker.model.Workload;
+import io.stoker.server.http.Json;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/// A job's specification as the API shows it.
+final class JobSpecShape {
+    private JobSpecShape() {}
+
+    static JobSpecification of(JobSpec spec) {
+        WorkerRequest worker = spec.worker();
+        int ranks = spec.launch().ranksPerWorker();
+        return new JobSpecification(
+                Json.lower(spec.kind()),
+                Json.lower(spec.realm()),
+                spec.queue(),
+                spec.user(),
+                spec.priority(),
+                spec.workers(),
+                gpus(worker.gpus()),
+                worker.cpuMilli(),
+                worker.memoryMib(),
+                worker.networkMbps(),
+                worker.scratchMib(),
+                worker.powerWatts(),
+                workload(spec.workload()),
+                variables(spec, false),
+                variables(spec, true),
+                Json.orNull(spec.workingDirectory().orElse("")),
+                time(spec.time()),
+                retries(spec.retries(), spec.failures()),
+                stop(spec.stop()),
+                elastic(spec.elastic()),
+                roles(spec),
+                topology(spec.topology()),
+                checkpoint(spec.checkpoint()),
+                new JobSpecification.Preemption(
+                        spec.preemption().preemptible(), spec.preemption().minRunMillis() / 1000.0),
+                spec.held(),
+                spec.externalId().orElse(null),
+                Json.orNull(spec.dependencies().text()),
+                spec.array().map(ArrayRules::text).orElse(null),
+                spec.reservation().orElse(null),
+                spec.inputs(),
+                Json.orNull(spec.output().file()),
+                spec.launch().launcher().word(),
+                Json.orNull(spec.launch().image()),
+                ranks > 0 ? ranks : null,
+                Json.orNull(spec.logs().progressPattern()),
+                Json.secondsOrNull(spec.logs().keepMillis()),
+                spec.results().promised(),
+                Json.secondsOrNull(spec.results().keepMillis()));
+    }
+
+    private static JobSpecification.Gpus gpus(GpuRequest gpus) {
+        return new JobSpecification.Gpus(
+                gpus.count(),
+                gpus.milliEach(),
+                gpus.memoryMib(),
+                gpus.types(),
+                !gpus.anyOrder(),
+                gpus.isolation().word(),
+                gpus.wantsMig() ? gpus.mig() : null);
+    }
+
+    private static JobSpecification.Workload workload(Workload workload) {
+        return switch (workload) {
+            case Workload.Exec exec ->
+                    new JobSpecification.Workload("exec", exec.argv(), null, null, null, null);
+            case Workload.Script script ->
+                    new JobSpecification.Workload(
+                            "script", null, script.text(), script.arguments(), null, null);
+            case Workload.Builtin builtin ->
+                    new JobSpecification.Workload(
+                            "builtin", null, null, null, builtin.executor(), builtin.parameters());
+        };
+    }
+
+    /// {@return the variables that name secrets, or the others}
+    private static Map<String, String> variables(JobSpec spec, boolean secrets) {
+        Map<String, String> variables = new LinkedHashMap<>();
+        spec.environment()
+                .forEach((name, value) -> {
+                    if (name.startsWith(JobSpec.SECRET) == secrets) {
+                        variables.put(
+                                secrets ? name.substring(JobSpec.SECRET.length()) : name, value);
+                    }
+                });
+        return variables;
+    }
+
+    private static JobSpecification.Timing time(TimeRules time) {
+        return new JobSpecification.Timing(
+                Json.secondsOrNull(time.limitMillis()),
+                Json.time(time.deadlineAt()),
+                time.admission() == Admission.NONE ? null : time.admission().word(),
+                Json.time(time.beginAt()),
+                Json.secondsOrNull(time.expectedMillis()));
+    }
+
+    private static JobSpecification.Retries retries(RetryRules rules, FailureRules failures) {
+        return new JobSpecification.Retries(
+                rules.maxRetries(),
+                rules.firstBackoffMillis() / 1000.0,
+                rules.maxBackoffMillis() / 1000.0,
+                new JobSpecification.ExitCodes(
+                        rules.exitCodes().requeue(),
+                        rules.exitCodes().hold(),
+                        rules.exitCodes().fail()),
+                Json.secondsOrNull(failures.windowMillis()),
+                failures.avoidsNodes(),
+                failures.killsOnBadExit(),
+                Json.secondsOrNull(failures.hangMillis()),
+                failures.noProgressRestarts(),
+                failures.rules().stream().map(JobSpecShape::rule).toList());
+    }
+
+    private static JobSpecification.RetryRule rule(FailureRules.Rule rule) {
+        return new JobSpecification.RetryRule(
+                rule.causes().stream().map(Cause::name).toList(),
+                rule.exitCodes(),
+                Json.lower(rule.action()));
+    }
+
+    private static JobSpecification.Stop stop(StopRules stop) {
+        return new JobSpecification.Stop(
+                Json.orNull(stop.checkpointSignal()),
+                stop.graceMillis() / 1000.0,
+                stop.leadMillis() / 1000.0);
+    }
+
+    private static JobSpecification.@Nullable Elastic elastic(ElasticRules elastic) {
+        if (!elastic.active()) {
+            return null;
+        }
+        return new JobSpecification.Elastic(
+                elastic.minWorkers(),
+                elastic.maxWorkers(),
+                elastic.step(),
+                elastic.pauseMillis() / 1000.0,
+                elastic.wantedWorkers() == 0 ? null : elastic.wantedWorkers());
+    }
+
+    private static List<JobSpecification.WorkerRole> roles(JobSpec spec) {
+        List<JobSpecification.WorkerRole> roles = new ArrayList<>();
+        int rank = 0;
+        for (Role role : spec.roles()) {
+            GpuRequest gpus = role.worker().gpus();
+            roles.add(
+                    new JobSpecification.WorkerRole(
+                            role.name(),
+                            role.workers(),
+                            rank,
+                            new JobSpecification.RoleGpus(
+                                    gpus.count(), gpus.milliEach(), gpus.memoryMib(), gpus.types()),
+                            role.worker().cpuMilli(),
+                            role.worker().memoryMib()));
+            rank += role.workers();
+        }
+        return roles;
+    }
+
+    private static JobSpecification.@Nullable Topology topology(TopologyRules rules) {
+        if (rules.isNone()) {
+            return null;
+        }
+        return new JobSpecification.Topology(
+                rules.required().map(Level::word).orElse(null),
+                rules.preferred().map(Level::word).orElse(null),
+                rules.preferredForMillis() / 1000.0,
+                rules.segmentWorkers(),
+                rules.segmentLevel().word(),
+                rules.exclusive().map(Level::word).orElse(null),
+                rules.apartKey().isEmpty()
+                        ? null
+                        : new JobSpecification.Apart(rules.apartKey(), rules.apartLevel().word()),
+                rules.spares());
+    }
+
+    private static JobSpecification.Checkpointing checkpoint(CheckpointRules rules) {
+        return new JobSpecification.Checkpointing(
+                rules.resumes(),
+                rules.onNotice(),
+                rules.everyMillis() / 1000.0,
+                rules.restartMillis() / 1000.0,
+                Json.orNull(rules.path()));
+    }
+
+    /// {@return what it asks for, such as `16x8 H100` or `1x0.5`}
+    static String request(JobSpec spec) {
+        if (!spec.roles().isEmpty()) {
+            return spec.roles().stream()
+                    .map(role -> request(role.workers(), role.worker()))
+                    .collect(java.util.stream.Collectors.joining(" + "));
+        }
+        return request(spec.workers(), spec.worker());
+    }
+
+    private static String request(int workers, WorkerRequest worker) {
+        GpuRequest gpus = worker.gpus();
+        if (gpus.count() == 0) {
+            return "%dx%s cpu".formatted(workers, decimal(worker.cpuMilli()));
+        }
+        String each =
+                gpus.wantsMig()
+                        ? gpus.mig()
+                        : gpus.fractional()
+                                ? decimal(gpus.milliEach())
+                                : Integer.toString(gpus.count());
+        String types = gpus.types().isEmpty() ? "" : " " + String.join("|", gpus.types());
+        return workers + "x" + each + types;
+    }
+
+    private static String decimal(long milli) {
+        return java.math.BigDecimal.valueOf(milli, 3).stripTrailingZeros().toPlainString();
+    }
+}

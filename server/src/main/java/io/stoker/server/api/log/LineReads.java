@@ -1,0 +1,281 @@
+package io.stoker.server.api.log;
+
+import static io.stoker.api.ApiVersion.V1;
+
+import io.stoker.api.job.LogLines;
+import io.stoker.model.Allocation;
+import io.stoker.model.AttemptImage;
+import io.stoker.model.JobImage;
+import io.stoker.model.WorkerImage;
+import io.stoker.server.api.resource.Names;
+import io.stoker.server.http.Problem;
+import io.stoker.server.http.Reply;
+import io.stoker.server.http.Request;
+import io.stoker.server.port.Controller;
+import io.stoker.server.port.WorkerLines;
+import io.stoker.server.port.WorkerLines.Question;
+import io.stoker.spec.document.BoundedPattern;
+import io.stoker.spec.document.Quantities;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+
+/// Reads what a job's workers printed, line by line, all of them together in the order of time.
+final class LineReads {
+
+    private static final int MOST_RANKS = 64;
+    private static final int MOST_TAIL_LINES = 10_000;
+    private static final int LONGEST_PATTERN = 1_000;
+    private static final int LEAST_BYTES = 16 << 10;
+    private static final int MOST_BYTES = 512 << 10;
+    private static final int MOST_BYTES_IN_ALL = 2 << 20;
+    private static final long PATIENCE_SECONDS = 8;
+
+    private final Controller controller;
+    private final RememberedLines remembered = new RememberedLines();
+
+    LineReads(Controller controller) {
+        this.controller = controller;
+    }
+
+    /// What was read, and of whom something is missing.
+    private record Read(MergedLines merged, Map<WorkerImage, String> missing) {}
+
+    Reply read(Request request, JobImage job) {
+        LogReads.requireNoArray(job);
+        Optional<AttemptImage> attempt = LogReads.attempt(request.query(), job);
+        Read read =
+                attempt.isEmpty()
+                        ? new Read(new MergedLines(List.of(), new TreeMap<>(), false), Map.of())
+                        : read(request.query(), job, attempt.get());
+        return request.prefers("text/plain") ? text(job, read) : json(job, attempt, read);
+    }
+
+    private Read read(Request.Query query, JobImage job, AttemptImage attempt) {
+        SortedMap<Integer, Long> cursor = cursor(query.value("cursor").orElse(""));
+        List<WorkerImage> chosen = workers(query, job, attempt);
+        List<WorkerImage> workers = chosen.subList(0, Math.min(chosen.size(), MOST_RANKS));
+        long sinceAt = sinceAt(query);
+        String pattern = pattern(query);
+        int tail = cursor.isEmpty() ? tail(query) : 0;
+        int mostBytes = Math.clamp(MOST_BYTES_IN_ALL / workers.size(), LEAST_BYTES, MOST_BYTES);
+        boolean whole = query.flag("follow") && workers.size() > 1;
+        Map<WorkerImage, Asked> asked = new LinkedHashMap<>();
+        for (WorkerImage worker : workers) {
+            int rank = worker.allocation().rank();
+            Question question =
+                    new Question(
+                            worker.allocation().nodeId(),
+                            new WorkerLines.Worker(job.id(), attempt.epoch(), rank),
+                            cursor.getOrDefault(rank, 0L),
+                            sinceAt,
+                            pattern,
+                            tail,
+                            mostBytes,
+                            whole);
+            asked.put(worker, new Asked(question, controller.readLines(question)));
+        }
+        long until = System.nanoTime() + TimeUnit.SECONDS.toNanos(PATIENCE_SECONDS);
+        SortedMap<Integer, WorkerLines> lines = new TreeMap<>();
+        Map<WorkerImage, String> missing = new LinkedHashMap<>();
+        asked.forEach((worker, one) -> {
+            WorkerLines answer = await(one.answer(), one.question(), until);
+            lines.put(worker.allocation().rank(), answer);
+            if (!answer.problem().isEmpty()) {
+                missing.put(worker, answer.problem());
+            } else if (!answer.known()) {
+                missing.put(worker, "its node has no log of it");
+            }
+        });
+        if (chosen.size() > MOST_RANKS) {
+            missing.put(
+                    chosen.get(MOST_RANKS),
+                    "at most %d ranks are read at once; name others, such as %d-%d"
+                            .formatted(
+                                    MOST_RANKS,
+                                    MOST_RANKS,
+                                    Math.min(chosen.size(), 2 * MOST_RANKS) - 1));
+        }
+        return new Read(MergedLines.of(lines), missing);
+    }
+
+    /// A question on its way to a node.
+    private record Asked(Question question, CompletableFuture<WorkerLines> answer) {}
+
+    private WorkerLines await(
+            CompletableFuture<WorkerLines> answer, Question question, long untilNanos) {
+        String problem;
+        try {
+            long left = Math.max(0, untilNanos - System.nanoTime());
+            WorkerLines lines = answer.get(left, TimeUnit.NANOSECONDS);
+            if (lines.known()) {
+                remembered.keep(question, lines);
+                return lines;
+            }
+            problem = lines.problem();
+        } catch (ExecutionException | TimeoutException late) {
+            problem = "its node does not answer";
+        } catch (InterruptedException stopping) {
+            Thread.currentThread().interrupt();
+            problem = "the server stops";
+        }
+        WorkerLines nothing = WorkerLines.missing(question, problem);
+        return problem.isEmpty()
+                ? nothing
+                : remembered
+                        .answer(question, problem + "; this is what was read before")
+                        .orElse(nothing);
+    }
+
+    private static SortedMap<Integer, Long> cursor(String text) {
+        SortedMap<Integer, Long> cursor = new TreeMap<>();
+        for (String one : text.isEmpty() ? new String[0] : text.split("_")) {
+            if (!one.matches("\\d{1,6}-\\d{1,18}")) {
+                throw Problem.parameter(
+                        "cursor", "expected the cursor of an earlier answer, found " + text);
+            }
+            int dash = one.indexOf('-');
+            cursor.put(
+                    Integer.parseInt(one.substring(0, dash)),
+                    Long.parseLong(one.substring(dash + 1)));
+        }
+        return cursor;
+    }
+
+    private static String cursor(SortedMap<Integer, Long> next) {
+        StringBuilder text = new StringBuilder();
+        next.forEach((rank, offset) ->
+                text.append(text.isEmpty() ? "" : "_").append(rank).append('-').append(offset));
+        return text.toString();
+    }
+
+    private static List<WorkerImage> workers(
+            Request.Query query, JobImage job, AttemptImage attempt) {
+        String asked = query.value("rank").orElse("all");
+        List<WorkerImage> workers = attempt.workers();
+        if (!asked.equals("all")) {
+            RankSet ranks =
+                    RankSet.read(asked)
+                            .orElseThrow(() ->
+                                    Problem.parameter(
+                                            "rank",
+                                            "expected all, or ranks such as 3 or 0-7,12, found "
+                                                    + asked));
+            workers = workers.stream().filter(one -> ranks.has(one.allocation().rank())).toList();
+        }
+        if (workers.isEmpty()) {
+            throw Problem.parameter(
+                    "rank",
+                    "job %d has the ranks 0 to %d, found %s"
+                            .formatted(job.id(), attempt.workers().size() - 1, asked));
+        }
+        if (workers.size() > MOST_RANKS && !asked.equals("all")) {
+            throw Problem.parameter(
+                    "rank",
+                    "job %d has %d ranks and at most %d are read at once; name them, such as rank=0-%d"
+                            .formatted(job.id(), workers.size(), MOST_RANKS, MOST_RANKS - 1));
+        }
+        return workers;
+    }
+
+    private long sinceAt(Request.Query query) {
+        Optional<String> since = query.value("since");
+        if (since.isEmpty()) {
+            return 0;
+        }
+        long now = controller.now();
+        OptionalLong span = Quantities.durationMillis(since.get());
+        OptionalLong at =
+                span.isPresent()
+                        ? OptionalLong.of(Math.max(1, now - span.getAsLong()))
+                        : Quantities.timeMillis(since.get(), now);
+        return at.orElseThrow(() ->
+                Problem.parameter(
+                        "since",
+                        "expected how long ago, such as 10m, or a time such as 2026-12-24T08:00:00Z, found "
+                                + since.get()));
+    }
+
+    private static String pattern(Request.Query query) {
+        String pattern = query.value("grep").orElse("");
+        if (pattern.length() > LONGEST_PATTERN) {
+            throw Problem.parameter(
+                    "grep",
+                    "expected at most %d characters, found %d"
+                            .formatted(LONGEST_PATTERN, pattern.length()));
+        }
+        try {
+            BoundedPattern.of(pattern);
+        } catch (IllegalArgumentException malformed) {
+            throw Problem.parameter(
+                    "grep",
+                    malformed.getMessage() + "; \\ before a character takes its meaning away");
+        }
+        return pattern;
+    }
+
+    private static int tail(Request.Query query) {
+        long tail = query.number("tail").orElse(0L);
+        if (tail < 0 || tail > MOST_TAIL_LINES) {
+            throw Problem.parameter(
+                    "tail", "expected 0 to %d lines, found %d".formatted(MOST_TAIL_LINES, tail));
+        }
+        return (int) tail;
+    }
+
+    private Reply text(JobImage job, Read read) {
+        boolean prefixed = job.spec().workers() > 1 && read.merged().next().size() > 1;
+        StringBuilder text = new StringBuilder();
+        for (MergedLines.RankLine one : read.merged().lines()) {
+            text.append(prefixed ? "[" + one.rank() + "] " : "")
+                    .append(one.line().text())
+                    .append(one.line().open() && !prefixed ? "" : "\n");
+        }
+        Reply.Full reply = Reply.text("text/plain; charset=utf-8", text.toString());
+        return read.missing().isEmpty()
+                ? reply
+                : reply.with(
+                        "X-Stoker-Note",
+                        String.join("; ", read.missing().values()).replaceAll("[^ -~]", "?"));
+    }
+
+    private Reply json(JobImage job, Optional<AttemptImage> attempt, Read read) {
+        MergedLines merged = read.merged();
+        List<LogLines.MissingRank> missing = new ArrayList<>();
+        read.missing().forEach((worker, why) -> missing.add(missing(worker.allocation(), why)));
+        return Reply.json(
+                new LogLines(
+                        V1,
+                        "LogLines",
+                        job.id(),
+                        attempt.map(AttemptImage::number).orElse(null),
+                        merged.lines().stream().map(LineReads::line).toList(),
+                        missing,
+                        merged.next().size(),
+                        cursor(merged.next()),
+                        merged.more()));
+    }
+
+    private static LogLines.Line line(MergedLines.RankLine one) {
+        return new LogLines.Line(
+                one.rank(),
+                Instant.ofEpochMilli(one.line().at()).toString(),
+                one.line().text(),
+                one.line().open());
+    }
+
+    private LogLines.MissingRank missing(Allocation worker, String why) {
+        return new LogLines.MissingRank(
+                worker.rank(), Names.node(controller.views(), worker.nodeId()), why);
+    }
+}

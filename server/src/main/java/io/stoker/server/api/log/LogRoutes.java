@@ -1,0 +1,66 @@
+package io.stoker.server.api.log;
+
+import io.stoker.api.job.LogLines;
+import io.stoker.api.job.LogPieces;
+import io.stoker.model.AccessRole;
+import io.stoker.server.api.job.JobNumbers;
+import io.stoker.server.api.resource.ResourceApi;
+import io.stoker.server.http.Route;
+import io.stoker.server.port.Controller;
+import io.stoker.server.view.Views;
+import java.util.List;
+
+/// The logs of a job's workers, by bytes and by lines.
+public final class LogRoutes implements ResourceApi {
+    private static final String TAG = "jobs";
+
+    private final Views views;
+    private final LogReads logs;
+    private final LineReads lines;
+
+    public LogRoutes(Controller controller) {
+        this.views = controller.views();
+        this.logs = new LogReads(controller);
+        this.lines = new LineReads(controller);
+    }
+
+    @Override
+    public List<Route> routes() {
+        return List.of(
+                Route.get(
+                                "/api/v1/jobs/{id}/logs",
+                                TAG,
+                                "A job's logs, as text or JSON",
+                                request -> logs.read(request, JobNumbers.job(request, views)))
+                        .needs(AccessRole.VIEWER)
+                        .from(Route.Source.LEADER)
+                        .query("rank", "string", "a rank, or all (default)")
+                        .query("attempt", "integer", "which attempt, default the newest")
+                        .query("epoch", "integer", "which attempt, by its epoch")
+                        .query("offset", "integer", "bytes from the start, negative from the end")
+                        .query("limit", "integer", "bytes per rank, default 256 KiB, at most 1 MiB")
+                        .query("tail", "integer", "only this many lines from the end")
+                        .replies(LogPieces.class),
+                Route.get(
+                                "/api/v1/jobs/{id}/lines",
+                                TAG,
+                                "What a job's workers printed, line by line in the order of time",
+                                request -> lines.read(request, JobNumbers.job(request, views)))
+                        .needs(AccessRole.VIEWER)
+                        .from(Route.Source.LEADER)
+                        .query(
+                                "rank",
+                                "string",
+                                "ranks such as 3 or 0-7,12, or all (default); at most 64")
+                        .query("attempt", "integer", "which attempt, default the newest")
+                        .query("since", "string", "how long ago, such as 10m, or a time")
+                        .query(
+                                "grep",
+                                "string",
+                                "only lines with this regular expression in their first 4,096 characters")
+                        .query("tail", "integer", "only this many lines of each rank")
+                        .query("cursor", "string", "goes on where an earlier answer ended")
+                        .query("follow", "boolean", "lines without an end wait for it")
+                        .replies(LogLines.class));
+    }
+}

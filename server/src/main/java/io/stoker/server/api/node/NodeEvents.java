@@ -1,0 +1,75 @@
+package io.stoker.server.api.node;
+
+import static io.stoker.server.api.resource.EventText.of;
+import static io.stoker.server.api.resource.EventText.tail;
+
+import io.stoker.model.Allocation;
+import io.stoker.model.Event;
+import io.stoker.model.FaultImage;
+import io.stoker.model.NodeLease;
+import io.stoker.server.api.resource.EventShape;
+import io.stoker.server.api.resource.EventText;
+import io.stoker.server.api.resource.Names;
+import io.stoker.server.view.Views;
+import java.util.List;
+import java.util.stream.IntStream;
+
+/// The events of nodes, as sentences and fields.
+final class NodeEvents {
+    private NodeEvents() {}
+
+    static EventText describe(Event.NodeEvent event, Views views) {
+        String node = Names.node(views, event.nodeId());
+        return switch (event) {
+            case Event.NodeJoined e ->
+                    of("node %s joined with %d GPU(s)", e.spec().name(), e.spec().gpus().size())
+                            .with("gpus", e.spec().gpus().size());
+            case Event.NodeReturned e ->
+                    of("node %s is back", e.spec().name()).with("gpus", e.spec().gpus().size());
+            case Event.NodeSuspected _ -> of("node %s is silent", node).warning(true);
+            case Event.NodeCleared _ -> of("node %s speaks again", node);
+            case Event.NodeLeaseChanged e -> lease(node, e.lease(), views);
+            case Event.NodeLost e ->
+                    of("node %s is lost%s", node, tail(e.reason()))
+                            .with("reason", e.reason())
+                            .error(true);
+            case Event.NodeDrained e ->
+                    of("node %s is drained by %s%s", node, e.by(), tail(e.reason()))
+                            .by(e.by())
+                            .with("reason", e.reason())
+                            .warning(true);
+            case Event.NodeUndrained e ->
+                    of("node %s takes work again, said %s", node, e.by()).by(e.by());
+            case Event.NodeRemoved e -> of("node %s was removed by %s", node, e.by()).by(e.by());
+        };
+    }
+
+    private static EventText lease(String node, NodeLease lease, Views views) {
+        boolean stops = lease.stopMillis() > 0;
+        List<String> witnesses =
+                lease.witnesses().stream().map(id -> Names.node(views, id)).toList();
+        EventText text =
+                stops
+                        ? of("the agent of node %s stops; its workers keep running", node)
+                        : of("node %s has the witnesses %s", node, witnesses);
+        return text.with("plannedStop", stops).with("witnesses", lease.witnesses());
+    }
+
+    /// {@return the nodes whose status an event of any kind may have changed}
+    static IntStream affected(Event event, Views views) {
+        return switch (event) {
+            case Event.GangPlaced e -> e.workers().stream().mapToInt(Allocation::nodeId);
+            case Event.GangGrown e -> e.joining().stream().mapToInt(Allocation::nodeId);
+            case Event.AllocationReleased e ->
+                    views.job(e.jobId()).stream()
+                            .flatMap(job -> job.attempts().stream())
+                            .flatMap(attempt -> attempt.workers().stream())
+                            .mapToInt(worker -> worker.allocation().nodeId());
+            case Event.FaultClosed e ->
+                    views.faults().stream()
+                            .filter(fault -> fault.id() == e.faultId())
+                            .mapToInt(FaultImage::nodeId);
+            default -> IntStream.of(EventShape.nodeOf(event)).filter(id -> id >= 0);
+        };
+    }
+}

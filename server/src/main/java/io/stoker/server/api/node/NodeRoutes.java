@@ -1,0 +1,355 @@
+package io.stoker.server.api.node;
+
+import static io.stoker.api.ApiVersion.V1;
+
+import io.stoker.api.ReasonRequest;
+import io.stoker.api.cluster.EventList;
+import io.stoker.api.job.Job;
+import io.stoker.api.node.Gpu;
+import io.stoker.api.node.Node;
+import io.stoker.api.node.Topology;
+import io.stoker.api.stream.NodeChanges;
+import io.stoker.model.AccessRole;
+import io.stoker.model.Command;
+import io.stoker.model.Event;
+import io.stoker.model.GpuSpec;
+import io.stoker.model.NodeImage;
+import io.stoker.model.NodeState;
+import io.stoker.model.Rejection;
+import io.stoker.server.api.job.JobList;
+import io.stoker.server.api.resource.EventFamily;
+import io.stoker.server.api.resource.EventShape;
+import io.stoker.server.api.resource.ResourceApi;
+import io.stoker.server.api.resource.Topic;
+import io.stoker.server.http.Asking;
+import io.stoker.server.http.Bodies;
+import io.stoker.server.http.Callers;
+import io.stoker.server.http.Json;
+import io.stoker.server.http.Listing;
+import io.stoker.server.http.Problem;
+import io.stoker.server.http.ProblemCode;
+import io.stoker.server.http.ProblemException;
+import io.stoker.server.http.Reply;
+import io.stoker.server.http.Request;
+import io.stoker.server.http.Route;
+import io.stoker.server.port.Controller;
+import io.stoker.server.view.Views;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.LongFunction;
+
+/// `/api/v1/nodes`, `/api/v1/gpus` and `/api/v1/topology`.
+public final class NodeRoutes implements ResourceApi {
+
+    private static final String TAG = "nodes";
+
+    private final Asking asking;
+    private final Controller controller;
+    private final Views views;
+    private final EventShape events;
+
+    public NodeRoutes(Asking asking, EventShape events) {
+        this.events = events;
+        this.asking = asking;
+        this.controller = asking.controller();
+        this.views = controller.views();
+    }
+
+    @Override
+    public List<Route> routes() {
+        return List.of(
+                Route.get("/api/v1/nodes", TAG, "Nodes, by id", this::list)
+                        .needs(AccessRole.VIEWER)
+                        .paged()
+                        .query(
+                                "state",
+                                "string",
+                                "up, suspect, lost, drained or draining, with commas between")
+                        .query("realm", "string", "real or simulated")
+                        .lists(Node.class),
+                Route.get("/api/v1/nodes/{id}", TAG, "One node, by number or name", this::one)
+                        .needs(AccessRole.VIEWER)
+                        .fields()
+                        .replies(Node.class),
+                Route.get("/api/v1/nodes/{id}/gpus", TAG, "A node's GPUs", this::gpusOfNode)
+                        .needs(AccessRole.VIEWER)
+                        .paged()
+                        .lists(Gpu.class),
+                Route.get(
+                                "/api/v1/nodes/{id}/jobs",
+                                TAG,
+                                "Jobs that hold something on a node",
+                                this::jobs)
+                        .needs(AccessRole.VIEWER)
+                        .paged()
+                        .lists(Job.class),
+                Route.get(
+                                "/api/v1/nodes/{id}/events",
+                                TAG,
+                                "A node's events, oldest first",
+                                this::events)
+                        .needs(AccessRole.VIEWER)
+                        .query("limit", "integer", "most events, default 100")
+                        .query("after", "integer", "only events with a higher sequence")
+                        .replies(EventList.class),
+                Route.post(
+                                "/api/v1/nodes/{id}/drain",
+                                TAG,
+                                "Keeps new work off a node",
+                                this::drain)
+                        .needsClusterWide(AccessRole.OPERATOR)
+                        .takes(ReasonRequest.class)
+                        .replies(Node.class),
+                Route.post(
+                                "/api/v1/nodes/{id}/undrain",
+                                TAG,
+                                "Lets new work onto a node again",
+                                this::undrain)
+                        .needsClusterWide(AccessRole.OPERATOR)
+                        .replies(Node.class),
+                Route.post(
+                                "/api/v1/nodes/{id}/mark-lost",
+                                TAG,
+                                "Declares a silent node dead, so that its jobs run elsewhere",
+                                this::markLost)
+                        .needsClusterWide(AccessRole.OPERATOR)
+                        .replies(Node.class),
+                Route.post(
+                                "/api/v1/nodes/{id}/remove",
+                                TAG,
+                                "Removes a lost or drained and empty node",
+                                this::remove)
+                        .needsClusterWide(AccessRole.OPERATOR),
+                Route.get("/api/v1/gpus", TAG, "GPUs of all nodes", this::gpus)
+                        .needs(AccessRole.VIEWER)
+                        .paged()
+                        .query(
+                                "state",
+                                "string",
+                                "idle, allocated, draining, faulted, suspect or down, with commas between")
+                        .query("type", "string", "GPU types with commas between")
+                        .query("node", "string", "a node's number or name")
+                        .query("realm", "string", "real or simulated")
+                        .lists(Gpu.class),
+                Route.get(
+                                "/api/v1/topology",
+                                TAG,
+                                "Blocks, racks and nodes",
+                                request -> Reply.json(topology()))
+                        .needs(AccessRole.VIEWER)
+                        .replies(Topology.class));
+    }
+
+    @Override
+    public List<EventFamily<?>> events() {
+        return List.of(
+                new EventFamily<>(
+                        Event.NodeEvent.class, event -> NodeEvents.describe(event, views)));
+    }
+
+    @Override
+    public List<Topic> topics() {
+        return List.of(Topic.of("nodes", this::changed));
+    }
+
+    private Optional<Record> changed(Topic.Changes changes) {
+        if (changes.needsAll()) {
+            return Optional.of(
+                    new NodeChanges(views.nodes().stream().map(shape()::node).toList(), List.of()));
+        }
+        Set<Integer> ids = new LinkedHashSet<>();
+        changes.events().forEach(one -> NodeEvents.affected(one.event(), views).forEach(ids::add));
+        if (ids.isEmpty()) {
+            return Optional.empty();
+        }
+        NodeShape shape = shape();
+        List<Node> changed = new ArrayList<>();
+        List<Integer> removed = new ArrayList<>();
+        for (int id : ids) {
+            views.node(id)
+                    .ifPresentOrElse(node -> changed.add(shape.node(node)), () -> removed.add(id));
+        }
+        return Optional.of(new NodeChanges(changed, removed));
+    }
+
+    /// {@return the node that the path names, by number or name}
+    public static NodeImage node(Views views, String text) {
+        Optional<NodeImage> byNumber =
+                text.matches("\\d{1,9}") ? views.node(Integer.parseInt(text)) : Optional.empty();
+        return byNumber.or(() -> views.nodeByName(text))
+                .orElseThrow(
+                        () -> new ProblemException(Problem.of(new Rejection.UnknownNode(text))));
+    }
+
+    private NodeImage node(Request request) {
+        return node(views, request.pathValue("id"));
+    }
+
+    private NodeShape shape() {
+        return new NodeShape(views, Places.of(views), controller.now());
+    }
+
+    private Reply list(Request request) {
+        Request.Query query = request.query();
+        List<String> states = words(query.value("state"));
+        List<String> realms = words(query.value("realm"));
+        Optional<String> text = query.value("q").map(one -> one.toLowerCase(Locale.ROOT));
+        List<NodeImage> wanted =
+                views.nodes().stream()
+                        .filter(node ->
+                                states.isEmpty() || states.contains(NodeShape.display(node)))
+                        .filter(node ->
+                                realms.isEmpty()
+                                        || realms.contains(Json.lower(node.spec().realm())))
+                        .filter(node -> text.isEmpty() || matches(node, text.get()))
+                        .toList();
+        NodeShape shape = shape();
+        return Listing.of(query).page("NodeList", views.index(), wanted, shape::node);
+    }
+
+    private static boolean matches(NodeImage node, String text) {
+        return node.spec().name().toLowerCase(Locale.ROOT).contains(text)
+                || node.spec().rack().toLowerCase(Locale.ROOT).contains(text)
+                || node.spec().block().toLowerCase(Locale.ROOT).contains(text)
+                || node.spec().gpus().stream()
+                        .anyMatch(gpu -> gpu.type().toLowerCase(Locale.ROOT).contains(text));
+    }
+
+    private static List<String> words(Optional<String> text) {
+        return text.map(one -> List.of(one.toLowerCase(Locale.ROOT).split(","))).orElse(List.of());
+    }
+
+    private Reply one(Request request) {
+        return Listing.one(request, shape().node(node(request)));
+    }
+
+    private Reply gpusOfNode(Request request) {
+        List<Gpu> gpus = shape().gpus(node(request));
+        return Listing.of(request.query()).page("GpuList", views.index(), gpus, gpu -> gpu);
+    }
+
+    private record Slot(NodeImage node, int gpu) {}
+
+    private Reply gpus(Request request) {
+        Request.Query query = request.query();
+        List<String> states = words(query.value("state"));
+        List<String> types = words(query.value("type"));
+        List<String> realms = words(query.value("realm"));
+        Optional<NodeImage> only = query.value("node").map(text -> node(views, text));
+        Optional<String> text = query.value("q").map(one -> one.toLowerCase(Locale.ROOT));
+        List<Slot> slots = new ArrayList<>();
+        for (NodeImage node : only.map(List::of).orElseGet(() -> List.copyOf(views.nodes()))) {
+            if (!realms.isEmpty() && !realms.contains(Json.lower(node.spec().realm()))) {
+                continue;
+            }
+            for (int i = 0; i < node.spec().gpus().size(); i++) {
+                GpuSpec gpu = node.spec().gpus().get(i);
+                boolean wanted =
+                        (states.isEmpty()
+                                        || states.contains(Json.lower(NodeShape.gpuState(node, i))))
+                                && (types.isEmpty()
+                                        || types.contains(gpu.type().toLowerCase(Locale.ROOT)))
+                                && (text.isEmpty()
+                                        || matches(node, text.get())
+                                        || gpu.uuid()
+                                                .toLowerCase(Locale.ROOT)
+                                                .contains(text.get()));
+                if (wanted) {
+                    slots.add(new Slot(node, i));
+                }
+            }
+        }
+        NodeShape shape = shape();
+        return Listing.of(query)
+                .page(
+                        "GpuList",
+                        views.index(),
+                        slots,
+                        slot -> shape.gpus(slot.node()).get(slot.gpu()));
+    }
+
+    private Reply jobs(Request request) {
+        NodeImage node = node(request);
+        List<Long> holders = Places.of(views).jobsOn(node.id());
+        return new JobList(views, controller.now())
+                .page(request.query(), job -> holders.contains(job.id()));
+    }
+
+    private Reply events(Request request) {
+        NodeImage node = node(request);
+        return events.page(request.query(), event -> EventShape.nodeOf(event) == node.id());
+    }
+
+    private Reply act(NodeImage node, LongFunction<Command> commandAt) {
+        asking.ask(commandAt);
+        return Reply.json(shape().node(node(views, Integer.toString(node.id()))));
+    }
+
+    private Reply drain(Request request) {
+        NodeImage node = node(request);
+        String reason = Bodies.fields(request, fields -> fields.remark("reason").orElse(""));
+        return act(node, at -> new Command.DrainNode(at, node.id(), Callers.by(request), reason));
+    }
+
+    private Reply undrain(Request request) {
+        NodeImage node = node(request);
+        return act(node, at -> new Command.UndrainNode(at, node.id(), Callers.by(request)));
+    }
+
+    /// The caller vouches that the workers are gone, where no witnesses can.
+    private Reply markLost(Request request) {
+        NodeImage node = node(request);
+        if (node.state() == NodeState.UP) {
+            throw new ProblemException(
+                    Problem.of(
+                            ProblemCode.WRONG_NODE_STATE,
+                            "node %s is up; only a silent node can be marked as lost"
+                                    .formatted(node.spec().name())));
+        }
+        String reason = "marked as lost by " + Callers.by(request);
+        return act(node, at -> new Command.LoseNode(at, node.id(), reason, node.incarnation()));
+    }
+
+    private Reply remove(Request request) {
+        NodeImage node = node(request);
+        asking.ask(at -> new Command.RemoveNode(at, node.id(), Callers.by(request)));
+        return Reply.empty(204);
+    }
+
+    private Topology topology() {
+        Map<String, Map<String, List<NodeImage>>> blocks = new TreeMap<>();
+        for (NodeImage node : views.nodes()) {
+            blocks.computeIfAbsent(node.spec().block(), ignored -> new TreeMap<>())
+                    .computeIfAbsent(node.spec().rack(), ignored -> new ArrayList<>())
+                    .add(node);
+        }
+        List<Topology.Block> result = new ArrayList<>();
+        blocks.forEach((block, racks) ->
+                result.add(
+                        new Topology.Block(
+                                block, racks.entrySet().stream().map(NodeRoutes::rack).toList())));
+        return new Topology(V1, "Topology", result);
+    }
+
+    private static Topology.Rack rack(Map.Entry<String, List<NodeImage>> rack) {
+        return new Topology.Rack(
+                rack.getKey(), rack.getValue().stream().map(NodeRoutes::member).toList());
+    }
+
+    private static Topology.Member member(NodeImage node) {
+        return new Topology.Member(
+                node.id(),
+                node.spec().name(),
+                node.spec().row(),
+                NodeShape.display(node),
+                Json.lower(node.spec().realm()),
+                node.spec().gpus().size(),
+                node.heldMilli().stream().filter(milli -> milli > 0).count());
+    }
+}

@@ -1,0 +1,238 @@
+package io.stoker.server.api.node;
+
+import static io.stoker.api.ApiVersion.V1;
+
+import io.stoker.api.cluster.Cluster;
+import io.stoker.api.node.Gpu;
+import io.stoker.api.node.Node;
+import io.stoker.model.Allocation;
+import io.stoker.model.GpuSpec;
+import io.stoker.model.NodeImage;
+import io.stoker.model.NodeSpec;
+import io.stoker.model.NodeState;
+import io.stoker.server.http.Json;
+import io.stoker.server.view.Views;
+import io.stoker.server.view.Views.GpuReading;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/// Nodes and GPUs as JSON. One instance serves one reply.
+public final class NodeShape {
+
+    private final Views views;
+    private final Places places;
+    private final long now;
+    private final String version;
+
+    NodeShape(Views views, Places places, long now) {
+        this.views = views;
+        this.places = places;
+        this.now = now;
+        this.version = Long.toString(views.index());
+    }
+
+    /// Where a GPU stands, from the worst down. The order of the constants is the code in the
+    /// heatmap.
+    public enum GpuState {
+        IDLE,
+        ALLOCATED,
+        DRAINING,
+        FAULTED,
+        SUSPECT,
+        DOWN
+    }
+
+    public static GpuState gpuState(NodeImage node, int gpu) {
+        if (node.state() == NodeState.LOST) {
+            return GpuState.DOWN;
+        }
+        if ((node.faultyGpus() >>> gpu & 1) != 0) {
+            return GpuState.FAULTED;
+        }
+        if (node.state() == NodeState.SUSPECT) {
+            return GpuState.SUSPECT;
+        }
+        if (heldMilli(node, gpu) > 0) {
+            return GpuState.ALLOCATED;
+        }
+        return node.drained() ? GpuState.DRAINING : GpuState.IDLE;
+    }
+
+    public static int heldMilli(NodeImage node, int gpu) {
+        return gpu < node.heldMilli().size() ? node.heldMilli().get(gpu) : 0;
+    }
+
+    /// {@return one word for people}
+    public static String display(NodeImage node) {
+        return switch (node.state()) {
+            case LOST -> "lost";
+            case SUSPECT -> "suspect";
+            case UP -> {
+                boolean busy =
+                        node.heldCpuMilli() > 0
+                                || node.heldMemoryMib() > 0
+                                || node.heldMilli().stream().anyMatch(milli -> milli > 0);
+                yield node.drained() ? busy ? "draining" : "drained" : "up";
+            }
+        };
+    }
+
+    Node node(NodeImage image) {
+        NodeSpec spec = image.spec();
+        List<Node.Device> gpus = new ArrayList<>();
+        for (GpuSpec gpu : spec.gpus()) {
+            gpus.add(
+                    new Node.Device(
+                            gpus.size(), gpu.uuid(), gpu.type(), gpu.memoryMib(), gpu.virtual()));
+        }
+        return new Node(
+                V1,
+                "Node",
+                new Node.Metadata(image.id(), spec.name(), spec.labels(), version),
+                new Node.Spec(
+                        Json.lower(spec.realm()),
+                        spec.address(),
+                        spec.block(),
+                        spec.rack(),
+                        spec.row(),
+                        spec.cpuMilli(),
+                        spec.memoryMib(),
+                        spec.leaseMillis() / 1000.0,
+                        spec.islandIndices(),
+                        gpus),
+                status(image));
+    }
+
+    private Node.Status status(NodeImage image) {
+        NodeSpec spec = image.spec();
+        long heardAt = views.lastHeardAt(image.id());
+        Readings readings = new Readings();
+        readings.add(views.telemetry(image.id()));
+        Cluster.Telemetry measured = readings.total();
+        return new Node.Status(
+                image.state().name(),
+                display(image),
+                Json.time(image.stateSince()),
+                image.stateReason(),
+                image.drained(),
+                image.drainReason(),
+                Json.time(heardAt),
+                heardAt == 0 ? null : Math.max(0, now - heardAt) / 1000.0,
+                gpuCounts(image),
+                new Node.Cpu(spec.cpuMilli(), image.heldCpuMilli()),
+                new Node.Storage(spec.memoryMib(), image.heldMemoryMib()),
+                new Node.Bandwidth(spec.networkMbps(), image.heldNetworkMbps()),
+                new Node.Storage(spec.scratchMib(), image.heldScratchMib()),
+                measured.utilizationRatio(),
+                measured.maxTemperatureCelsius(),
+                measured.powerWatts(),
+                places.jobsOn(image.id()));
+    }
+
+    private static Node.GpuCounts gpuCounts(NodeImage image) {
+        List<GpuSpec> gpus = image.spec().gpus();
+        int[] counts = new int[GpuState.values().length];
+        int virtual = 0;
+        long held = 0;
+        for (int i = 0; i < gpus.size(); i++) {
+            counts[gpuState(image, i).ordinal()]++;
+            virtual += gpus.get(i).virtual() ? 1 : 0;
+            held += heldMilli(image, i);
+        }
+        return new Node.GpuCounts(
+                gpus.size(),
+                counts[GpuState.IDLE.ordinal()],
+                counts[GpuState.ALLOCATED.ordinal()],
+                counts[GpuState.FAULTED.ordinal()],
+                held,
+                virtual);
+    }
+
+    /// {@return the GPUs of a node}
+    List<Gpu> gpus(NodeImage image) {
+        Map<Integer, GpuReading> readings = new HashMap<>();
+        views.telemetry(image.id()).forEach(reading -> readings.put(reading.index(), reading));
+        List<Gpu> list = new ArrayList<>();
+        for (int i = 0; i < image.spec().gpus().size(); i++) {
+            list.add(gpu(image, i, Optional.ofNullable(readings.get(i))));
+        }
+        return list;
+    }
+
+    private Gpu gpu(NodeImage image, int index, Optional<GpuReading> reading) {
+        GpuSpec gpu = image.spec().gpus().get(index);
+        List<Gpu.Holder> jobs = new ArrayList<>();
+        for (Places.Place place : places.on(image.id())) {
+            Allocation held = place.worker().allocation();
+            if ((held.gpuMask() >>> index & 1) != 0) {
+                jobs.add(
+                        new Gpu.Holder(
+                                place.job().id(),
+                                place.job().spec().name(),
+                                held.rank(),
+                                held.milliEach()));
+            }
+        }
+        return new Gpu(
+                V1,
+                "Gpu",
+                image.spec().name(),
+                image.id(),
+                index,
+                gpu.uuid(),
+                gpu.type(),
+                gpu.memoryMib(),
+                Json.lower(image.spec().realm()),
+                gpu.virtual(),
+                Json.lower(gpuState(image, index)),
+                heldMilli(image, index),
+                gpu.sharing().word(),
+                gpu.slices().stream()
+                        .map(slice -> new Gpu.Slice(slice.uuid(), slice.profile(), slice.start()))
+                        .toList(),
+                jobs,
+                reading.filter(GpuReading::available).map(NodeShape::telemetry).orElse(null));
+    }
+
+    private static Gpu.Telemetry telemetry(GpuReading values) {
+        return new Gpu.Telemetry(
+                values.simulated(),
+                values.utilizationRatio(),
+                values.memoryUsedBytes(),
+                values.temperatureCelsius(),
+                values.powerWatts(),
+                values.energyMillijoules() / 1000.0,
+                values.xid(),
+                values.eccUncorrected());
+    }
+
+    /// Sums telemetry of many GPUs.
+    public static final class Readings {
+        private int count;
+        private int simulated;
+        private double utilization;
+        private double watts;
+        private double hottest;
+
+        public void add(List<GpuReading> readings) {
+            for (GpuReading reading : readings) {
+                if (reading.available()) {
+                    count++;
+                    simulated += reading.simulated() ? 1 : 0;
+                    utilization += reading.utilizationRatio();
+                    watts += reading.powerWatts();
+                    hottest = Math.max(hottest, reading.temperatureCelsius());
+                }
+            }
+        }
+
+        public Cluster.Telemetry total() {
+            return count == 0
+                    ? new Cluster.Telemetry(0, 0, null, null, null)
+                    : new Cluster.Telemetry(count, simulated, utilization / count, hottest, watts);
+        }
+    }
+}

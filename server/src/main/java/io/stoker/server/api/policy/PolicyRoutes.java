@@ -1,0 +1,115 @@
+package io.stoker.server.api.policy;
+
+import static io.stoker.api.ApiVersion.V1;
+
+import io.stoker.api.policy.Policy;
+import io.stoker.api.policy.PolicyChange;
+import io.stoker.model.AccessRole;
+import io.stoker.model.Command;
+import io.stoker.model.PolicySpec;
+import io.stoker.scheduler.state.Policies;
+import io.stoker.server.api.resource.ResourceApi;
+import io.stoker.server.http.Asking;
+import io.stoker.server.http.Bodies;
+import io.stoker.server.http.Callers;
+import io.stoker.server.http.Reply;
+import io.stoker.server.http.Request;
+import io.stoker.server.http.Route;
+import io.stoker.server.view.Views;
+import io.stoker.spec.document.Fields;
+import java.util.List;
+import java.util.Optional;
+
+/// `/api/v1/policies`.
+public final class PolicyRoutes implements ResourceApi {
+    private static final long MAX_MILLIS = 365 * 86_400_000L;
+
+    private final Asking asking;
+    private final Views views;
+
+    public PolicyRoutes(Asking asking) {
+        this.asking = asking;
+        this.views = asking.controller().views();
+    }
+
+    @Override
+    public List<Route> routes() {
+        return List.of(
+                Route.get(
+                                "/api/v1/policies",
+                                "scheduler",
+                                "The scheduler's policies",
+                                request -> Reply.json(policy()))
+                        .needs(AccessRole.VIEWER)
+                        .replies(Policy.class),
+                Route.put(
+                                "/api/v1/policies",
+                                "scheduler",
+                                "Changes the policies that the body names",
+                                this::changePolicy)
+                        .needsClusterWide(AccessRole.OPERATOR)
+                        .takes(PolicyChange.class)
+                        .replies(Policy.class));
+    }
+
+    private Policy policy() {
+        PolicySpec now = views.policy();
+        return new Policy(
+                V1,
+                "Policy",
+                new Policy.Spec(
+                        now.order(),
+                        now.place(),
+                        now.backfill(),
+                        now.preemption(),
+                        now.defragment(),
+                        now.elastic(),
+                        now.strict(),
+                        now.ageingPerHour(),
+                        now.reserveAfterMillis() / 1000.0,
+                        now.usageHalfLifeMillis() / 1000.0),
+                new Policy.Choices(
+                        Policies.orderNames(),
+                        Policies.placementNames(),
+                        Policies.backfillNames(),
+                        Policies.preemptionNames(),
+                        Policies.defragmentNames()));
+    }
+
+    private Reply changePolicy(Request request) {
+        PolicySpec before = views.policy();
+        PolicySpec wanted = Bodies.fields(request, fields -> changed(before, fields));
+        if (!wanted.equals(before)) {
+            asking.ask(at -> new Command.SetPolicy(at, wanted, Callers.by(request)));
+        }
+        return Reply.json(policy());
+    }
+
+    private static PolicySpec changed(PolicySpec before, Fields top) {
+        Optional<Fields> inner = top.map("spec");
+        Fields fields = inner.orElse(top);
+        PolicySpec changed =
+                before.withOrder(fields.text("order").orElse(before.order()))
+                        .withPlace(fields.text("place").orElse(before.place()))
+                        .withBackfill(fields.text("backfill").orElse(before.backfill()))
+                        .withPreemption(fields.text("preemption").orElse(before.preemption()))
+                        .withDefragment(fields.text("defragment").orElse(before.defragment()))
+                        .withElastic(fields.truth("elastic").orElse(before.elastic()))
+                        .withStrict(fields.truth("strict").orElse(before.strict()))
+                        .withAgeingPerHour(
+                                (int)
+                                        fields.whole(
+                                                        "ageingPerHour",
+                                                        0,
+                                                        Policies.MOST_AGEING_PER_HOUR)
+                                                .orElse(before.ageingPerHour()))
+                        .withReserveAfterMillis(
+                                fields.thousandths("reserveAfterSeconds", 0, MAX_MILLIS)
+                                        .orElse(before.reserveAfterMillis()))
+                        .withUsageHalfLifeMillis(
+                                fields.thousandths("usageHalfLifeSeconds", 0, MAX_MILLIS)
+                                        .orElse(before.usageHalfLifeMillis()));
+        inner.ifPresent(Fields::finish);
+        return changed;
+    }
+}

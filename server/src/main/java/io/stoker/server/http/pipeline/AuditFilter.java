@@ -1,0 +1,72 @@
+package io.stoker.server.http.pipeline;
+
+import io.stoker.model.AccessRole;
+import io.stoker.server.access.AuditEntry;
+import io.stoker.server.access.AuditLog;
+import io.stoker.server.access.Identity;
+import io.stoker.server.http.Problem;
+import io.stoker.server.http.Reply;
+import io.stoker.server.http.Request;
+import io.stoker.server.http.Route;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.LongSupplier;
+
+/// Writes changes, refusals and audited reads to the audit log.
+final class AuditFilter implements Filter {
+    /// Of method and path, so many characters are written down.
+    private static final int MOST_CHARACTERS = 500;
+
+    /// Fewer of a refusal: anybody can cause one, and chooses its path.
+    private static final int MOST_REFUSED_CHARACTERS = 200;
+
+    private static final Identity STRANGER =
+            new Identity("", AccessRole.VIEWER, List.of(), "", 0, 0);
+
+    private final Optional<AuditLog> audit;
+    private final LongSupplier now;
+
+    AuditFilter(Optional<AuditLog> audit, LongSupplier now) {
+        this.audit = audit;
+        this.now = now;
+    }
+
+    @Override
+    public Reply apply(Request request, Route.Handler next) {
+        Reply reply;
+        try {
+            reply = next.handle(request);
+        } catch (RuntimeException failure) {
+            note(request, ErrorFilter.expected(failure).map(Problem::status).orElse(500), "");
+            throw failure;
+        }
+        note(request, reply.status(), reply.headers().getOrDefault("Location", ""));
+        return reply;
+    }
+
+    private void note(Request request, int status, String made) {
+        if (audit.isEmpty()) {
+            return;
+        }
+        AuditLog log = audit.get();
+        long at = now.getAsLong();
+        log.noteCounts(at);
+        Identity who = request.knownCaller().orElse(STRANGER);
+        boolean audited = request.changes() || request.route().isAudited();
+        if (!audited && status != 401 && status != 403) {
+            return;
+        }
+        // After 5xx a change may have been made, so each has its line; but not a stranger's.
+        boolean refusal = status >= 400 && (status < 500 || who.equals(STRANGER));
+        String what = request.method() + " " + request.path();
+        int length = Math.min(what.length(), refusal ? MOST_REFUSED_CHARACTERS : MOST_CHARACTERS);
+        var entry =
+                new AuditEntry(
+                        at, who.user(), who.tokenId(), what.substring(0, length), status, made);
+        if (refusal) {
+            log.noteRefusal(entry);
+        } else {
+            log.note(entry);
+        }
+    }
+}

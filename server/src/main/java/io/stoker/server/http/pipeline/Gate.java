@@ -1,0 +1,136 @@
+package io.stoker.server.http.pipeline;
+
+import io.stoker.server.access.Identity;
+import io.stoker.server.access.TokenText;
+import io.stoker.server.access.Tokens;
+import io.stoker.server.http.Problem;
+import io.stoker.server.http.ProblemCode;
+import io.stoker.server.http.ProblemException;
+import io.stoker.server.http.Request;
+import java.util.Optional;
+
+/// Finds out who calls, from the bearer token or the cookie of a session.
+public final class Gate {
+
+    /// What a request that another controller passes on was called by. It only names a cookie.
+    static final String CALLED_PORT = "stoker-called-port";
+
+    private static final String BEARER = "Bearer ";
+
+    private final HttpConfig config;
+    private final Tokens tokens;
+
+    Gate(HttpConfig config, Tokens tokens) {
+        this.config = config;
+        this.tokens = tokens;
+    }
+
+    /// {@return who calls}
+    ///
+    /// @param weighty whether the call changes something, or reads what is worth as much
+    /// @throws ProblemException when nobody is let in so
+    Identity identify(Request request, boolean weighty) {
+        if (config.access().open()) {
+            return Identity.ANYBODY;
+        }
+        Optional<String> cookie = session(request);
+        String token = cookie.isPresent() ? cookie.get() : bearer(request);
+        Identity who = known(tokens.identify(token));
+        boolean session = tokens.isSession(who);
+        if (weighty && (session || cookie.isPresent())) {
+            requirePage(request, session ? token : "");
+        }
+        return who;
+    }
+
+    private static String bearer(Request request) {
+        String header = request.header("authorization").orElse("");
+        if (header.isEmpty()) {
+            throw new ProblemException(
+                    Problem.of(
+                            ProblemCode.UNAUTHORIZED,
+                            "Authorization: expected a bearer token, found none"));
+        }
+        if (!header.regionMatches(true, 0, BEARER, 0, BEARER.length())) {
+            throw new ProblemException(
+                    Problem.of(
+                            ProblemCode.INVALID_TOKEN,
+                            "Authorization: expected Bearer and a token, found something else"));
+        }
+        return header.substring(BEARER.length()).strip();
+    }
+
+    /// A browser gives the cookie to every program that answers on this host, whatever its port,
+    /// and each of them could send it on, in a cookie or as a bearer's token. Only the dashboard
+    /// knows the word that it was told when it signed in.
+    ///
+    /// @param session the session's token, empty when the cookie holds another one
+    private static void requirePage(Request request, String session) {
+        String word = request.header("x-stoker-csrf").orElse("");
+        if (session.isEmpty() || !TokenText.parse(session).isOfPage(word)) {
+            throw new ProblemException(
+                    Problem.of(
+                            ProblemCode.FOREIGN_ORIGIN,
+                            "X-Stoker-Csrf: expected the word that signing in gave to the dashboard; sign in again"));
+        }
+    }
+
+    /// {@return the name of the session's cookie: servers on other ports of this host have others}
+    public static String cookieName(Request request) {
+        return "stoker-session-" + port(request);
+    }
+
+    /// {@return the port that the caller called; empty for the usual one}
+    static String port(Request request) {
+        String host = request.header("host").orElse("");
+        return request.header(CALLED_PORT)
+                .orElseGet(() -> host.substring(withoutPort(host).length()).replace(":", ""));
+    }
+
+    /// {@return the token of the browser's session, where the request shows no other}
+    static Optional<String> session(Request request) {
+        if (request.header("authorization").isPresent()) {
+            return Optional.empty();
+        }
+        String name = cookieName(request) + "=";
+        for (String part : request.header("cookie").orElse("").split(";")) {
+            String one = part.strip();
+            if (one.startsWith(name) && one.length() > name.length()) {
+                return Optional.of(one.substring(name.length()));
+            }
+        }
+        return Optional.empty();
+    }
+
+    /// {@return who a token lets in}
+    ///
+    /// @throws ProblemException when it lets nobody in
+    public static Identity known(Tokens.Answer answer) {
+        return switch (answer) {
+            case Tokens.Known(Identity identity) -> identity;
+            case Tokens.Refused(Tokens.Reason reason, String message) ->
+                    throw new ProblemException(
+                            Problem.of(
+                                    reason == Tokens.Reason.EXPIRED
+                                            ? ProblemCode.EXPIRED_TOKEN
+                                            : ProblemCode.INVALID_TOKEN,
+                                    "Authorization: " + message));
+        };
+    }
+
+    static String withoutPort(String host) {
+        int bracket = host.indexOf(']');
+        int colon = host.indexOf(':', Math.max(bracket, 0));
+        return colon < 0 ? host : host.substring(0, colon);
+    }
+
+    /// {@return whether a request shows a token that counts}
+    boolean knows(Request request) {
+        try {
+            identify(request, false);
+            return true;
+        } catch (ProblemException stranger) {
+            return false;
+        }
+    }
+}
