@@ -42,6 +42,8 @@
     <argLine/>
     <!-- Most tests are over before the optimising compiler would pay. Modules whose tests compute for long say 4. -->
     <test.jit.level>1</test.jit.level>
+    <!-- Test classes of a module that run with the integration tests, so that `mvn test` stays quick. -->
+    <slow.tests>NoSuchTest</slow.tests>
 
     <vertx.version>5.2.5</vertx.version>
     <!-- One Netty for HTTP and gRPC. It has frequent advisories: raise it often. -->
@@ -210,13 +212,18 @@
           <argLine>@{argLine} ${jdk.flags} -XX:+EnableDynamicAgentLoading -XX:+UseSerialGC -XX:TieredStopAtLevel=${test.jit.level} -Xmx1g</argLine>
           <useModulePath>false</useModulePath>
           <trimStackTrace>true</trimStackTrace>
+          <excludes><exclude>**/*$*</exclude><exclude>${slow.tests}</exclude></excludes>
+          <excludedGroups>system</excludedGroups>
         </configuration>
       </plugin>
       <plugin>
         <artifactId>maven-failsafe-plugin</artifactId><version>3.5.4</version>
         <configuration>
-          <argLine>@{argLine} ${jdk.flags} -XX:+EnableDynamicAgentLoading -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Xmx1g</argLine>
+          <argLine>@{argLine} ${jdk.flags} -XX:+EnableDynamicAgentLoading -XX:+UseSerialGC -XX:TieredStopAtLevel=${test.jit.level} -Xmx1g</argLine>
           <useModulePath>false</useModulePath>
+          <classesDirectory>${project.build.outputDirectory}</classesDirectory>
+          <includes><include>*IT</include><include>${slow.tests}</include></includes>
+          <excludedGroups>system</excludedGroups>
         </configuration>
         <executions><execution><goals><goal>integration-test</goal><goal>verify</goal></goals></execution></executions>
       </plugin>
@@ -224,6 +231,24 @@
   </build>
 
   <profiles>
+    <profile>
+      <!-- Only the tests with the tag `system`, one class at a time: gangs of different clusters use the same ports. -->
+      <id>system</id>
+      <build>
+        <plugins>
+          <plugin><artifactId>maven-surefire-plugin</artifactId><configuration><skipTests>true</skipTests></configuration></plugin>
+          <plugin>
+            <artifactId>maven-failsafe-plugin</artifactId>
+            <configuration>
+              <includes><include>*IT</include><include>*Test</include></includes>
+              <groups>system</groups>
+              <excludedGroups combine.self="override"/>
+              <forkCount>1</forkCount>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
     <profile>
       <!-- On request only: counting slows the tests down, and nothing is decided by it. -->
       <id>coverage</id>

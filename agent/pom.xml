@@ -6,6 +6,8 @@
   <properties>
     <!-- These tests mostly wait for processes and leases. -->
     <forkCount>2</forkCount>
+    <slow.tests>AgentCrashLoopTest, AgentDiskTest, AgentProcessTest, AgentSurvivalTest, GracePeriodTest,
+      HungWorkerTest, LeaseGuardTest, PowerLossTest</slow.tests>
   </properties>
   <dependencies>
     <dependency><groupId>io.stoker</groupId><artifactId>stoker-spec</artifactId></dependency>

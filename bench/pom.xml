@@ -3,6 +3,9 @@
   <modelVersion>4.0.0</modelVersion>
   <parent><groupId>io.stoker</groupId><artifactId>stoker-parent</artifactId><version>0.1.0-SNAPSHOT</version></parent>
   <artifactId>stoker-bench</artifactId>
+  <properties>
+    <slow.tests>BenchmarksTest</slow.tests>
+  </properties>
   <dependencies>
     <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-databind</artifactId></dependency>
     <dependency><groupId>io.stoker</groupId><artifactId>stoker-dist</artifactId></dependency>

@@ -6,7 +6,7 @@
 # to disk before it answers. Compare CPU per job as well as wall time: it holds on a busy machine.
 set -uo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.." || exit 2
-repeats=${1:-3} peers=${2:-../shared/peers}
+repeats=${1:-3} peers=${2:-${STOKER_PEERS:-peers}}
 peer="$peers/naive-redis/run.sh"
 say() { printf '{"at":"%s","load":%s,"run":"%s"}\n' "$(date -u +%FT%TZ)" "$(cut -d' ' -f1 /proc/loadavg)" "$*"; }
 peer() {

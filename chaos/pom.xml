@@ -5,6 +5,7 @@
   <artifactId>stoker-chaos</artifactId>
   <properties>
     <test.jit.level>4</test.jit.level>
+    <slow.tests>WorldTest</slow.tests>
   </properties>
   <dependencies>
     <dependency><groupId>io.stoker</groupId><artifactId>stoker-control</artifactId></dependency>

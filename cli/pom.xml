@@ -8,6 +8,7 @@
     <dependency><groupId>io.stoker</groupId><artifactId>stoker-spec</artifactId></dependency>
     <dependency><groupId>io.stoker</groupId><artifactId>stoker-scheduler</artifactId></dependency>
     <dependency><groupId>io.stoker</groupId><artifactId>stoker-protocol</artifactId></dependency>
+    <dependency><groupId>io.stoker</groupId><artifactId>stoker-trust</artifactId></dependency>
     <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId></dependency>
   </dependencies>
 </project>

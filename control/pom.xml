@@ -5,6 +5,7 @@
   <artifactId>stoker-control</artifactId>
   <properties>
     <test.jit.level>4</test.jit.level>
+    <slow.tests>RandomHistoriesTest</slow.tests>
   </properties>
   <dependencies>
     <dependency><groupId>io.stoker</groupId><artifactId>stoker-model</artifactId></dependency>

@@ -3,6 +3,9 @@
   <modelVersion>4.0.0</modelVersion>
   <parent><groupId>io.stoker</groupId><artifactId>stoker-parent</artifactId><version>0.1.0-SNAPSHOT</version></parent>
   <artifactId>stoker-dist</artifactId>
+  <properties>
+    <forkCount>2</forkCount>
+  </properties>
   <dependencies>
     <dependency><groupId>io.stoker</groupId><artifactId>stoker-cli</artifactId></dependency>
     <dependency><groupId>io.stoker</groupId><artifactId>stoker-server</artifactId></dependency>

@@ -6,6 +6,9 @@
   <properties>
     <!-- These tests mostly wait: for elections, and up to a second for each journal that closes. -->
     <forkCount>3</forkCount>
+    <slow.tests>BackupTest, DamagedJournalTest, FirstReleaseTest, GuardedMembersTest, JournalReplayTest,
+      KilledJournalTest, LaggardTest, LeadConfirmationTest, MembershipTest, RatisJournalTest,
+      RollingUpgradeTest</slow.tests>
   </properties>
   <dependencies>
     <dependency><groupId>io.stoker</groupId><artifactId>stoker-model</artifactId></dependency>

@@ -5,6 +5,8 @@
   <artifactId>stoker-scheduler</artifactId>
   <properties>
     <test.jit.level>4</test.jit.level>
+    <forkCount>2</forkCount>
+    <slow.tests>NoStarvationPropertyTest, PreemptionPropertyTest, ReclaimRuleTest</slow.tests>
   </properties>
   <dependencies>
     <dependency><groupId>io.stoker</groupId><artifactId>stoker-model</artifactId></dependency>

@@ -25,7 +25,7 @@ import java.util.stream.Stream;
 /// `...` stands for any text. `<!-- run background -->` starts the command and waits until the
 /// controller is ready; it is stopped at the end of the file, or when another one takes its place.
 /// `<!-- run exit=7 -->` expects an exit code. `<!-- run needs=traces -->` passes over the block
-/// where the folder of traces is not at hand (`STOKER_TRACES`, else `../shared/traces`),
+/// where the folder of traces is not at hand (`STOKER_TRACES`, else `traces`),
 /// `needs=torch` where `python3` has no PyTorch.
 ///
 /// `<!-- file NAME -->` above a fenced block writes it to that file. A page with files has a folder
@@ -173,11 +173,14 @@ final class RunBlocks {
                 String how = run.group("how");
                 if (how.contains("needs=traces") && !Files.isDirectory(traces())) {
                     System.out.printf(
-                            "%s:%d: skipped: no folder of traces at %s%n", file, i + 1, traces());
+                            "skipped: %s:%d: no folder %s; see examples/traces/README.md%n",
+                            file, i + 1, traces());
                     continue;
                 }
                 if (how.contains("needs=torch") && !hasTorch()) {
-                    System.out.printf("%s:%d: skipped: python3 has no PyTorch%n", file, i + 1);
+                    System.out.printf(
+                            "skipped: %s:%d: python3 has no PyTorch (Debian package python3-torch)%n",
+                            file, i + 1);
                     continue;
                 }
                 i = block(lines, i + 2, how, exitCode(how), commands);
@@ -218,7 +221,7 @@ final class RunBlocks {
 
     private static Path traces() {
         String named = System.getenv("STOKER_TRACES");
-        return Path.of(named == null || named.isEmpty() ? "../shared/traces" : named);
+        return Path.of(named == null || named.isEmpty() ? "traces" : named);
     }
 
     private static int exitCode(String how) {

@@ -20,10 +20,12 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Real containers, from a root file system with one program in it.
+@Tag("system")
 class ContainerTest {
     /// Tells the processes of this run from those of any other.
     private static final String SECONDS = Long.toString(100_000 + ProcessHandle.current().pid());

@@ -18,6 +18,7 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedClass;
@@ -211,6 +212,7 @@ class GracePeriodTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"", "TERM"})
+    @Tag("system")
     void aProgramInAContainerSaves(String checkpointSignal) throws IOException {
         Path busybox = Path.of("/usr/bin/busybox");
         assumeTrue(Engine.find("").works() && Files.exists(busybox), "needs runc and busybox");

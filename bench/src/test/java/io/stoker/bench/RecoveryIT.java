@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -18,6 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// The benchmarks that kill real processes, with few of them. They check by themselves that no more
 /// is lost than allowed.
 @Timeout(120)
+@Tag("system")
 class RecoveryIT {
     @TempDir private Path folder;
     private String stoker = "";

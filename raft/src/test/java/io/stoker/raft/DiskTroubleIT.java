@@ -10,12 +10,14 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Three members, and the disk of the one that leads gives trouble.
 @Timeout(180)
+@Tag("system")
 class DiskTroubleIT {
 
     private static final JournalConfig.Limits LIMITS =

@@ -21,6 +21,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -30,6 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 ///
 /// With `-Dstoker.kill.rounds=100` this measures how long nobody can append.
 @Timeout(1_200)
+@Tag("system")
 class KilledLeaderIT {
 
     private static final int ROUNDS = Integer.getInteger("stoker.kill.rounds", 3);

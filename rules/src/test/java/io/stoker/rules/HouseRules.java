@@ -279,9 +279,8 @@ final class HouseRules {
         return slices().matching(root + ".(*)..").should().beFreeOfCycles().allowEmptyShould(true);
     }
 
-    /// A module's first package binds its inner ones together, and may both use them and be used.
-    ArchRule innerPackagesFormNoCycle() {
-        return slices().matching(root + ".(*).(**)")
+    ArchRule packagesFormNoCycle() {
+        return slices().matching(root + ".(**)")
                 .should()
                 .beFreeOfCycles()
                 .ignoreDependency(generated(), DescribedPredicate.alwaysTrue())

@@ -87,11 +87,12 @@ class HouseRulesTest {
                         "static fields are values",
                         HouseRules::noStaticFieldHoldsMutableState,
                         CountsInStatic.class),
-                new Case("no cycle of modules", HouseRules::modulesFormNoCycle, LooksUp.class),
                 new Case(
-                        "no cycle of inner packages",
-                        HouseRules::innerPackagesFormNoCycle,
-                        Downward.class));
+                        "no cycle through a first package",
+                        HouseRules::packagesFormNoCycle,
+                        LooksUp.class),
+                new Case("no cycle of modules", HouseRules::modulesFormNoCycle, LooksUp.class),
+                new Case("no cycle of packages", HouseRules::packagesFormNoCycle, Downward.class));
     }
 
     static Stream<String> modules() {

@@ -113,7 +113,7 @@ final class ReleasedApi {
         if (open) {
             all.add("extensible");
         }
-        Stream.concat(Stream.ofNullable(type.getSuperclass()), Stream.of(type.getInterfaces()))
+        supertypes(type)
                 .filter(parent -> parent != Object.class && parent != Record.class)
                 .forEach(parent -> all.add("extends " + parent.getSimpleName()));
         for (Field field : type.getFields()) {
@@ -135,6 +135,12 @@ final class ReleasedApi {
         }
         all.removeAll(IMPLIED);
         return all;
+    }
+
+    private static Stream<Class<?>> supertypes(Class<?> type) {
+        return Stream.<Class<?>>concat(
+                        Stream.ofNullable(type.getSuperclass()), Stream.of(type.getInterfaces()))
+                .flatMap(parent -> Stream.concat(Stream.of(parent), supertypes(parent)));
     }
 
     private static String prefix(Member member) {

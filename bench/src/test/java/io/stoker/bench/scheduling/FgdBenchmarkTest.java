@@ -27,7 +27,8 @@ class FgdBenchmarkTest {
     @BeforeEach
     void needsTheTrace() {
         Assumptions.assumeTrue(
-                TRACES.has(OpenbTrace.NODES), "the openb trace is not on this machine");
+                TRACES.has(OpenbTrace.NODES),
+                "needs the openb trace; examples/traces/README.md says how to get it");
     }
 
     @Test

@@ -21,6 +21,7 @@ import org.assertj.core.data.Offset;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -28,6 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// The examples train with four, then eight, then two workers over two nodes. Those that stay keep
 /// their process, and the losses are those of a run that nobody disturbed.
 @Timeout(value = 240, unit = TimeUnit.SECONDS)
+@Tag("system")
 class ElasticTrainingIT {
     private static final long PATIENCE_SECONDS = 90;
     private static final Pattern LOSS = Pattern.compile("step (\\d+) loss ([\\d.]+) workers .*");

@@ -17,6 +17,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -26,6 +27,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /// Programs that know nothing of Stoker find their gang, in the ways of several frameworks. Small
 /// stand-ins read what the real ones read, and `torchrun` is also tried itself.
 @Timeout(value = 120, unit = TimeUnit.SECONDS)
+@Tag("system")
 class LaunchersIT {
     private static final List<String> PROGRAMS =
             List.of(

@@ -36,6 +36,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -43,6 +44,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// Three controllers as processes and a node, while the controller that leads is killed and the
 /// next one is frozen.
 @Timeout(value = 240, unit = TimeUnit.SECONDS)
+@Tag("system")
 class ThreeControllersIT {
 
     private static final long PATIENCE_NANOS = 60_000_000_000L;

@@ -27,6 +27,7 @@ import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -146,6 +147,7 @@ class MetricsTest {
     }
 
     @Test
+    @Tag("system")
     void passesPromtool() throws Exception {
         Assumptions.assumeTrue(
                 onPath("promtool"), "promtool is not installed (Debian package prometheus)");
@@ -165,6 +167,7 @@ class MetricsTest {
     }
 
     @Test
+    @Tag("system")
     void isScrapedByARealPrometheus(@TempDir Path dir) throws Exception {
         Assumptions.assumeTrue(
                 onPath("prometheus"), "prometheus is not installed (Debian package prometheus)");

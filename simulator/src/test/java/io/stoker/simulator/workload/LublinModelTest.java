@@ -3,6 +3,7 @@ package io.stoker.simulator.workload;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.stoker.model.JobSpec;
+import io.stoker.simulator.edge.trace.PublishedTraces;
 import io.stoker.simulator.edge.trace.TraceFolder;
 import io.stoker.simulator.edge.trace.TraceRead;
 import io.stoker.simulator.edge.trace.TraceSource;
@@ -10,7 +11,6 @@ import io.stoker.simulator.profile.Distance;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Test;
 
 /// The published sample of the model, 10,000 jobs on 256 processors, against our draws.
@@ -21,7 +21,7 @@ class LublinModelTest {
 
     @Test
     void drawsWhatThePublishedSampleHolds() {
-        Assumptions.assumeTrue(FOLDER.has("swf/lublin_256.swf.gz"), "no sample on this machine");
+        PublishedTraces.assumePresent(FOLDER, "swf/lublin_256.swf.gz");
         TraceRead<RecordedJob> sample =
                 TraceSource.preset("swf-lublin_256", FOLDER).orElseThrow().recorded("V100");
         Arrivals ours =

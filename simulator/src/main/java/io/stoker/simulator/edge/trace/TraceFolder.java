@@ -8,15 +8,14 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/// Where recorded traces lie: the folder that `STOKER_TRACES` names, else `../shared/traces` beside
-/// the working directory or beside one of the folders around it (so that it is found from any place
-/// in a checkout).
+/// Where recorded traces lie: the folder that `STOKER_TRACES` names, else a folder `traces` in the
+/// working directory or in one of its parents.
 public final class TraceFolder {
 
     /// The environment variable that names the folder.
     public static final String VARIABLE = "STOKER_TRACES";
 
-    private static final Path BESIDE = Path.of("..", "shared", "traces");
+    private static final Path DEFAULT = Path.of("traces");
 
     private final List<Path> candidates;
 
@@ -28,7 +27,7 @@ public final class TraceFolder {
         if (places.isEmpty()) {
             Optional<Path> folder = Optional.of(workingDirectory.toAbsolutePath().normalize());
             while (folder.isPresent()) {
-                places.add(folder.get().resolve(BESIDE).normalize());
+                places.add(folder.get().resolve(DEFAULT).normalize());
                 folder = Optional.ofNullable(folder.get().getParent());
             }
         }

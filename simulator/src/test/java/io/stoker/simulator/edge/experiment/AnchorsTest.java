@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
 import io.stoker.simulator.edge.trace.FaultTrace;
+import io.stoker.simulator.edge.trace.PublishedTraces;
 import io.stoker.simulator.edge.trace.TraceFolder;
 import io.stoker.simulator.report.Measures;
 import java.nio.file.Path;
@@ -12,7 +13,6 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.LongStream;
-import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -138,7 +138,7 @@ class AnchorsTest {
 
     @Test
     void theReplayedTraceKeepsNodesDownForAsLongAsTheRealOne() {
-        Assumptions.assumeTrue(TRACES.has(FaultTrace.FILE), "the traces are not here");
+        PublishedTraces.assumePresent(TRACES, FaultTrace.FILE);
 
         Measures replay =
                 run(

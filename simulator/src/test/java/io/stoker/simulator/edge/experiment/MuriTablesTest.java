@@ -4,13 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
 import io.stoker.simulator.edge.trace.MuriTrace;
+import io.stoker.simulator.edge.trace.PublishedTraces;
 import io.stoker.simulator.edge.trace.TraceFolder;
 import io.stoker.simulator.report.Distribution;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -72,8 +72,7 @@ class MuriTablesTest {
     private static void agrees(
             String trace, String order, String overhead, double mean, double makespan, double p99) {
         String preset = "muri-" + trace;
-        Assumptions.assumeTrue(
-                TRACES.has(MuriTrace.file(preset)), preset + " is not on this machine");
+        PublishedTraces.assumePresent(TRACES, MuriTrace.file(preset));
         Path file = EXAMPLES.resolve("muri-%s.yaml".formatted(order));
         Map<String, String> settings =
                 new TreeMap<>(Map.of("workload.trace", preset, "overhead", overhead));

@@ -8,6 +8,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.stoker.scheduler.state.Policies;
 import io.stoker.simulator.edge.trace.OpenbTrace;
+import io.stoker.simulator.edge.trace.PublishedTraces;
 import io.stoker.simulator.edge.trace.TraceFolder;
 import io.stoker.simulator.report.MeanOverRuns;
 import java.io.IOException;
@@ -18,7 +19,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -236,8 +236,7 @@ class SimulationTest {
     /// nodes another way and must not be worse.
     @Test
     void packsTheRealTraceAtLeastAsWellAsThePublishedBestFit() {
-        Assumptions.assumeTrue(
-                TRACES.has(OpenbTrace.NODES), "the openb trace is not on this machine");
+        PublishedTraces.assumePresent(TRACES, OpenbTrace.NODES);
 
         Result result = run("openb-bestfit.yaml", Map.of());
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
 import io.stoker.simulator.edge.trace.ItpTrace;
+import io.stoker.simulator.edge.trace.PublishedTraces;
 import io.stoker.simulator.edge.trace.SwfTrace;
 import io.stoker.simulator.edge.trace.TraceFolder;
 import io.stoker.simulator.report.JobRow;
@@ -61,9 +62,8 @@ class WaitingTablesTest {
         Assumptions.assumeTrue(
                 !large || Boolean.getBoolean("stoker.nightly"),
                 trace + " " + policy + " runs with -Dstoker.nightly=true");
-        Assumptions.assumeTrue(
-                TRACES.has(SwfTrace.names(trace) ? SwfTrace.file(trace) : ItpTrace.file(trace)),
-                trace + " is not on this machine");
+        PublishedTraces.assumePresent(
+                TRACES, SwfTrace.names(trace) ? SwfTrace.file(trace) : ItpTrace.file(trace));
 
         Measures measures = run(trace, gpus, policy);
 

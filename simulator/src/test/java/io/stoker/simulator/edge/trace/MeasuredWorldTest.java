@@ -14,7 +14,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import org.assertj.core.data.Offset;
-import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -28,7 +27,7 @@ class MeasuredWorldTest {
     @TempDir Path folder;
 
     private static void require(String file) {
-        Assumptions.assumeTrue(TRACES.has(file), file + " is not on this machine");
+        PublishedTraces.assumePresent(TRACES, file);
     }
 
     @Test

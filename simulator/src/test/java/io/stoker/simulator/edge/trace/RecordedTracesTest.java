@@ -13,7 +13,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.zip.GZIPOutputStream;
-import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -190,7 +189,7 @@ class RecordedTracesTest {
                                 : MuriTrace.names(preset)
                                         ? MuriTrace.file(preset)
                                         : ChronusTrace.FILE;
-        Assumptions.assumeTrue(FOLDER.has(relative), relative + " is not on this machine");
+        PublishedTraces.assumePresent(FOLDER, relative);
         Path file = FOLDER.file(relative);
 
         TraceRead<?> read =

@@ -225,7 +225,7 @@ class TraceSourceTest {
         try {
             source = TraceSource.preset(preset, FOLDER).orElseThrow();
         } catch (TraceException missing) {
-            Assumptions.abort(preset + " is not on this machine");
+            Assumptions.abort(PublishedTraces.missing(preset));
             return;
         }
 

@@ -11,7 +11,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -141,8 +140,7 @@ class TracesTest {
 
     @Test
     void readsTheRealTraceWhole() {
-        Assumptions.assumeTrue(
-                FOLDER.has(OpenbTrace.NODES), "the openb trace is not on this machine");
+        PublishedTraces.assumePresent(FOLDER, OpenbTrace.NODES);
 
         TraceRead<NodeSpec> nodes = OpenbTrace.nodes(FOLDER.file(OpenbTrace.NODES));
         TraceRead<OpenbPod> pods =

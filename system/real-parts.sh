@@ -1,0 +1,16 @@
+#!/bin/bash
+# The JUnit tests with the tag `system`: torchrun, a browser, Prometheus, containers, and long runs of several processes.
+# needs: chromium chromium
+# needs: promtool prometheus
+# needs: torchrun python3-torch
+# needs: runc runc
+# needs: busybox busybox-static
+# needs: mkfs.ext4 e2fsprogs
+set -uo pipefail
+cd "$(dirname "${BASH_SOURCE[0]}")/.." || exit 2
+started=$(mktemp)
+trap 'rm -f "$started"' EXIT
+mvn -B --fail-at-end -Dfast -Psystem verify
+code=$?
+"$JAVA_HOME/bin/java" .ci/TestReport.java "$started"
+exit "$code"
