@@ -46,7 +46,7 @@ public final class RouteTable {
     }
 
     /// What a path leads to.
-    sealed interface Match {}
+    public sealed interface Match {}
 
     /// A route and the values of its path.
     public record Found(Route route, Map<String, String> pathValues) implements Match {}
