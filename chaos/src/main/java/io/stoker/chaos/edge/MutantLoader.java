@@ -1,5 +1,6 @@
 package io.stoker.chaos.edge;
 
+import io.stoker.chaos.SeedRunner;
 import java.io.IOException;
 import java.io.InputStream;
 import java.lang.classfile.ClassFile;
@@ -46,7 +47,9 @@ final class MutantLoader extends ClassLoader {
         if (name.startsWith(ROOT + SCHEDULER)) {
             return edits.stream().anyMatch(edit -> edit.type().startsWith(SCHEDULER));
         }
-        return OWN.stream().anyMatch(name::startsWith) && !name.startsWith(ROOT + "chaos.edge.");
+        return OWN.stream().anyMatch(name::startsWith)
+                && !name.startsWith(ROOT + "chaos.edge.")
+                && !name.startsWith(SeedRunner.class.getName());
     }
 
     @Override

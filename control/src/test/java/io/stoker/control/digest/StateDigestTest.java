@@ -7,6 +7,8 @@ import io.stoker.control.state.ClusterState;
 import io.stoker.control.state.Evolver;
 import io.stoker.model.Event;
 import io.stoker.model.FeatureLevel;
+import io.stoker.model.GeneratorSpec;
+import io.stoker.model.GpuTime;
 import io.stoker.model.Level;
 import io.stoker.model.NodeLease;
 import io.stoker.model.NodeSpec;
@@ -31,8 +33,11 @@ class StateDigestTest {
         }
         for (RecordComponent changed : StateImage.class.getRecordComponents()) {
             StateImage other = empty;
+            if (changed.getType() == GpuTime.class) {
+                donors.add(withValue(empty, changed, new GpuTime(1, 1, 0, 0, 0)));
+            }
             for (int i = 0; i < donors.size() && other.equals(empty); i++) {
-                other = with(empty, changed, donors.get(i));
+                other = withValue(empty, changed, changed.getAccessor().invoke(donors.get(i)));
             }
             assertThat(other)
                     .as("a state with another %s; add one to handMade()", changed.getName())
@@ -58,10 +63,11 @@ class StateDigestTest {
                         0, NodeSpec.simulated("n", 1, "H100").withRealm(Realm.REAL), "i"));
         Evolver.evolve(
                 state, 1, new Event.NodeLeaseChanged(new NodeLease(0, 1, "", List.of(), 0, "")));
+        Evolver.evolve(state, 1, new Event.GeneratorChanged(new GeneratorSpec(5, 2), ""));
         return state.image();
     }
 
-    private static StateImage with(StateImage base, RecordComponent changed, StateImage donor)
+    private static StateImage withValue(StateImage base, RecordComponent changed, Object value)
             throws ReflectiveOperationException {
         RecordComponent[] all = StateImage.class.getRecordComponents();
         Class<?>[] types = new Class<?>[all.length];
@@ -69,8 +75,9 @@ class StateDigestTest {
         for (int i = 0; i < all.length; i++) {
             types[i] = all[i].getType();
             values[i] =
-                    all[i].getAccessor()
-                            .invoke(all[i].getName().equals(changed.getName()) ? donor : base);
+                    all[i].getName().equals(changed.getName())
+                            ? value
+                            : all[i].getAccessor().invoke(base);
         }
         return StateImage.class.getConstructor(types).newInstance(values);
     }
