@@ -153,22 +153,6 @@ public record AgentConfig(
         return toBuilder().block(newBlock).rack(newRack).build();
     }
 
-    public AgentConfig withLabels(SortedMap<String, String> value) {
-        return toBuilder().labels(value).build();
-    }
-
-    public AgentConfig withExecutors(List<Executor> value) {
-        return toBuilder().executors(value).build();
-    }
-
-    public AgentConfig withNvmlLibrary(String value) {
-        return toBuilder().nvmlLibrary(value).build();
-    }
-
-    public AgentConfig withControlGroups(Path value) {
-        return toBuilder().controlGroups(value).build();
-    }
-
     public AgentConfig withApi(String value) {
         return toBuilder().apiUrl(value).build();
     }
@@ -259,18 +243,8 @@ public record AgentConfig(
             credentials = from.credentials;
         }
 
-        public Builder nodeName(String value) {
-            nodeName = value;
-            return this;
-        }
-
         public Builder address(String value) {
             address = value;
-            return this;
-        }
-
-        public Builder dataDirectory(Path value) {
-            dataDirectory = value;
             return this;
         }
 
@@ -409,5 +383,9 @@ public record AgentConfig(
                     confinement,
                     credentials);
         }
+    }
+
+    public AgentConfig withControlGroups(Path value) {
+        return toBuilder().controlGroups(value).build();
     }
 }

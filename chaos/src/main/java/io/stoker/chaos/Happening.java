@@ -45,11 +45,6 @@ public record Happening(long at, Kind kind, int who, int other, long millis) {
         Kind(String text) {
             this.text = text;
         }
-
-        /// {@return whether it is work, and no fault}
-        public boolean load() {
-            return compareTo(DRAIN) < 0;
-        }
     }
 
     /// {@return it as people read it}

@@ -85,10 +85,6 @@ final class Machine {
         return live.containsKey(key);
     }
 
-    boolean idle() {
-        return live.isEmpty();
-    }
-
     long pid(WorkerKey key) {
         return Optional.ofNullable(live.get(key)).orElseThrow().number();
     }

@@ -111,11 +111,6 @@ final class NodeAgent implements Machine.Ears {
         return core.leaseEndsAt();
     }
 
-    /// {@return whether the controller knows this node now}
-    boolean registered() {
-        return core.registered();
-    }
-
     /// Has it die in the middle of its work, after so many more actions.
     void dieAfter(long actions) {
         actionsLeft = actions;

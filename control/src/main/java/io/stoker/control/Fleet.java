@@ -3,7 +3,7 @@ package io.stoker.control;
 import io.stoker.model.Order;
 
 /// Nodes that a shell can order about: real agents, or simulated ones. What the nodes have to say
-/// reaches the brain as [Input]s through a [FleetInbox].
+/// reaches the brain as [Input]s through a `FleetInbox`.
 public interface Fleet extends AutoCloseable {
 
     /// {@return whether this fleet speaks for the node}

@@ -94,13 +94,7 @@ public sealed interface Cgroups permits Version1, Version2, Cgroups.None {
     /// @param mount where control groups are mounted, usually `/sys/fs/cgroup`
     /// @param membership the file that tells this process's own groups, usually `/proc/self/cgroup`
     /// @param parent name of the group that will hold all workers of this agent
-    record Places(Path mount, Path membership, String parent) {
-
-        /// The usual places of a Linux host.
-        public static Places usual(String parent) {
-            return new Places(Path.of("/sys/fs/cgroup"), Path.of("/proc/self/cgroup"), parent);
-        }
-    }
+    record Places(Path mount, Path membership, String parent) {}
 
     /// {@return the control groups of this host, ready to use}
     static Cgroups choose(Places places) {

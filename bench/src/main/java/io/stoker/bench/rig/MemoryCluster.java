@@ -176,10 +176,6 @@ public final class MemoryCluster {
         return brain.state();
     }
 
-    long events() {
-        return events;
-    }
-
     public long refused() {
         return refused;
     }

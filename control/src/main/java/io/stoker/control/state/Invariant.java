@@ -8,13 +8,6 @@ public final class Invariant {
 
     private Invariant() {}
 
-    /// Requires a condition.
-    public static void require(boolean holds, String message, Object... details) {
-        if (!holds) {
-            throw new Violation(message.formatted(details));
-        }
-    }
-
     public static void require(boolean holds, String message, long first, long second) {
         if (!holds) {
             throw new Violation(message.formatted(first, second));

@@ -76,11 +76,6 @@ public final class JournalLink implements JournalPort {
         return journal.membership();
     }
 
-    /// {@return completes when this member belongs to the group}
-    public CompletableFuture<Void> joined() {
-        return journal.joined();
-    }
-
     /// Takes a snapshot now; completes when that is done.
     public CompletableFuture<Void> snapshot() {
         return journal.snapshot();

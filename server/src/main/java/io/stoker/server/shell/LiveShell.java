@@ -2,11 +2,11 @@ package io.stoker.server.shell;
 
 import io.stoker.control.Effect;
 import io.stoker.control.Fleet;
-import io.stoker.control.FleetInbox;
 import io.stoker.control.Input;
 import io.stoker.control.Outcome;
 import io.stoker.control.SteadyClock;
 import io.stoker.control.check.Invariants;
+import io.stoker.control.edge.FleetInbox;
 import io.stoker.control.loop.PlanningFailure;
 import io.stoker.control.replica.ControllerCore;
 import io.stoker.control.replica.Reply;

@@ -1,6 +1,6 @@
 package io.stoker.simulator.edge.live;
 
-import io.stoker.control.FleetInbox;
+import io.stoker.control.edge.FleetInbox;
 
 /// What a simulated fleet on the wall clock needs of a running controller. Called from the fleet's
 /// own thread; none of these may block.

@@ -1,9 +1,9 @@
 package io.stoker.simulator.edge.live;
 
 import io.stoker.control.Fleet;
-import io.stoker.control.FleetInbox;
 import io.stoker.control.Input;
 import io.stoker.control.Outcome;
+import io.stoker.control.edge.FleetInbox;
 import io.stoker.model.Command;
 import io.stoker.model.FaultKind;
 import io.stoker.model.NodeSpec;

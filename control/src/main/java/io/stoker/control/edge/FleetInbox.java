@@ -1,10 +1,12 @@
-package io.stoker.control;
+package io.stoker.control.edge;
 
+import io.stoker.control.Input;
+import io.stoker.control.Outcome;
 import io.stoker.model.Command;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongFunction;
 
-/// The inbound half of a [Fleet]: how its nodes reach the controller. Any thread may call it, and
+/// The inbound half of a `Fleet`: how its nodes reach the controller. Any thread may call it, and
 /// no call blocks.
 public interface FleetInbox {
 
