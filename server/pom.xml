@@ -27,6 +27,7 @@
     <dependency><groupId>io.prometheus</groupId><artifactId>prometheus-metrics-instrumentation-jvm</artifactId></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
     <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>com.networknt</groupId><artifactId>json-schema-validator</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.webjars.npm</groupId><artifactId>lit</artifactId></dependency>
     <dependency><groupId>org.webjars.npm</groupId><artifactId>chart.js</artifactId></dependency>
     <dependency><groupId>org.webjars</groupId><artifactId>swagger-ui</artifactId></dependency>

@@ -103,6 +103,12 @@ class SeedCallsTest {
         assertThat(program.status()).isEqualTo(200);
         assertThat(program.json().get("endpoints").size()).isGreaterThan(40);
         assertThat(program.header("content-type")).isEqualTo("application/json");
+
+        Got browser = server.get("/", "Accept", "text/html,application/xhtml+xml,*/*;q=0.8");
+
+        assertThat(browser.status()).isEqualTo(302);
+        assertThat(browser.header("location")).isEqualTo("/ui/");
+        assertThat(browser.header("vary")).isEqualTo("Accept");
     }
 
     @Test
