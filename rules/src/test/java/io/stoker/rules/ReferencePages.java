@@ -15,7 +15,7 @@ import picocli.CommandLine.Model.PositionalParamSpec;
 /// Pages of `docs/reference` that are made from the code, so that they cannot drift from it.
 final class ReferencePages {
 
-    private static final String MADE =
+    static final String MADE =
             "<!-- Made from the code: mvn -pl rules -am test -Dtest=ReferencePagesTest"
                     + " -Dsurefire.failIfNoSpecifiedTests=false -Dstoker.docs.write=true -->";
 

@@ -28,6 +28,12 @@ class ReferencePagesTest {
     }
 
     @Test
+    void pageOfTheHttpApiSaysWhatTheServerSays() throws IOException {
+        String page = "docs/reference/http-api.md";
+        compare(page, HttpApiPage.of(Tidy.read(Tidy.repository().resolve(page))));
+    }
+
+    @Test
     void pageOfMetricsNamesEveryFamilyAndNoOther() {
         Path repository = Tidy.repository();
         SortedSet<String> inCode = new TreeSet<>();

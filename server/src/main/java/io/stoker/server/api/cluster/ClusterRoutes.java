@@ -57,7 +57,11 @@ public final class ClusterRoutes implements ResourceApi {
                         .needs(AccessRole.VIEWER)
                         .fields()
                         .replies(Cluster.class),
-                Route.get("/api/v1/events", "cluster", "Recent events, oldest first", this::events)
+                Route.get(
+                                "/api/v1/events",
+                                "cluster",
+                                "Recent events, oldest first: the newest `limit`, or those that follow `after`",
+                                this::events)
                         .needs(AccessRole.VIEWER)
                         .query("limit", "integer", "page size, 1 to 1000, default 100")
                         .query("after", "integer", "only events with a higher sequence")

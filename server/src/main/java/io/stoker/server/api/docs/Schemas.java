@@ -103,6 +103,9 @@ final class Schemas {
             ObjectNode value = annotated(component);
             properties.set(
                     property.name(), described(canBeNull ? orNull(value) : value, component));
+            if (property.presentWith().isPresent()) {
+                properties.withObjectProperty(property.name()).put("x-optional", true);
+            }
             if (request && !nullable) {
                 schema.withArray("required").add(property.name());
             }

@@ -91,7 +91,11 @@ public final class JobRoutes implements ResourceApi {
                                 "string",
                                 "such as -metadata.id (default) or status.waitSeconds")
                         .lists(Job.class),
-                Route.post("/api/v1/jobs", TAG, "Submits a job file", this::submit)
+                Route.post(
+                                "/api/v1/jobs",
+                                TAG,
+                                "Submits a job file; a file with `schedule` or `jobs` makes a schedule or a workflow",
+                                this::submit)
                         .needs(AccessRole.SUBMITTER)
                         .query("dryRun", "boolean", "only check the file")
                         .query("user", "string", "who submits, when the file names nobody")
@@ -156,7 +160,7 @@ public final class JobRoutes implements ResourceApi {
                 Route.post(
                                 "/api/v1/jobs/{id}/checkpoint",
                                 TAG,
-                                "Asks a running job to save and go on",
+                                "Asks a running job to save and go on; `status.checkpointAsked` is null again once it has answered",
                                 this::checkpoint)
                         .needs(AccessRole.SUBMITTER)
                         .takes(CheckpointRequest.class)

@@ -116,7 +116,7 @@ public final class NodeRoutes implements ResourceApi {
                 Route.post(
                                 "/api/v1/nodes/{id}/mark-lost",
                                 TAG,
-                                "Declares a silent node dead, so that its jobs run elsewhere",
+                                "Declares a silent node dead, so that its jobs run elsewhere; 409 for a node that is up",
                                 this::markLost)
                         .needsClusterWide(AccessRole.OPERATOR)
                         .replies(Node.class),
