@@ -19,11 +19,9 @@ class PackageSizeTest {
     private static final int MAX_FILES = 30;
     private static final Pattern SOURCE = Pattern.compile("[^/]+/src/main/java/(.+)/[^/]+\\.java");
 
-    /// Never add to this list: split the package.
+    /// Their public types are released API and cannot move. Never add to this list.
     private static final Set<String> OVERSIZED =
             Set.of(
-                    "io.stoker.server.http",
-                    // The public types of these are released API and cannot move.
                     "io.stoker.model",
                     "io.stoker.simulator.edge.experiment",
                     "io.stoker.simulator.report");
