@@ -65,6 +65,7 @@ public final class DocsRoutes implements ResourceApi {
 
     private final String version;
     private final StaticFiles files;
+    private volatile List<Route> described = List.of();
     private volatile byte[] openApi = new byte[0];
     private volatile byte[] endpoints = new byte[0];
 
@@ -96,7 +97,7 @@ public final class DocsRoutes implements ResourceApi {
                                 "/openapi.json",
                                 "docs",
                                 "This API as OpenAPI 3.1",
-                                request -> json(openApi))
+                                request -> json(openApi()))
                         .open(),
                 Route.get("/problems", "docs", "All kinds of errors", request -> problems())
                         .replies(ProblemTypeList.class)
@@ -108,7 +109,7 @@ public final class DocsRoutes implements ResourceApi {
 
     /// Writes down what the table knows. Called once, before the port opens.
     public void describe(RouteTable table) {
-        openApi = Json.bytes(new OpenApi(version).describe(table.routes()));
+        described = table.routes();
         List<ApiIndex.Endpoint> list =
                 table.routes().stream()
                         .filter(route -> !route.tag().isEmpty())
@@ -127,6 +128,14 @@ public final class DocsRoutes implements ResourceApi {
                                 "/openapi.json",
                                 "/metrics",
                                 list));
+    }
+
+    /// Made at the first request, so that reading all records does not delay a controller's start.
+    private byte[] openApi() {
+        if (openApi.length == 0) {
+            openApi = Json.bytes(new OpenApi(version).describe(described));
+        }
+        return openApi;
     }
 
     private Reply root(Request request) {
