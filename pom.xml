@@ -18,6 +18,7 @@
     <module>model</module>
     <module>api</module>
     <module>spec</module>
+    <module>client</module>
     <module>scheduler</module>
     <module>protocol</module>
     <module>trust</module>
@@ -80,6 +81,7 @@
       <dependency><groupId>io.stoker</groupId><artifactId>stoker-model</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.stoker</groupId><artifactId>stoker-api</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.stoker</groupId><artifactId>stoker-spec</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.stoker</groupId><artifactId>stoker-client</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.stoker</groupId><artifactId>stoker-scheduler</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.stoker</groupId><artifactId>stoker-protocol</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.stoker</groupId><artifactId>stoker-trust</artifactId><version>${project.version}</version></dependency>

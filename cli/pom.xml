@@ -4,8 +4,7 @@
   <parent><groupId>io.stoker</groupId><artifactId>stoker-parent</artifactId><version>0.1.0-SNAPSHOT</version></parent>
   <artifactId>stoker-cli</artifactId>
   <dependencies>
-    <dependency><groupId>io.stoker</groupId><artifactId>stoker-api</artifactId></dependency>
-    <dependency><groupId>io.stoker</groupId><artifactId>stoker-spec</artifactId></dependency>
+    <dependency><groupId>io.stoker</groupId><artifactId>stoker-client</artifactId></dependency>
     <dependency><groupId>io.stoker</groupId><artifactId>stoker-scheduler</artifactId></dependency>
     <dependency><groupId>io.stoker</groupId><artifactId>stoker-protocol</artifactId></dependency>
     <dependency><groupId>io.stoker</groupId><artifactId>stoker-trust</artifactId></dependency>

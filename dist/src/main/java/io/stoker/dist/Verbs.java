@@ -1,7 +1,6 @@
 package io.stoker.dist;
 
 import io.stoker.cli.core.Verb;
-import io.stoker.cli.verb.ListVerb;
 import io.stoker.cli.verb.access.DashboardVerb;
 import io.stoker.cli.verb.access.TokenVerb;
 import io.stoker.cli.verb.cluster.ControllersVerb;
@@ -9,6 +8,7 @@ import io.stoker.cli.verb.cluster.EventsVerb;
 import io.stoker.cli.verb.cluster.FaultVerb;
 import io.stoker.cli.verb.cluster.MarkLostVerb;
 import io.stoker.cli.verb.cluster.NodeAction;
+import io.stoker.cli.verb.cluster.NodeLists;
 import io.stoker.cli.verb.cluster.PolicyVerb;
 import io.stoker.cli.verb.cluster.PowerVerb;
 import io.stoker.cli.verb.cluster.QueueVerb;
@@ -65,11 +65,11 @@ public final class Verbs {
                 new AgentVerb(),
                 new ControllersVerb(),
                 new DashboardVerb(),
-                new TokenVerb(),
-                new CertsVerb(),
+                TokenVerb.verb(),
+                CertsVerb.verb(),
                 new BackupVerb(),
                 new RestoreVerb(),
-                new AuditVerb(),
+                AuditVerb.verb(),
                 new SubmitVerb(),
                 new RunVerb(),
                 new ImportVerb(),
@@ -87,29 +87,29 @@ public final class Verbs {
                 new CheckpointVerb(),
                 new ScaleVerb(),
                 new DependVerb(),
-                new ScheduleVerb(),
+                ScheduleVerb.verb(),
                 new StatusVerb(),
-                new ListVerb(ListVerb.Kind.NODES, "nodes"),
-                new ListVerb(ListVerb.Kind.GPUS, "gpus"),
-                new ListVerb(ListVerb.Kind.QUEUES, "queues"),
+                NodeLists.nodes(),
+                NodeLists.gpus(),
+                QueueVerb.listVerb("queues"),
                 new PolicyVerb(),
-                new QueueVerb(),
-                new PowerVerb(),
-                new ReservationVerb(),
+                QueueVerb.verb(),
+                PowerVerb.verb(),
+                ReservationVerb.verb(),
                 new NodeAction(true),
                 new NodeAction(false),
                 new MarkLostVerb(),
                 new EventsVerb(),
-                new FaultVerb(),
-                new SimVerb(),
+                FaultVerb.verb(),
+                SimVerb.verb(),
                 new SimulateVerb(),
                 new CompareVerb(),
                 new WhatIfVerb(),
                 new ChaosVerb(),
-                new TraceVerb(),
+                TraceVerb.verb(),
                 new ReplayVerb(),
-                new CompatVerb(),
-                new ConfigVerb(),
+                CompatVerb.verb(),
+                ConfigVerb.verb(),
                 new DoctorVerb(),
                 LauncherVerb.PACKAGE,
                 LauncherVerb.OPTIMIZE,

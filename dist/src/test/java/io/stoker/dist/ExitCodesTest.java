@@ -161,7 +161,7 @@ class ExitCodesTest {
         server.on("GET /api/v1/simulation", simulation).on("PATCH /api/v1/simulation", simulation);
 
         assertThat(shell.run("sim", "preset", "high", "load").out())
-                .isEqualTo("generator: 10 jobs a minute (High Load), 8 simulated nodes\n");
+                .isEqualTo("generator: 10.0 jobs a minute (High Load), 8 simulated nodes\n");
         assertThat(server.last().body()).isEqualTo("{\"preset\":\"High Load\"}");
         assertThat(shell.run("sim", "rate", "0.05").err())
                 .contains("expected 0 or 0.1 to 50 jobs a minute, found 0.05");

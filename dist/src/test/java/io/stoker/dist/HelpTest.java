@@ -69,10 +69,18 @@ class HelpTest {
         Path asked =
                 Files.writeString(
                         folder.resolve("ask.bash"),
-                        "source "
-                                + file
-                                + "\nCOMP_WORDS=(stoker su)\nCOMP_CWORD=1\n_stoker\necho \"${COMPREPLY[@]}\"\n"
-                                + "COMP_WORDS=(stoker jobs --qu)\nCOMP_CWORD=2\n_stoker\necho \"${COMPREPLY[@]}\"\n");
+                        """
+                        source %s
+                        compopt() { :; } # works only at a real prompt
+                        timeout() { printf 'job/12\\njob/13\\njob/20\\n'; }
+                        ask() {
+                            COMP_WORDS=(stoker "$@") COMP_CWORD=$# COMP_LINE="stoker $*"
+                            _stoker_names
+                            echo "${COMPREPLY[@]}"
+                        }
+                        ask su; ask jobs --qu; ask queue create --quo; ask logs 1
+                        """
+                                .formatted(file));
 
         Process bash =
                 new ProcessBuilder("bash", asked.toString()).redirectErrorStream(true).start();
@@ -82,14 +90,14 @@ class HelpTest {
                         java.nio.charset.StandardCharsets.UTF_8);
 
         assertThat(bash.waitFor(10, TimeUnit.SECONDS)).isTrue();
-        assertThat(said).isEqualTo("submit\n--queue\n");
+        assertThat(said).isEqualTo("submit\n--queue\n--quota\n12 13\n");
     }
 
     @Test
     void offersCompletionForOtherShells() {
         assertThat(new Shell(folder).run("completion", "zsh").out())
                 .startsWith("#compdef stoker")
-                .contains("'submit:");
+                .contains("_picocli_stoker_submit");
         assertThat(new Shell(folder).run("completion", "fish").out())
                 .contains("-a submit")
                 .contains("-l queue");

@@ -123,6 +123,7 @@ class SettingsTest {
 
     @Test
     void profileSetsTheSpansThatNobodySet() {
+        assertThat(view("lease", "--profile", "relaxed")).isEqualTo("20s from profile");
         assertThat(view("lease", "--profile", "seed")).isEqualTo("20s from profile");
         assertThat(view("heartbeat", "--profile", "seed", "--heartbeat", "4s"))
                 .isEqualTo("4s from flag --heartbeat");

@@ -29,7 +29,8 @@ final class Floors {
         table.put("simulator", List.of("control", "spec"));
         table.put("server", List.of("api", "control", "protocol", "raft", "spec"));
         table.put("chaos", List.of("control", "agent"));
-        table.put("cli", List.of("api", "spec", "scheduler", "protocol", "trust"));
+        table.put("client", List.of("api", "spec"));
+        table.put("cli", List.of("client", "scheduler", "protocol", "trust"));
         table.put("dist", List.of("cli", "server", "agent", "simulator", "chaos"));
         table.put("bench", List.of("dist"));
         return java.util.Collections.unmodifiableMap(table);

@@ -193,7 +193,7 @@ public enum Setting {
             "profile",
             "standard",
             Kind.PROFILE,
-            "standard (1 s, 3 s, 8 s) or seed (5 s, 10 s, 20 s)"),
+            "standard (1 s, 3 s, 8 s) or relaxed (5 s, 10 s, 20 s)"),
     HEARTBEAT("heartbeat", "1s", Kind.SPAN, "how often an agent says that it lives"),
     SUSPECT("suspect", "3s", Kind.SPAN, "silence after which a node gets no new work"),
     LEASE(

@@ -33,7 +33,9 @@ final class SettingCheck {
             case SPAN -> span(value);
             case GPUS -> gpus(value);
             case COUNT -> count(value);
-            case PROFILE -> oneOf(value, List.of("standard", "seed"));
+            // `seed` is the name that release 0.1.0 had for `relaxed`.
+            case PROFILE ->
+                    oneOf(value.equals("seed") ? "relaxed" : value, List.of("standard", "relaxed"));
             case ORDER -> oneOf(value, Policies.orderNames());
             case PLACE -> oneOf(value, Policies.placementNames());
             case LEVEL -> oneOf(value, List.of("trace", "debug", "info", "warn", "error"));

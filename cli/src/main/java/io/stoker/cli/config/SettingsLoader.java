@@ -22,10 +22,8 @@ public final class SettingsLoader {
     /// The origin of a value that nobody set.
     public static final String BUILT_IN = "built-in";
 
-    private static final Map<String, Map<Setting, String>> PROFILES =
-            Map.of(
-                    "seed",
-                    Map.of(Setting.HEARTBEAT, "5s", Setting.SUSPECT, "10s", Setting.LEASE, "20s"));
+    private static final Map<Setting, String> RELAXED =
+            Map.of(Setting.HEARTBEAT, "5s", Setting.SUSPECT, "10s", Setting.LEASE, "20s");
 
     private SettingsLoader() {}
 
@@ -127,7 +125,7 @@ public final class SettingsLoader {
 
     private static Map<Setting, String> profile(Map<Setting, Settings.Value> found) {
         Settings.Value profile = found.get(Setting.PROFILE);
-        return profile == null ? Map.of() : PROFILES.getOrDefault(profile.text(), Map.of());
+        return profile == null || profile.text().equals("standard") ? Map.of() : RELAXED;
     }
 
     /// Puts the ports that nobody placed where `listen` says.

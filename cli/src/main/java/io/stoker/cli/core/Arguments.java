@@ -2,6 +2,7 @@ package io.stoker.cli.core;
 
 import java.util.List;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.ParseResult;
 
@@ -74,6 +75,24 @@ public final class Arguments {
                             .formatted(what, all.isEmpty() ? "none" : String.join(" ", all)));
         }
         return all.getFirst();
+    }
+
+    /// {@return the parameters as names of one kind; `job/12`, as `-o name` prints it, is read as
+    /// `12`}
+    ///
+    /// @param missing the message when there is none
+    public List<String> names(String kind, String missing) {
+        if (positionals().isEmpty()) {
+            throw CliFailure.usage(missing);
+        }
+        return positionals().stream()
+                .map(word -> word.startsWith(kind + "/") ? word.substring(kind.length() + 1) : word)
+                .toList();
+    }
+
+    /// {@return the option's value, null when it was not given}
+    public @Nullable String textOrNull(String option) {
+        return text(option).orElse(null);
     }
 
     /// {@return the command line after `--`}

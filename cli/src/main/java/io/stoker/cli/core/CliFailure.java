@@ -1,5 +1,7 @@
 package io.stoker.cli.core;
 
+import io.stoker.client.wire.ClientException;
+
 /// Ends a verb with a message on standard error and an exit code.
 public final class CliFailure extends RuntimeException {
     private static final long serialVersionUID = 1;
@@ -15,6 +17,31 @@ public final class CliFailure extends RuntimeException {
     /// {@return the failure of a command line or a file that is wrong}
     public static CliFailure usage(String message) {
         return new CliFailure(ExitCode.USAGE, message);
+    }
+
+    /// {@return a failed call with its exit code, and the flags that may help}
+    public static CliFailure of(ClientException failed) {
+        String message = String.valueOf(failed.getMessage());
+        return switch (failed.kind()) {
+            case INVALID -> usage(message);
+            case NOT_ALLOWED -> new CliFailure(ExitCode.NOT_ALLOWED, message);
+            case NOT_FOUND -> new CliFailure(ExitCode.NOT_FOUND, message);
+            case CONFLICT -> new CliFailure(ExitCode.CONFLICT, message);
+            case UNSCHEDULABLE -> new CliFailure(ExitCode.UNSCHEDULABLE, message);
+            case FAILED -> new CliFailure(ExitCode.FAILURE, message);
+            case UNAVAILABLE -> new CliFailure(ExitCode.UNREACHABLE, message);
+            case NO_CONTROLLER ->
+                    new CliFailure(
+                            ExitCode.UNREACHABLE,
+                            message
+                                    + "\n  Start one with `stoker up`, or name another with --server URL or STOKER_SERVER.");
+            case UNTRUSTED ->
+                    new CliFailure(
+                            ExitCode.UNREACHABLE,
+                            message
+                                    + "\n  If it is yours, name its certificate with --ca FILE or STOKER_CA:"
+                                    + " `stoker certs export-ca` prints it on the controller.");
+        };
     }
 
     /// {@return the code the process ends with}

@@ -1,5 +1,6 @@
 package io.stoker.cli.core;
 
+import io.stoker.client.wire.ClientException;
 import io.stoker.spec.document.Suggestions;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -36,8 +37,9 @@ public final class CommandTree {
         try {
             return dispatch(early(head), command, end >= 0, painted);
         } catch (CliFailure failure) {
-            painted.say(painted.errInk().red("error: ") + failure.words());
-            return failure.exitCode();
+            return fail(failure, painted);
+        } catch (ClientException failed) {
+            return fail(CliFailure.of(failed), painted);
         } catch (CommandLine.ParameterException misuse) {
             return misuse(misuse, painted);
         } catch (IOException broken) {
@@ -50,6 +52,11 @@ public final class CommandTree {
             bug.printStackTrace(painted.err());
             return ExitCode.FAILURE;
         }
+    }
+
+    private static int fail(CliFailure failure, Session session) {
+        session.say(session.errInk().red("error: ") + failure.words());
+        return failure.exitCode();
     }
 
     /// Moves options that stand before the verb behind it.
@@ -124,7 +131,7 @@ public final class CommandTree {
     }
 
     /// {@return the verb's options as picocli knows them}
-    static CommandSpec spec(Verb verb, List<String> path) {
+    public static CommandSpec spec(Verb verb, List<String> path) {
         CommandSpec spec = CommandSpec.create().name("stoker " + String.join(" ", path));
         verb.declare(spec);
         Options.common(spec);

@@ -31,6 +31,12 @@ public final class Options {
         text(spec, "FILE", "Read settings from FILE before ./stoker.yaml.", "--config");
     }
 
+    /// Adds [#output] and [#server].
+    public static void outputAndServer(CommandSpec spec) {
+        output(spec);
+        server(spec);
+    }
+
     /// Adds the choice of output.
     public static void output(CommandSpec spec) {
         text(spec, "FORMAT", "table, wide, json, jsonl, yaml, name or csv.", "-o", "--output");

@@ -2,10 +2,49 @@ package io.stoker.cli.core;
 
 import java.io.IOException;
 import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
 import picocli.CommandLine.Model.CommandSpec;
 
 /// One word of the command line, such as `submit`, or `sim` with its own words below it.
 public interface Verb {
+
+    /// {@return a verb made of its parts, without a class of its own}
+    static SimpleVerb of(
+            String name,
+            String summary,
+            List<String> examples,
+            Consumer<CommandSpec> options,
+            Action action) {
+        return new SimpleVerb(
+                new SimpleVerb.Text(name, summary, examples),
+                Group.TOOLS,
+                options,
+                action,
+                List::of);
+    }
+
+    /// {@return a word with verbs below it, which are made only when it is typed}
+    static Verb group(
+            String name,
+            Group group,
+            String summary,
+            List<String> examples,
+            Supplier<List<Verb>> verbs) {
+        return new SimpleVerb(
+                new SimpleVerb.Text(name, summary, examples),
+                group,
+                _ -> {},
+                (_, _) -> ExitCode.USAGE,
+                verbs);
+    }
+
+    /// What a verb does.
+    @FunctionalInterface
+    interface Action {
+        /// {@return the exit code}
+        int run(Arguments arguments, Session session) throws IOException;
+    }
 
     /// {@return the word}
     String name();

@@ -3,6 +3,9 @@ package io.stoker.cli.output;
 import io.stoker.cli.core.Arguments;
 import io.stoker.cli.core.OutputFormat;
 import io.stoker.cli.core.Session;
+import io.stoker.client.Items;
+import io.stoker.client.RecordJson;
+import io.stoker.client.Reply;
 import io.stoker.spec.json.Json;
 import io.stoker.spec.json.JsonWriter;
 import io.stoker.spec.json.YamlWriter;
@@ -11,13 +14,14 @@ import java.util.List;
 import java.util.Locale;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 
 /// How a list of one kind of thing is printed in each format.
 ///
 /// @param kind the word before the name in `-o name`, such as `job`
 /// @param name what `-o name` prints of each
 /// @param columns of the table, in order
-public record Listing(String kind, Function<Json, String> name, List<Column> columns) {
+public record Listing<T>(String kind, Function<T, Object> name, List<Column<T>> columns) {
     public Listing {
         columns = List.copyOf(columns);
     }
@@ -25,31 +29,35 @@ public record Listing(String kind, Function<Json, String> name, List<Column> col
     /// One column.
     ///
     /// @param wide whether only `-o wide` shows it
-    public record Column(
+    public record Column<T>(
             String title,
             boolean right,
             boolean wide,
             UnaryOperator<String> paint,
-            Function<Json, String> cell) {
+            Function<T, @Nullable Object> cell) {
+
+        String text(T item) {
+            return Cells.text(cell.apply(item));
+        }
 
         /// {@return a column of text}
-        public static Column left(String title, Function<Json, String> cell) {
-            return new Column(title, false, false, UnaryOperator.identity(), cell);
+        public static <T> Column<T> left(String title, Function<T, @Nullable Object> cell) {
+            return new Column<>(title, false, false, UnaryOperator.identity(), cell);
         }
 
         /// {@return a column of numbers}
-        public static Column right(String title, Function<Json, String> cell) {
-            return new Column(title, true, false, UnaryOperator.identity(), cell);
+        public static <T> Column<T> right(String title, Function<T, @Nullable Object> cell) {
+            return new Column<>(title, true, false, UnaryOperator.identity(), cell);
         }
 
         /// {@return the same column, only shown by `-o wide`}
-        public Column onlyWide() {
-            return new Column(title, right, true, paint, cell);
+        public Column<T> onlyWide() {
+            return new Column<>(title, right, true, paint, cell);
         }
 
         /// {@return the same column, its cells coloured}
-        public Column painted(UnaryOperator<String> newPaint) {
-            return new Column(title, right, wide, newPaint, cell);
+        public Column<T> painted(UnaryOperator<String> newPaint) {
+            return new Column<>(title, right, wide, newPaint, cell);
         }
     }
 
@@ -61,29 +69,53 @@ public record Listing(String kind, Function<Json, String> name, List<Column> col
         return arguments.text("-o").map(OutputFormat::named).orElse(OutputFormat.TABLE);
     }
 
-    /// Prints a list.
+    /// Prints a list that the server sent.
+    public void print(Session session, OutputFormat format, Items<T> items) {
+        print(session, format, items.json(), items.values(), items.json().at("items").items());
+    }
+
+    /// Prints one resource that the server sent; as a table it is a list of one.
+    public void print(Session session, OutputFormat format, Reply<T> reply) {
+        printOne(session, format, reply.json(), reply.value());
+    }
+
+    public void printOne(Session session, OutputFormat format, Json json, T item) {
+        print(session, format, json, List.of(item), List.of(json));
+    }
+
+    /// Prints a list that the verb made.
     ///
-    /// @param whole the list as the API gives it
-    /// @param items its items
-    public void print(Session session, OutputFormat format, Json whole, List<Json> items) {
+    /// @param whole what `-o json` and `-o yaml` print
+    public void print(Session session, OutputFormat format, Json whole, List<T> items) {
+        print(session, format, whole, items, items.stream().map(RecordJson::write).toList());
+    }
+
+    private void print(
+            Session session, OutputFormat format, Json whole, List<T> items, List<Json> lines) {
         switch (format) {
             case TABLE, WIDE -> table(session, format == OutputFormat.WIDE, items);
             case CSV -> csv(session, items);
             case JSON -> session.out().println(JsonWriter.pretty(whole));
             case YAML -> session.out().print(YamlWriter.write(whole));
-            case JSONL -> items.forEach(item -> session.out().println(JsonWriter.line(item)));
+            case JSONL -> lines.forEach(line -> session.out().println(JsonWriter.line(line)));
             case NAME ->
                     items.forEach(item -> session.out().println(kind + "/" + name.apply(item)));
         }
     }
 
-    /// Prints one object; as a table it is a list of one.
-    public void print(Session session, OutputFormat format, Json item) {
-        print(session, format, item, List.of(item));
+    /// Prints something that is no list: as JSON or YAML where that is asked for, else by `text`.
+    public static void printDocument(
+            Session session, OutputFormat format, Json json, Runnable text) {
+        switch (format) {
+            case JSON -> session.out().println(JsonWriter.pretty(json));
+            case JSONL -> session.out().println(JsonWriter.line(json));
+            case YAML -> session.out().print(YamlWriter.write(json));
+            case TABLE, WIDE, NAME, CSV -> text.run();
+        }
     }
 
-    private void table(Session session, boolean wide, List<Json> items) {
-        List<Column> shown = columns.stream().filter(column -> wide || !column.wide()).toList();
+    private void table(Session session, boolean wide, List<T> items) {
+        List<Column<T>> shown = columns.stream().filter(column -> wide || !column.wide()).toList();
         Table table =
                 new Table(
                         shown.stream()
@@ -91,25 +123,25 @@ public record Listing(String kind, Function<Json, String> name, List<Column> col
                                         new Table.Heading(
                                                 column.title(), column.right(), column.paint()))
                                 .toList());
-        for (Json item : items) {
-            table.row(shown.stream().map(column -> dashed(column.cell().apply(item))).toList());
+        for (T item : items) {
+            table.row(shown.stream().map(column -> dashed(column.text(item))).toList());
         }
         int columnsOfTerminal =
                 session.terminal().outInteractive() && !wide ? session.terminal().columns() : 0;
         table.print(session.out(), session.ink(), columnsOfTerminal);
     }
 
-    private void csv(Session session, List<Json> items) {
+    private void csv(Session session, List<T> items) {
         List<String> titles = new ArrayList<>();
         columns.forEach(column -> titles.add(quoted(column.title().toLowerCase(Locale.ROOT))));
         session.out().println(String.join(",", titles));
-        for (Json item : items) {
+        for (T item : items) {
             session.out()
                     .println(
                             String.join(
                                     ",",
                                     columns.stream()
-                                            .map(column -> quoted(column.cell().apply(item)))
+                                            .map(column -> quoted(column.text(item)))
                                             .toList()));
         }
     }

@@ -43,11 +43,6 @@ public final class Table {
         rows.add(cells.stream().map(Table::printable).toList());
     }
 
-    /// {@return how many rows there are}
-    public int size() {
-        return rows.size();
-    }
-
     /// Prints headings and rows.
     ///
     /// @param columns width of the terminal, 0 for any

@@ -8,7 +8,10 @@ import io.stoker.cli.config.TokenFiles;
 import io.stoker.cli.core.Arguments;
 import io.stoker.cli.core.CliFailure;
 import io.stoker.cli.core.Session;
-import io.stoker.cli.wire.ServerClient;
+import io.stoker.client.StokerClient;
+import io.stoker.client.wire.HttpWire;
+import io.stoker.client.wire.ServerClient;
+import io.stoker.client.wire.Transport;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.util.Arrays;
@@ -22,7 +25,7 @@ public final class Servers {
     private Servers() {}
 
     /// {@return a client of the controllers named by `--server`, `STOKER_SERVER` or the settings}
-    public static ServerClient client(Arguments arguments, Session session) {
+    public static StokerClient client(Arguments arguments, Session session) {
         Settings settings = SettingsLoader.loadForClient(arguments, session);
         return client(origin(settings), settings.text(Setting.SERVER), settings, session);
     }
@@ -31,7 +34,7 @@ public final class Servers {
     ///
     /// @param origin who names them, for complaints
     /// @param urls one or several, with commas between them
-    public static ServerClient client(
+    public static StokerClient client(
             String origin, String urls, Settings settings, Session session) {
         Map<URI, Optional<String>> servers = new LinkedHashMap<>();
         for (URI server : uris(origin, urls)) {
@@ -40,10 +43,9 @@ public final class Servers {
                     TokenFiles.find(settings, session, server).map(TokenFiles.Found::token));
         }
         boolean secure = servers.keySet().stream().anyMatch(one -> one.getScheme().equals("https"));
-        return new ServerClient(
-                servers,
-                secure ? AuthorityFiles.sockets(settings, session) : Optional.empty(),
-                session::say);
+        Transport transport =
+                new HttpWire(secure ? AuthorityFiles.sockets(settings, session) : Optional.empty());
+        return new StokerClient(new ServerClient(servers, transport, session::say));
     }
 
     /// {@return the token for a controller}

@@ -1,8 +1,11 @@
 package io.stoker.dist.assembly;
 
+import io.stoker.api.cluster.ControllerAdmission;
+import io.stoker.api.cluster.NewController;
 import io.stoker.cli.core.CliFailure;
 import io.stoker.cli.core.ExitCode;
-import io.stoker.cli.wire.ServerClient;
+import io.stoker.client.StokerClient;
+import io.stoker.client.wire.ClientException;
 import io.stoker.raft.Membership;
 import io.stoker.raft.api.Admission;
 import io.stoker.raft.api.JournalConfig;
@@ -10,9 +13,6 @@ import io.stoker.raft.api.JournalException;
 import io.stoker.raft.api.JournalMember;
 import io.stoker.raft.api.JournalStatus;
 import io.stoker.server.shell.JournalLink;
-import io.stoker.spec.json.Json;
-import java.util.LinkedHashMap;
-import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -37,18 +37,18 @@ public final class Newcomer {
     /// A controller of this machine answers a moment before it says where its token lies.
     private static final int MOST_DENIALS = 12;
 
-    private final Supplier<ServerClient> clients;
-    private ServerClient cluster;
+    private final Supplier<StokerClient> clients;
+    private StokerClient cluster;
 
     /// @param clients looks for the token anew each time: the cluster may be starting too
-    public Newcomer(Supplier<ServerClient> clients) {
+    public Newcomer(Supplier<StokerClient> clients) {
         this.clients = clients;
         this.cluster = clients.get();
     }
 
     /// {@return the token by which it was let in}
     Optional<String> token() {
-        return cluster.token();
+        return cluster.connection().token();
     }
 
     /// {@return the journal with what the leader said. When nobody answers, a controller that was
@@ -107,29 +107,22 @@ public final class Newcomer {
     }
 
     private Admission ask(JournalMember self, Optional<String> seat) {
-        Map<String, Json> body = new LinkedHashMap<>();
-        body.put("name", Json.of(self.name()));
-        body.put("raft", Json.of(self.raft()));
-        body.put("http", Json.of(self.http()));
-        body.put("agents", Json.of(self.agents()));
-        seat.ifPresent(former -> body.put("seat", Json.of(former)));
-        // Not in the body, where an older leader would refuse it as unknown.
-        Json answer =
-                cluster.post(
-                        "/api/v1/controllers?clock=" + System.currentTimeMillis(),
-                        new Json.Obj(body));
+        NewController request =
+                new NewController(
+                        self.name(), self.raft(), self.http(), self.agents(), seat.orElse(null));
+        ControllerAdmission answer;
+        try {
+            answer = cluster.controllers().join(request, System.currentTimeMillis()).value();
+        } catch (ClientException failed) {
+            throw CliFailure.of(failed);
+        }
         SortedMap<String, JournalMember> members = new TreeMap<>();
-        answer.at("members")
-                .fields()
+        answer.members()
                 .forEach((id, one) ->
                         members.put(
                                 id,
                                 new JournalMember(
-                                        one.at("name").text(),
-                                        one.at("raft").text(),
-                                        one.at("http").text(),
-                                        one.at("agents").text())));
-        return new Admission(
-                UUID.fromString(answer.at("cluster").text()), answer.at("seat").text(), members);
+                                        one.name(), one.raft(), one.http(), one.agents())));
+        return new Admission(UUID.fromString(answer.cluster()), answer.seat(), members);
     }
 }

@@ -17,7 +17,8 @@ import io.stoker.cli.config.Setting;
 import io.stoker.cli.config.Settings;
 import io.stoker.cli.config.SettingsLoader;
 import io.stoker.cli.core.ExitCode;
-import io.stoker.cli.wire.ServerClient;
+import io.stoker.client.wire.HttpWire;
+import io.stoker.client.wire.ServerClient;
 import io.stoker.dist.Shell;
 import io.stoker.dist.assembly.AgentProcess;
 import io.stoker.dist.assembly.ClusterPlan;
@@ -238,8 +239,11 @@ class JoinIT {
                         Map.of(
                                 URI.create(cluster.url()),
                                 Optional.of(Files.readString(data.resolve("token")).strip())),
-                        Optional.of(
-                                ServerTrust.context(data.resolve("ca/ca.pem")).getSocketFactory()));
+                        new HttpWire(
+                                Optional.of(
+                                        ServerTrust.context(data.resolve("ca/ca.pem"))
+                                                .getSocketFactory())),
+                        _ -> {});
         long tomorrow = Instant.now().plus(Duration.ofDays(1)).toEpochMilli();
 
         assertThatThrownBy(() ->

@@ -6,9 +6,8 @@ import io.stoker.chaos.history.Call;
 import io.stoker.chaos.history.JobCall;
 import io.stoker.chaos.history.JobModel;
 import io.stoker.chaos.history.Linearizability;
-import io.stoker.cli.core.CliFailure;
-import io.stoker.cli.core.ExitCode;
-import io.stoker.cli.wire.ServerClient;
+import io.stoker.client.wire.ClientException;
+import io.stoker.client.wire.ServerClient;
 import io.stoker.model.JobState;
 import io.stoker.spec.json.Json;
 import java.util.List;
@@ -67,14 +66,14 @@ final class RealHistory implements AutoCloseable {
                             ? submit(controller, job)
                             : cancels ? cancel(controller, number) : look(controller, number);
             own.add(new Call<>(askedAt, System.nanoTime(), told));
-        } catch (CliFailure failed) {
+        } catch (ClientException failed) {
             if (submits || cancels) {
                 own.add(
                         new Call<>(
                                 askedAt,
                                 Call.NEVER,
                                 submits ? new JobCall.Submit(0) : new JobCall.Cancel(true)));
-            } else if (failed.exitCode() == ExitCode.NOT_FOUND) {
+            } else if (failed.kind() == ClientException.Kind.NOT_FOUND) {
                 own.add(
                         new Call<>(
                                 askedAt,

@@ -3,7 +3,7 @@ package io.stoker.dist.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.stoker.chaos.history.Watched;
-import io.stoker.cli.wire.ServerClient;
+import io.stoker.client.wire.ServerClient;
 import io.stoker.spec.json.Json;
 import io.stoker.spec.json.JsonReader;
 import java.io.BufferedReader;

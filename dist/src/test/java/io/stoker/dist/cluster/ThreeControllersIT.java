@@ -4,11 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.stoker.cli.config.Setting;
 import io.stoker.cli.config.SettingsLoader;
-import io.stoker.cli.core.CliFailure;
 import io.stoker.cli.core.Session;
 import io.stoker.cli.core.Terminal;
-import io.stoker.cli.wire.EventStream;
-import io.stoker.cli.wire.ServerClient;
+import io.stoker.client.wire.ClientException;
+import io.stoker.client.wire.EventStream;
+import io.stoker.client.wire.HttpWire;
+import io.stoker.client.wire.ServerClient;
 import io.stoker.dist.Shell;
 import io.stoker.dist.assembly.AgentProcess;
 import io.stoker.model.FeatureLevel;
@@ -241,7 +242,7 @@ class ThreeControllersIT {
             String token = Files.readString(folder.resolve("c1/token")).strip();
             Map<URI, Optional<String>> tokens = new LinkedHashMap<>();
             asked.forEach(one -> tokens.put(URI.create(one.url()), Optional.of(token)));
-            return new ServerClient(tokens, Optional.empty());
+            return new ServerClient(tokens, new HttpWire(Optional.empty()), _ -> {});
         } catch (IOException none) {
             throw new UncheckedIOException(none);
         }
@@ -274,9 +275,9 @@ class ThreeControllersIT {
             try {
                 client(order).post("/api/v1/jobs", job);
                 acknowledged.add(name);
-            } catch (CliFailure noAnswer) {
+            } catch (ClientException noAnswer) {
                 // It was not acknowledged, and may be there or not.
-                refused = noAnswer.words();
+                refused = noAnswer.getMessage();
             }
         }
     }
@@ -305,7 +306,7 @@ class ThreeControllersIT {
                     .at("role")
                     .text()
                     .equals("leader");
-        } catch (CliFailure dead) {
+        } catch (ClientException dead) {
             return false;
         }
     }

@@ -100,29 +100,29 @@ class FollowTest {
 
     @Test
     void printsTheRankBeforeLinesOfGangsAndTheLastStateOfProgressBars() {
-        server.on("GET /api/v1/jobs/12/lines?", page("0-2_1-2", 2, "0 a", "1 10%\\r20%\\r"));
+        server.on("GET /api/v1/jobs/12/lines", page("0-2_1-2", 2, "0 a", "1 10%\\r20%\\r"));
 
         assertThat(shell.run("logs", "12").out()).startsWith("[0] a\n[1] 20%\n");
     }
 
     @Test
     void goesOnWithALineThatHasNotEnded() {
-        server.on("GET /api/v1/jobs/12/lines?", unfinished(page("0-3", 1, "0 ..~")))
-                .on(lines("&cursor=0-3"), page("0-5", 1, "0 .~"));
+        server.on("GET /api/v1/jobs/12/lines", unfinished(page("0-3", 1, "0 ..~")))
+                .on(lines("cursor=0-3"), page("0-5", 1, "0 .~"));
 
         assertThat(shell.run("logs", "12").out()).isEqualTo("...\n");
     }
 
     @Test
     void doesNotRunAfterAJobThatGoesOnPrinting() {
-        server.on("GET /api/v1/jobs/12/lines?", page("0-3", 1, "0 a"))
-                .on(lines("&cursor=0-3"), page("0-5", 1, "0 printed meanwhile"));
+        server.on("GET /api/v1/jobs/12/lines", page("0-3", 1, "0 a"))
+                .on(lines("cursor=0-3"), page("0-5", 1, "0 printed meanwhile"));
         assertThat(shell.run("logs", "12").out()).isEqualTo("a\n");
     }
 
     @Test
     void letsColoursPassAndNothingThatStays() {
-        server.on("GET /api/v1/jobs/12/lines?", page("0-9", 1, "0 \\u001b[31ma\\u001b[?25l"));
+        server.on("GET /api/v1/jobs/12/lines", page("0-9", 1, "0 \\u001b[31ma\\u001b[?25l"));
         shell.at(new Terminal(true, true, true, true, 80));
 
         assertThat(shell.run("logs", "12").out()).isEqualTo("\u001b[31ma\ufffd[?25l\n");
@@ -161,7 +161,7 @@ class FollowTest {
     @Test
     void saysWhyThereIsNoLog() {
         server.on(
-                "GET /api/v1/jobs/12/lines?",
+                "GET /api/v1/jobs/12/lines",
                 "{\"job\":12,\"items\":[],\"ranks\":1,\"cursor\":\"0-0\",\"more\":false,\"missing\":[{\"rank\":0,\"node\":\"n2\",\"message\":\"its node is not connected\"}]}");
 
         Shell.Ran ran = shell.run("logs", "12");
@@ -195,7 +195,8 @@ class FollowTest {
     @Test
     void followsABurstOfEventsAndSaysWhatWasLeftOut() {
         String event =
-                "{\"time\":\"2026-11-22T01:10:00Z\",\"message\":\"%s\"}".formatted("x".repeat(400));
+                "{\"time\":\"2026-11-22T01:10:00Z\",\"severity\":\"info\",\"object\":{\"kind\":\"Job\"},\"message\":\"%s\"}"
+                        .formatted("x".repeat(400));
         server.stream(
                 "GET /api/v1/stream?topics=events",
                 "event: events\ndata: {\"items\":[%s],\"skipped\":7}\n\n"

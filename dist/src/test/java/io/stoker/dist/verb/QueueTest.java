@@ -18,7 +18,7 @@ class QueueTest {
             {"kind": "Queue", "metadata": {"name": "research/vision"},
              "spec": {"paused": false, "weight": 3, "quotaGpuMilli": 8000, "borrowGpuMilli": 4000,
                       "lendGpuMilli": -1, "maxGpuMilli": 0, "maxJobsRunning": 5,
-                      "maxGpuMilliPerUser": 500, "maxJobsPerUser": 0},
+                      "maxGpuMilliPerUser": 500, "maxJobsPerUser": 0, "order": "", "place": ""},
              "status": {"pending": 2, "scheduled": 0, "running": 3, "finished": 1, "held": 0,
                         "heldGpuMilli": 9500, "borrowedGpuMilli": 1500, "recentGpuMilli": 6000, "pendingGpuMilli": 4000}}
             """;
@@ -84,8 +84,8 @@ class QueueTest {
         assertThat(server.last().body())
                 .isEqualTo(
                         "{\"weight\":3,\"quotaGpuMilli\":8000,\"borrowGpuMilli\":4000,"
-                                + "\"lendGpuMilli\":-1,\"maxGpuMilli\":0,\"maxGpuMilliPerUser\":500,"
-                                + "\"maxJobsRunning\":5,\"maxJobsPerUser\":0}");
+                                + "\"lendGpuMilli\":-1,\"maxGpuMilli\":0,\"maxJobsRunning\":5,"
+                                + "\"maxGpuMilliPerUser\":500,\"maxJobsPerUser\":0}");
     }
 
     @Test

@@ -13,7 +13,7 @@ import io.stoker.agent.slurm.SlurmOptions;
 import io.stoker.agent.store.StoreReaders;
 import io.stoker.cli.config.ConfigReaders;
 import io.stoker.cli.core.CliFailure;
-import io.stoker.cli.wire.WireReaders;
+import io.stoker.client.wire.WireReaders;
 import io.stoker.control.decide.StateMachine;
 import io.stoker.control.state.ClusterState;
 import io.stoker.model.JobSpec;

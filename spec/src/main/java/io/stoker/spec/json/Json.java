@@ -112,7 +112,11 @@ public sealed interface Json {
 
     /// {@return the number without its fraction, 0 when it is none}
     default long whole() {
-        return (long) number();
+        try {
+            return absent() ? 0 : Long.parseLong(text());
+        } catch (NumberFormatException fraction) {
+            return (long) number();
+        }
     }
 
     /// {@return whether it is `true`}

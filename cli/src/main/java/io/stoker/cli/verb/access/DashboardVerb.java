@@ -8,14 +8,13 @@ import io.stoker.cli.core.ExitCode;
 import io.stoker.cli.core.Options;
 import io.stoker.cli.core.Session;
 import io.stoker.cli.core.Verb;
+import io.stoker.cli.output.Cells;
 import io.stoker.cli.verb.Servers;
-import io.stoker.cli.wire.ServerClient;
-import io.stoker.spec.json.Json;
+import io.stoker.client.StokerClient;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import picocli.CommandLine.Model.CommandSpec;
 
@@ -49,19 +48,17 @@ public final class DashboardVerb implements Verb {
 
     @Override
     public int run(Arguments arguments, Session session) {
-        ServerClient client = Servers.client(arguments, session);
-        boolean open = client.get("/api/v1/identity").at("token").words().isEmpty();
+        StokerClient client = Servers.client(arguments, session);
         String path =
-                open
+                Cells.text(client.identity().value().token()).isEmpty()
                         ? "/ui/"
-                        : client.post("/api/v1/sessions/links", new Json.Obj(Map.of()))
-                                .at("path")
-                                .text();
+                        : client.createSignInLink().value().path();
         Optional<URI> proxy =
                 arguments.has("--server")
                         ? Optional.empty()
                         : SettingsLoader.loadForClient(arguments, session).publicUrl();
-        String link = proxy.orElse(client.server()).toString().replaceAll("/+$", "") + path;
+        String link =
+                proxy.orElse(client.connection().server()).toString().replaceAll("/+$", "") + path;
         session.out().println(link);
         session.out().flush();
         boolean display =

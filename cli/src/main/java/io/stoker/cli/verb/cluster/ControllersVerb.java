@@ -1,5 +1,9 @@
 package io.stoker.cli.verb.cluster;
 
+import static io.stoker.cli.output.Listing.Column.left;
+import static io.stoker.cli.output.Listing.Column.right;
+
+import io.stoker.api.cluster.ControllerMember;
 import io.stoker.cli.core.Arguments;
 import io.stoker.cli.core.CliFailure;
 import io.stoker.cli.core.ExitCode;
@@ -7,16 +11,17 @@ import io.stoker.cli.core.Options;
 import io.stoker.cli.core.Session;
 import io.stoker.cli.core.Verb;
 import io.stoker.cli.output.Listing;
-import io.stoker.cli.verb.Columns;
 import io.stoker.cli.verb.Servers;
-import io.stoker.cli.wire.ServerClient;
+import io.stoker.client.Query;
+import io.stoker.client.StokerClient;
 import java.util.List;
+import java.util.Locale;
 import picocli.CommandLine.Model.CommandSpec;
 
 /// `stoker controllers`: who the controllers are, and how one of them is removed.
 public final class ControllersVerb implements Verb {
 
-    private static final String PATH = "/api/v1/controllers";
+    private static final double MAX_SILENT_SECONDS = 3;
 
     @Override
     public String name() {
@@ -44,27 +49,52 @@ public final class ControllersVerb implements Verb {
                 spec,
                 "[remove NAME]",
                 "Remove this controller: the others go on without it, and it stops.");
-        Options.output(spec);
-        Options.server(spec);
+        Options.outputAndServer(spec);
     }
 
     @Override
     public int run(Arguments arguments, Session session) {
         List<String> words = arguments.positionals();
-        ServerClient client = Servers.client(arguments, session);
+        StokerClient client = Servers.client(arguments, session);
         if (words.isEmpty()) {
-            ServerClient.Items items = client.list(PATH, 1_000);
-            new Columns(session)
-                    .controllers()
-                    .print(session, Listing.format(arguments), items.whole(), items.items());
+            listing()
+                    .print(
+                            session,
+                            Listing.format(arguments),
+                            client.controllers().list(Query.NONE, 1_000));
             return ExitCode.OK;
         }
         if (words.size() != 2 || !words.getFirst().equals("remove")) {
             throw CliFailure.usage(
                     "expected nothing or remove NAME, found " + String.join(" ", words));
         }
-        client.call("DELETE", PATH + "/" + ServerClient.encode(words.getLast()), "", "");
+        client.controllers().delete(words.getLast());
         session.out().println("Removed controller " + words.getLast() + ".");
         return ExitCode.OK;
+    }
+
+    private static Listing<ControllerMember> listing() {
+        return new Listing<>(
+                "controller",
+                one -> one.metadata().name(),
+                List.of(
+                        left("CONTROLLER", one -> one.metadata().name()),
+                        left("ROLE", one -> away(one) ? "away" : one.status().role()),
+                        right("BEHIND", one -> one.status().entriesBehind()),
+                        right("SILENT", ControllersVerb::silence),
+                        left("HTTP", one -> one.spec().http()),
+                        left("AGENTS", one -> one.spec().agents()),
+                        left("RAFT", one -> one.spec().raft())));
+    }
+
+    /// {@return whether the leader has not heard of a controller for longer than an election takes}
+    static boolean away(ControllerMember controller) {
+        Double seconds = controller.status().silentSeconds();
+        return seconds != null && seconds > MAX_SILENT_SECONDS;
+    }
+
+    private static String silence(ControllerMember controller) {
+        Double seconds = controller.status().silentSeconds();
+        return seconds == null ? "-" : String.format(Locale.ROOT, "%.1f s", seconds);
     }
 }

@@ -1,5 +1,9 @@
 package io.stoker.cli.verb.cluster;
 
+import static io.stoker.cli.output.Listing.Column.left;
+
+import io.stoker.api.cluster.ClusterEvent;
+import io.stoker.api.stream.EventBatch;
 import io.stoker.cli.core.Arguments;
 import io.stoker.cli.core.CliFailure;
 import io.stoker.cli.core.ExitCode;
@@ -7,16 +11,18 @@ import io.stoker.cli.core.Options;
 import io.stoker.cli.core.OutputFormat;
 import io.stoker.cli.core.Session;
 import io.stoker.cli.core.Verb;
+import io.stoker.cli.output.Cells;
 import io.stoker.cli.output.Listing;
-import io.stoker.cli.verb.Columns;
 import io.stoker.cli.verb.Servers;
-import io.stoker.cli.wire.EventStream;
-import io.stoker.cli.wire.ServerClient;
+import io.stoker.client.Query;
+import io.stoker.client.RecordJson;
+import io.stoker.client.StokerClient;
+import io.stoker.client.wire.EventStream;
 import io.stoker.spec.json.Json;
 import io.stoker.spec.json.JsonWriter;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import picocli.CommandLine.Model.CommandSpec;
 
@@ -53,63 +59,59 @@ public final class EventsVerb implements Verb {
         Options.text(spec, "NODE", "Only this node's.", "--node");
         Options.text(spec, "TYPE", "Only events of this type, such as JobStarted.", "--type");
         Options.text(spec, "N", "The newest N (default 50).", "--limit");
-        Options.output(spec);
-        Options.server(spec);
+        Options.outputAndServer(spec);
     }
 
     @Override
     public int run(Arguments arguments, Session session) throws IOException {
-        ServerClient client = Servers.client(arguments, session);
+        StokerClient client = Servers.client(arguments, session);
         OutputFormat format = Listing.format(arguments);
-        List<String> filters = new ArrayList<>();
-        filters.add("limit=" + arguments.whole("--limit", 1, 1_000).orElse(50L));
-        for (String name : List.of("job", "node", "type")) {
-            arguments
-                    .text("--" + name)
-                    .ifPresent(value -> filters.add(name + "=" + ServerClient.encode(value)));
-        }
+        Query all = Query.NONE.with("limit", arguments.whole("--limit", 1, 1_000).orElse(50L));
+        Query query =
+                all.with("job", arguments.textOrNull("--job"))
+                        .with("node", arguments.textOrNull("--node"))
+                        .with("type", arguments.textOrNull("--type"));
         if (!arguments.has("-f")) {
-            Json events = client.get("/api/v1/events?" + String.join("&", filters));
-            new Columns(session)
-                    .events()
-                    .print(session, format, events, events.at("items").items());
+            listing().print(session, format, client.events(query));
             return ExitCode.OK;
         }
-        if (filters.size() > 1) {
+        if (!query.equals(all)) {
             throw CliFailure.usage(
                     "-f follows all events; leave out --job, --node and --type, or filter with jq");
         }
         return follow(client, format, session);
     }
 
-    private static int follow(ServerClient client, OutputFormat format, Session session)
+    private static int follow(StokerClient client, OutputFormat format, Session session)
             throws IOException {
-        try (EventStream stream = client.stream("/api/v1/stream?topics=events")) {
+        try (EventStream stream = client.stream("events")) {
             while (true) {
                 Optional<EventStream.Message> message = stream.next();
                 if (message.isEmpty()) {
                     session.say("the controller has ended the stream");
                     return ExitCode.UNREACHABLE;
                 }
-                long skipped = message.get().data().at("skipped").whole();
+                Json json = message.get().data();
+                EventBatch batch = RecordJson.read(json, EventBatch.class);
+                long skipped = batch.skipped();
                 if (skipped > 0) {
                     session.say("%d events came too fast and are left out".formatted(skipped));
                 }
-                for (Json event : message.get().data().at("items").items()) {
-                    print(event, format, session);
+                if (format.forPeople()) {
+                    batch.items().forEach(event -> print(event, session));
+                } else {
+                    json.at("items")
+                            .items()
+                            .forEach(event -> session.out().println(JsonWriter.line(event)));
                 }
                 session.out().flush();
             }
         }
     }
 
-    private static void print(Json event, OutputFormat format, Session session) {
-        if (!format.forPeople()) {
-            session.out().println(JsonWriter.line(event));
-            return;
-        }
-        String severity = event.at("severity").text();
-        String message = event.at("message").text();
+    private static void print(ClusterEvent event, Session session) {
+        String severity = event.severity();
+        String message = event.message();
         String painted =
                 switch (severity) {
                     case "error" -> session.ink().red(message);
@@ -119,9 +121,24 @@ public final class EventsVerb implements Verb {
         session.out()
                 .printf(
                         "%s  %-18s  %-10s  %s%n",
-                        Columns.time(event.at("time")),
-                        event.at("type").text(),
-                        Columns.subject(event),
-                        painted);
+                        Cells.time(event.time()), event.type(), subject(event.object()), painted);
+    }
+
+    private static Listing<ClusterEvent> listing() {
+        return new Listing<>(
+                "event",
+                ClusterEvent::sequence,
+                List.of(
+                        left("TIME", event -> Cells.time(event.time())),
+                        left("SEVERITY", ClusterEvent::severity).onlyWide(),
+                        left("TYPE", ClusterEvent::type),
+                        left("OBJECT", event -> subject(event.object())),
+                        left("DECISION", ClusterEvent::decision).onlyWide(),
+                        left("MESSAGE", ClusterEvent::message)));
+    }
+
+    private static String subject(ClusterEvent.Subject subject) {
+        String name = Cells.text(subject.id() == null ? subject.name() : subject.id());
+        return subject.kind().toLowerCase(Locale.ROOT) + (name.isEmpty() ? "" : "/" + name);
     }
 }

@@ -7,10 +7,8 @@ import io.stoker.cli.core.Options;
 import io.stoker.cli.core.Session;
 import io.stoker.cli.core.Verb;
 import io.stoker.cli.verb.Servers;
-import io.stoker.cli.wire.ServerClient;
-import io.stoker.spec.json.Json;
+import io.stoker.client.StokerClient;
 import java.util.List;
-import java.util.Map;
 import picocli.CommandLine.Model.CommandSpec;
 
 /// `mark-lost`: the operator's word for a node whose death no witnesses can confirm.
@@ -49,11 +47,9 @@ public final class MarkLostVerb implements Verb {
         if (arguments.positionals().isEmpty()) {
             throw CliFailure.usage("expected the name of a node, such as `stoker mark-lost n01`");
         }
-        ServerClient client = Servers.client(arguments, session);
+        StokerClient client = Servers.client(arguments, session);
         for (String node : arguments.positionals()) {
-            client.post(
-                    "/api/v1/nodes/" + ServerClient.encode(node) + "/mark-lost",
-                    new Json.Obj(Map.of()));
+            client.nodes().markLost(node);
             session.out().println("node " + node + " is lost");
         }
         return ExitCode.OK;

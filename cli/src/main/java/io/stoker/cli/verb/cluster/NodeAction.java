@@ -1,18 +1,17 @@
 package io.stoker.cli.verb.cluster;
 
+import io.stoker.api.node.Node;
+import io.stoker.api.policy.NewReservation;
+import io.stoker.api.policy.Reservation;
 import io.stoker.cli.core.Arguments;
-import io.stoker.cli.core.CliFailure;
-import io.stoker.cli.core.ExitCode;
 import io.stoker.cli.core.Options;
 import io.stoker.cli.core.Session;
 import io.stoker.cli.core.Verb;
+import io.stoker.cli.verb.EachName;
 import io.stoker.cli.verb.Servers;
 import io.stoker.cli.verb.job.JobRequest;
-import io.stoker.cli.wire.ServerClient;
-import io.stoker.spec.json.Json;
-import java.util.LinkedHashMap;
+import io.stoker.client.StokerClient;
 import java.util.List;
-import java.util.Map;
 import picocli.CommandLine.Model.CommandSpec;
 
 /// `drain` and `undrain`.
@@ -62,45 +61,29 @@ public record NodeAction(boolean draining) implements Verb {
 
     @Override
     public int run(Arguments arguments, Session session) {
-        if (arguments.positionals().isEmpty()) {
-            throw CliFailure.usage(
-                    "expected the name of a node, such as `stoker " + name() + " n01`");
-        }
-        ServerClient client = Servers.client(arguments, session);
-        int exitCode = ExitCode.OK;
-        for (String word : arguments.positionals()) {
-            String node = word.startsWith("node/") ? word.substring(5) : word;
-            try {
-                session.out().println(change(client, node, arguments));
-            } catch (CliFailure failure) {
-                if (failure.exitCode() == ExitCode.UNREACHABLE) {
-                    throw failure;
-                }
-                session.say(
-                        session.errInk().red("error: ") + "node " + node + ": " + failure.words());
-                exitCode = failure.exitCode();
-            }
-        }
-        return exitCode;
+        List<String> nodes =
+                arguments.names(
+                        "node", "expected the name of a node, such as `stoker " + name() + " n01`");
+        StokerClient client = Servers.client(arguments, session);
+        return EachName.run(
+                "node",
+                nodes,
+                session,
+                node -> session.out().println(change(client, node, arguments)));
     }
 
-    private String change(ServerClient client, String node, Arguments arguments) {
+    private String change(StokerClient client, String node, Arguments arguments) {
         if (draining && arguments.text("--at").isPresent()) {
             return drainAt(client, node, arguments.text("--at").get(), arguments);
         }
-        String path = "/api/v1/nodes/" + ServerClient.encode(node) + "/" + name();
-        Json body =
-                new Json.Obj(
-                        arguments
-                                .text("--reason")
-                                .map(why -> Map.of("reason", Json.of(why)))
-                                .orElse(Map.of()));
-        Json changed = client.post(path, body);
-        String name = changed.at("metadata.name").words().orElse(node);
-        int jobs = changed.at("status.jobs").items().size();
         if (!draining) {
-            return "node " + name + " takes work again";
+            return "node "
+                    + client.nodes().undrain(node).value().metadata().name()
+                    + " takes work again";
         }
+        Node changed = client.nodes().drain(node, arguments.textOrNull("--reason")).value();
+        String name = changed.metadata().name();
+        int jobs = changed.status().jobs().size();
         return "node %s is %s"
                 .formatted(
                         name,
@@ -114,17 +97,25 @@ public record NodeAction(boolean draining) implements Verb {
 
     /// A drain to come is maintenance without an end: it ends when it is deleted.
     private static String drainAt(
-            ServerClient client, String node, String at, Arguments arguments) {
-        Json known = client.get("/api/v1/nodes/" + ServerClient.encode(node));
-        String name = known.at("metadata.name").words().orElse(node);
-        Map<String, Json> body = new LinkedHashMap<>();
-        body.put("name", Json.of("drain-" + name));
-        body.put("kind", Json.of("maintenance"));
-        body.put("start", JobRequest.time("--at", at));
-        body.put("nodes", new Json.Arr(List.of(Json.of(name))));
-        arguments.text("--reason").ifPresent(why -> body.put("note", Json.of(why)));
-        Json made = client.post(ReservationVerb.PATH, new Json.Obj(body));
+            StokerClient client, String node, String at, Arguments arguments) {
+        String name = client.nodes().get(node).value().metadata().name();
+        NewReservation window =
+                new NewReservation(
+                        "drain-" + name,
+                        "maintenance",
+                        JobRequest.time("--at", at),
+                        null,
+                        null,
+                        null,
+                        List.of(name),
+                        null,
+                        null,
+                        null,
+                        null,
+                        null,
+                        arguments.textOrNull("--reason"));
+        Reservation made = client.reservations().create(window).value();
         return "node %s drains at %s; until then only jobs that end before start there (`stoker reservation delete drain-%s` takes it back)"
-                .formatted(name, made.at("status.startAt").text(), name);
+                .formatted(name, made.status().startAt(), name);
     }
 }

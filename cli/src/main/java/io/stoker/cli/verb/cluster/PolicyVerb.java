@@ -10,7 +10,6 @@ import io.stoker.cli.output.Listing;
 import io.stoker.cli.verb.Servers;
 import io.stoker.spec.document.Suggestions;
 import io.stoker.spec.json.Json;
-import io.stoker.spec.json.JsonWriter;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -20,8 +19,6 @@ import picocli.CommandLine.Model.CommandSpec;
 /// `stoker policy`: what the scheduler goes by, shown and changed while it runs. Which keys and
 /// choices there are the controller says, so a new policy needs no word here.
 public final class PolicyVerb implements Verb {
-
-    private static final String PATH = "/api/v1/policies";
 
     @Override
     public String name() {
@@ -49,17 +46,18 @@ public final class PolicyVerb implements Verb {
     @Override
     public void declare(CommandSpec spec) {
         Options.words(spec, "KEY=VALUE...", "What to change; the rest stays as it is.");
-        Options.output(spec);
-        Options.server(spec);
+        Options.outputAndServer(spec);
     }
 
     @Override
     public int run(Arguments arguments, Session session) {
         var client = Servers.client(arguments, session);
-        Json policy = client.get(PATH);
+        Json policy = client.policy().json();
         if (!arguments.positionals().isEmpty()) {
-            String body = JsonWriter.line(changes(arguments.positionals(), policy.at("spec")));
-            policy = client.call("PUT", PATH, "application/json", body).body();
+            policy =
+                    client.changePolicy(
+                                    changes(arguments.positionals(), policy.at("spec")).members())
+                            .json();
         }
         listing().print(session, Listing.format(arguments), policy, settings(policy));
         return ExitCode.OK;
@@ -112,8 +110,8 @@ public final class PolicyVerb implements Verb {
                 .toList();
     }
 
-    private static Listing listing() {
-        return new Listing(
+    private static Listing<Json> listing() {
+        return new Listing<>(
                 "policy",
                 each -> each.at("key").text() + "=" + each.at("value").text(),
                 List.of(

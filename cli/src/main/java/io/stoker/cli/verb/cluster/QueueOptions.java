@@ -1,15 +1,16 @@
 package io.stoker.cli.verb.cluster;
 
+import io.stoker.api.policy.QueueChange;
 import io.stoker.cli.core.Arguments;
 import io.stoker.cli.core.CliFailure;
 import io.stoker.cli.core.Options;
-import io.stoker.spec.json.Json;
+import io.stoker.cli.output.Spans;
 import java.math.BigDecimal;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
+import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
 
 /// What a queue is allowed, as options.
@@ -18,40 +19,29 @@ final class QueueOptions {
     /// An option whose value is a number of GPUs.
     ///
     /// @param without what the field holds for `none` or `any`
-    private record Gpus(String option, String field, long without, String description) {}
+    private record Gpus(String option, long without, String description) {}
 
     private static final List<Gpus> GPUS =
             List.of(
-                    new Gpus(
-                            "--quota",
-                            "quotaGpuMilli",
-                            0,
-                            "GPUs it may count on, with those below it; or none."),
+                    new Gpus("--quota", 0, "GPUs it may count on, with those below it; or none."),
                     new Gpus(
                             "--borrow",
-                            "borrowGpuMilli",
                             -1,
                             "GPUs it may hold beyond its quota while others leave them idle; or any."),
                     new Gpus(
                             "--lend",
-                            "lendGpuMilli",
                             -1,
                             "GPUs of its quota that others may hold while it leaves them idle; or any."),
                     new Gpus(
                             "--max-gpus",
-                            "maxGpuMilli",
                             0,
                             "GPUs its jobs may hold together; or none for no limit."),
-                    new Gpus(
-                            "--max-gpus-per-user",
-                            "maxGpuMilliPerUser",
-                            0,
-                            "The same for each user's jobs in it."));
+                    new Gpus("--max-gpus-per-user", 0, "The same for each user's jobs in it."));
 
     private static final long MOST_JOBS = 1_000_000_000;
 
     private static final Pattern BUDGET =
-            Pattern.compile("(\\d{1,9}(?:\\.\\d{1,6})?)/(\\d{1,5}(?:\\.\\d{1,3})?)([hd])");
+            Pattern.compile("(\\d{1,9}(?:\\.\\d{1,6})?)/(\\d{1,5}(?:\\.\\d{1,3})?[hd])");
 
     private QueueOptions() {}
 
@@ -73,73 +63,59 @@ final class QueueOptions {
         Options.flag(spec, "Let a quota or limit fall below what its jobs use now.", "--below-use");
     }
 
-    /// {@return the fields that were named}
-    static Json.Obj read(Arguments arguments) {
-        Map<String, Json> fields = new LinkedHashMap<>();
-        arguments
-                .whole("--weight", 1, 1_000_000)
-                .ifPresent(weight -> fields.put("weight", Json.of(weight)));
-        for (Gpus each : GPUS) {
-            arguments
-                    .text(each.option())
-                    .ifPresent(text -> fields.put(each.field(), Json.of(milli(each, text))));
-        }
-        jobs(arguments, "--max-jobs", "maxJobsRunning", fields);
-        jobs(arguments, "--max-jobs-per-user", "maxJobsPerUser", fields);
-        arguments.text("--budget").ifPresent(text -> budget(text, fields));
-        for (String name : List.of("order", "place")) {
-            arguments
-                    .text("--" + name)
-                    .ifPresent(
-                            text -> fields.put(name, Json.of(text.equals("cluster") ? "" : text)));
-        }
-        if (arguments.has("--below-use")) {
-            fields.put("belowUse", Json.of(true));
-        }
-        return new Json.Obj(fields);
+    /// {@return what the options name; the rest is null}
+    static QueueChange read(Arguments arguments) {
+        Integer weight = arguments.whole("--weight", 1, 1_000_000).map(Long::intValue).orElse(null);
+        Optional<Budget> budget = arguments.text("--budget").map(QueueOptions::budget);
+        return new QueueChange(
+                null,
+                weight,
+                gpus(arguments, "--quota"),
+                gpus(arguments, "--borrow"),
+                gpus(arguments, "--lend"),
+                gpus(arguments, "--max-gpus"),
+                jobs(arguments, "--max-jobs"),
+                gpus(arguments, "--max-gpus-per-user"),
+                jobs(arguments, "--max-jobs-per-user"),
+                budget.map(Budget::gpuSeconds).orElse(null),
+                budget.map(Budget::windowSeconds).orElse(null),
+                policy(arguments, "--order"),
+                policy(arguments, "--place"),
+                arguments.has("--below-use") ? Boolean.TRUE : null);
     }
 
-    private static void jobs(
-            Arguments arguments, String option, String field, Map<String, Json> fields) {
-        boolean none = arguments.text(option).filter("none"::equals).isPresent();
-        if (none) {
-            fields.put(field, Json.of(0));
-        } else {
-            arguments
-                    .whole(option, 1, MOST_JOBS)
-                    .ifPresent(most -> fields.put(field, Json.of(most)));
-        }
+    private static @Nullable Long gpus(Arguments arguments, String option) {
+        Gpus known =
+                GPUS.stream().filter(each -> each.option().equals(option)).findAny().orElseThrow();
+        return arguments.text(option).map(text -> milli(known, text)).orElse(null);
     }
 
-    private static void budget(String text, Map<String, Json> fields) {
+    private static @Nullable String policy(Arguments arguments, String option) {
+        return arguments.text(option).map(text -> text.equals("cluster") ? "" : text).orElse(null);
+    }
+
+    private static @Nullable Integer jobs(Arguments arguments, String option) {
+        if ("none".equals(arguments.textOrNull(option))) {
+            return 0;
+        }
+        return arguments.whole(option, 1, MOST_JOBS).map(Long::intValue).orElse(null);
+    }
+
+    private record Budget(double gpuSeconds, double windowSeconds) {}
+
+    private static Budget budget(String text) {
+        if (text.equals("none")) {
+            return new Budget(0, 0);
+        }
         Matcher matcher = BUDGET.matcher(text);
-        if (!text.equals("none") && !matcher.matches()) {
+        if (!matcher.matches()) {
             throw CliFailure.usage(
                     "--budget: expected GPU-hours and a window such as 100/24h or 5000/7d, or none; found "
                             + text);
         }
-        boolean none = text.equals("none");
-        BigDecimal hour = BigDecimal.valueOf(3_600);
-        fields.put(
-                "budgetGpuSeconds",
-                new Json.Num(none ? "0" : plain(new BigDecimal(matcher.group(1)).multiply(hour))));
-        fields.put(
-                "budgetWindowSeconds",
-                new Json.Num(
-                        none
-                                ? "0"
-                                : plain(
-                                        new BigDecimal(matcher.group(2))
-                                                .multiply(hour)
-                                                .multiply(
-                                                        BigDecimal.valueOf(
-                                                                matcher.group(3).equals("d")
-                                                                        ? 24
-                                                                        : 1)))));
-    }
-
-    private static String plain(BigDecimal number) {
-        return number.stripTrailingZeros().toPlainString();
+        return new Budget(
+                new BigDecimal(matcher.group(1)).multiply(BigDecimal.valueOf(3_600)).doubleValue(),
+                Spans.millis(matcher.group(2)) / 1_000.0);
     }
 
     private static long milli(Gpus option, String text) {

@@ -1,5 +1,7 @@
 package io.stoker.cli.verb.cluster;
 
+import io.stoker.api.policy.Queue;
+import io.stoker.api.policy.QueueChange;
 import io.stoker.cli.core.Arguments;
 import io.stoker.cli.core.CliFailure;
 import io.stoker.cli.core.ExitCode;
@@ -7,118 +9,72 @@ import io.stoker.cli.core.Options;
 import io.stoker.cli.core.Session;
 import io.stoker.cli.core.Verb;
 import io.stoker.cli.output.Listing;
-import io.stoker.cli.verb.Columns;
 import io.stoker.cli.verb.ListVerb;
-import io.stoker.cli.verb.QueueText;
 import io.stoker.cli.verb.Servers;
-import io.stoker.cli.wire.ServerClient;
-import io.stoker.spec.json.Json;
-import io.stoker.spec.json.JsonWriter;
+import io.stoker.client.Query;
+import io.stoker.client.Queues;
+import io.stoker.client.RecordJson;
+import io.stoker.client.Reply;
+import io.stoker.client.StokerClient;
 import java.util.List;
-import java.util.Map;
+import java.util.function.BiFunction;
 import picocli.CommandLine.Model.CommandSpec;
 
 /// `stoker queue`: tenants' places, their shares, quotas and limits.
-public final class QueueVerb implements Verb {
+public final class QueueVerb {
 
-    private static final String PATH = "/api/v1/queues";
+    private QueueVerb() {}
 
-    @Override
-    public String name() {
-        return "queue";
+    public static Verb verb() {
+        return Verb.group(
+                "queue",
+                Verb.Group.NODES,
+                "List, show, create, change, pause, resume and delete queues.",
+                List.of(
+                        "stoker queue list",
+                        "stoker queue create research/vision --weight 3 --quota 16 --borrow 8",
+                        "stoker queue set research/vision --lend 4 --max-jobs-per-user 2",
+                        "stoker queue show research/vision",
+                        "stoker queue pause research/vision",
+                        "stoker queue delete research/vision"),
+                QueueVerb::verbs);
     }
 
-    @Override
-    public String summary() {
-        return "List, show, create, change, pause, resume and delete queues.";
-    }
-
-    @Override
-    public List<String> examples() {
+    private static List<Verb> verbs() {
         return List.of(
-                "stoker queue list",
-                "stoker queue create research/vision --weight 3 --quota 16 --borrow 8",
-                "stoker queue set research/vision --lend 4 --max-jobs-per-user 2",
-                "stoker queue show research/vision",
-                "stoker queue pause research/vision",
-                "stoker queue delete research/vision");
-    }
-
-    @Override
-    public Group group() {
-        return Group.NODES;
-    }
-
-    @Override
-    public void declare(CommandSpec spec) {
-        // its words are verbs of their own
-    }
-
-    @Override
-    public int run(Arguments arguments, Session session) {
-        return ExitCode.USAGE;
-    }
-
-    @Override
-    public List<Verb> verbs() {
-        return List.of(
-                new ListVerb(ListVerb.Kind.QUEUES, "list"),
-                new Show(),
+                listVerb("list"),
+                showVerb(),
                 new Put("create", "Create a queue."),
                 new Put("set", "Change a queue; what is not named stays as it is."),
-                new Change("pause", "Keep their jobs from starting.", "paused"),
-                new Change("resume", "Let their jobs start again.", "open"),
-                new Change("delete", "Delete queues that no job and no schedule uses.", "deleted"));
+                change("pause", "Keep their jobs from starting.", Queues::pause, "paused"),
+                change("resume", "Let their jobs start again.", Queues::resume, "open"),
+                change(
+                        "delete",
+                        "Delete queues that no job and no schedule uses.",
+                        Queues::delete,
+                        "deleted"));
     }
 
-    private static String path(String word) {
-        String name = word.startsWith("queue/") ? word.substring(6) : word;
-        return PATH + "/" + ServerClient.encode(name);
+    /// {@return `stoker queue list`, which is also `stoker queues`}
+    public static Verb listVerb(String name) {
+        return ListVerb.of(
+                        name,
+                        "List queues and what waits in them.",
+                        List.of("stoker queues", "stoker queues -o json"),
+                        (client, filters, max) -> client.queues().list(filters, max),
+                        _ -> QueueText.listing())
+                .under(Verb.Group.NODES);
     }
 
-    private static void print(Arguments arguments, Session session, Json queue) {
+    private static String queue(Arguments arguments) {
+        return arguments.only("queue").replaceFirst("^queue/", "");
+    }
+
+    private static void print(Arguments arguments, Session session, Reply<Queue> queue) {
         if (Listing.format(arguments).forPeople()) {
-            QueueText.lines(queue).forEach(session.out()::println);
+            QueueText.lines(queue.value()).forEach(session.out()::println);
         } else {
-            new Columns(session).queues().print(session, Listing.format(arguments), queue);
-        }
-    }
-
-    /// `stoker queue show`.
-    private static final class Show implements Verb {
-        @Override
-        public String name() {
-            return "show";
-        }
-
-        @Override
-        public String summary() {
-            return "Show one queue: what it is allowed, and what it holds.";
-        }
-
-        @Override
-        public List<String> examples() {
-            return List.of(
-                    "stoker queue show research/vision", "stoker queue show default -o yaml");
-        }
-
-        @Override
-        public Group group() {
-            return Group.NODES;
-        }
-
-        @Override
-        public void declare(CommandSpec spec) {
-            Options.words(spec, "QUEUE", "Its name.");
-            Options.output(spec);
-            Options.server(spec);
-        }
-
-        @Override
-        public int run(Arguments arguments, Session session) {
-            String name = arguments.only("queue");
-            print(arguments, session, Servers.client(arguments, session).get(path(name)));
-            return ExitCode.OK;
+            QueueText.listing().print(session, Listing.format(arguments), queue);
         }
     }
 
@@ -144,40 +100,35 @@ public final class QueueVerb implements Verb {
         public void declare(CommandSpec spec) {
             Options.words(spec, "QUEUE", "Its name, a path such as research/vision.");
             QueueOptions.declare(spec);
-            Options.output(spec);
-            Options.server(spec);
+            Options.outputAndServer(spec);
         }
 
         @Override
         public int run(Arguments arguments, Session session) {
-            String queue = arguments.only("queue");
-            Json.Obj wanted = QueueOptions.read(arguments);
-            ServerClient client = Servers.client(arguments, session);
+            String queue = queue(arguments);
+            QueueChange wanted = QueueOptions.read(arguments);
+            StokerClient client = Servers.client(arguments, session);
             if (name.equals("create")) {
                 requireNew(client, queue);
             } else {
                 requireChange(wanted);
-                client.get(path(queue));
+                client.queues().get(queue);
             }
-            String body = JsonWriter.line(wanted);
-            print(
-                    arguments,
-                    session,
-                    client.call("PUT", path(queue), "application/json", body).body());
+            print(arguments, session, client.queues().put(queue, wanted));
             return ExitCode.OK;
         }
 
-        private static void requireChange(Json.Obj wanted) {
-            if (wanted.members().isEmpty()) {
+        private static void requireChange(QueueChange wanted) {
+            if (RecordJson.write(wanted).fields().isEmpty()) {
                 throw CliFailure.usage(
                         "expected what to change, such as --weight 3; `stoker queue set --help` lists it");
             }
         }
 
-        private static void requireNew(ServerClient client, String queue) {
+        private static void requireNew(StokerClient client, String queue) {
             boolean known =
-                    client.list(PATH + "?q=" + ServerClient.encode(queue), 1_000).items().stream()
-                            .anyMatch(each -> each.at("metadata.name").text().equals(queue));
+                    client.queues().list(Query.NONE.with("q", queue), 1_000).values().stream()
+                            .anyMatch(each -> each.metadata().name().equals(queue));
             if (known) {
                 throw new CliFailure(
                         ExitCode.CONFLICT,
@@ -187,41 +138,49 @@ public final class QueueVerb implements Verb {
         }
     }
 
-    /// `stoker queue pause`, `resume` and `delete`.
-    ///
+    private static Verb showVerb() {
+        return Verb.of(
+                "show",
+                "Show one queue: what it is allowed, and what it holds.",
+                List.of("stoker queue show research/vision", "stoker queue show default -o yaml"),
+                spec -> {
+                    Options.words(spec, "QUEUE", "Its name.");
+                    Options.outputAndServer(spec);
+                },
+                QueueVerb::show);
+    }
+
+    private static int show(Arguments arguments, Session session) {
+        String name = queue(arguments);
+        print(arguments, session, Servers.client(arguments, session).queues().get(name));
+        return ExitCode.OK;
+    }
+
     /// @param done what the queue is afterwards
-    private record Change(String name, String summary, String done) implements Verb {
-        @Override
-        public List<String> examples() {
-            return List.of("stoker queue " + name + " research/vision");
-        }
-
-        @Override
-        public Group group() {
-            return Group.NODES;
-        }
-
-        @Override
-        public void declare(CommandSpec spec) {
-            Options.words(spec, "QUEUE...", "Names of queues.");
-            Options.server(spec);
-        }
-
-        @Override
-        public int run(Arguments arguments, Session session) {
-            if (arguments.positionals().isEmpty()) {
-                throw CliFailure.usage(
-                        "expected the name of a queue; `stoker queue list` lists them");
-            }
-            ServerClient client = Servers.client(arguments, session);
-            for (String word : arguments.positionals()) {
-                Json changed =
-                        name.equals("delete")
-                                ? client.call("DELETE", path(word), "application/json", "").body()
-                                : client.post(path(word) + "/" + name, new Json.Obj(Map.of()));
-                session.out().printf("queue %s is %s%n", changed.at("metadata.name").text(), done);
-            }
-            return ExitCode.OK;
-        }
+    private static Verb change(
+            String name,
+            String summary,
+            BiFunction<Queues, String, Reply<Queue>> change,
+            String done) {
+        return Verb.of(
+                name,
+                summary,
+                List.of("stoker queue " + name + " research/vision"),
+                spec -> {
+                    Options.words(spec, "QUEUE...", "Names of queues.");
+                    Options.server(spec);
+                },
+                (arguments, session) -> {
+                    for (String each :
+                            arguments.names(
+                                    "queue",
+                                    "expected the name of a queue; `stoker queue list` lists them")) {
+                        Queue changed =
+                                change.apply(Servers.client(arguments, session).queues(), each)
+                                        .value();
+                        session.out().printf("queue %s is %s%n", changed.metadata().name(), done);
+                    }
+                    return ExitCode.OK;
+                });
     }
 }

@@ -1,5 +1,10 @@
 package io.stoker.cli.verb.cluster;
 
+import static io.stoker.cli.output.Listing.Column.left;
+import static io.stoker.cli.output.Listing.Column.right;
+
+import io.stoker.api.policy.NewReservation;
+import io.stoker.api.policy.Reservation;
 import io.stoker.cli.core.Arguments;
 import io.stoker.cli.core.CliFailure;
 import io.stoker.cli.core.ExitCode;
@@ -7,279 +12,199 @@ import io.stoker.cli.core.Options;
 import io.stoker.cli.core.Session;
 import io.stoker.cli.core.Verb;
 import io.stoker.cli.output.Listing;
-import io.stoker.cli.verb.Columns;
 import io.stoker.cli.verb.ListVerb;
 import io.stoker.cli.verb.Servers;
 import io.stoker.cli.verb.job.JobRequest;
-import io.stoker.cli.wire.ServerClient;
-import io.stoker.spec.json.Json;
+import io.stoker.client.Reply;
 import java.util.Arrays;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
-import picocli.CommandLine.Model.CommandSpec;
+import org.jspecify.annotations.Nullable;
 
 /// `stoker reservation`: nodes kept for a time.
-public final class ReservationVerb implements Verb {
+public final class ReservationVerb {
 
-    static final String PATH = "/api/v1/reservations";
+    private ReservationVerb() {}
 
-    @Override
-    public String name() {
-        return "reservation";
+    public static Verb verb() {
+        return Verb.group(
+                "reservation",
+                Verb.Group.NODES,
+                "Keep nodes for a time: for users and queues, or for maintenance.",
+                List.of(
+                        "stoker reservation create demo --gpus 16 --start +2h --duration 1h --users ada",
+                        "stoker reservation create fans --maintenance --rack r7 --start 22:00 --duration 4h",
+                        "stoker reservation list",
+                        "stoker submit job.yaml --reservation demo"),
+                ReservationVerb::verbs);
     }
 
-    @Override
-    public String summary() {
-        return "Keep nodes for a time: for users and queues, or for maintenance.";
-    }
-
-    @Override
-    public List<String> examples() {
+    private static List<Verb> verbs() {
         return List.of(
-                "stoker reservation create demo --gpus 16 --start +2h --duration 1h --users ada",
-                "stoker reservation create fans --maintenance --rack r7 --start 22:00 --duration 4h",
-                "stoker reservation list",
-                "stoker submit job.yaml --reservation demo");
-    }
-
-    @Override
-    public Group group() {
-        return Group.NODES;
-    }
-
-    @Override
-    public void declare(CommandSpec spec) {
-        // its words are verbs of their own
-    }
-
-    @Override
-    public int run(Arguments arguments, Session session) {
-        return ExitCode.USAGE;
-    }
-
-    @Override
-    public List<Verb> verbs() {
-        return List.of(
-                new Create(),
-                new ListVerb(ListVerb.Kind.RESERVATIONS, "list"),
-                new Show(),
-                new Delete());
+                createVerb(),
+                ListVerb.of(
+                        "list",
+                        "List reservations and maintenance windows.",
+                        List.of("stoker reservation list", "stoker reservation list -o json"),
+                        (client, filters, max) -> client.reservations().list(filters, max),
+                        _ -> listing()),
+                showVerb(),
+                deleteVerb());
     }
 
     /// {@return one line, such as `demo begins at 2026-01-05T06:00:00Z on 2 nodes (16 GPUs)`}
-    static String line(Json reservation) {
-        Json status = reservation.at("status");
+    static String line(Reservation reservation) {
+        Reservation.Status status = reservation.status();
         return "%s %s %s%s on %d nodes (%s GPUs)"
                 .formatted(
-                        reservation.at("metadata.name").text(),
-                        status.at("open").truth() ? "is open since" : "begins at",
-                        status.at("startAt").text(),
-                        status.at("endAt").words().map(end -> ", ends at " + end).orElse(""),
-                        status.at("nodes").items().size(),
-                        status.at("gpus").text());
+                        reservation.metadata().name(),
+                        status.open() ? "is open since" : "begins at",
+                        status.startAt(),
+                        status.endAt() == null ? "" : ", ends at " + status.endAt(),
+                        status.nodes().size(),
+                        status.gpus());
     }
 
-    private static String path(String word) {
-        String name = word.startsWith("reservation/") ? word.substring(12) : word;
-        return PATH + "/" + ServerClient.encode(name);
+    private static Verb createVerb() {
+        return Verb.of(
+                "create",
+                "Keep nodes, a domain or so many GPUs from a time on.",
+                List.of(
+                        "stoker reservation create demo --gpus 16 --start +2h --duration 1h",
+                        "stoker reservation create weekly --block b1 --cron \"0 22 * * 6\" --duration 4h --maintenance"),
+                spec -> {
+                    Options.words(spec, "NAME", "Its name; jobs say it to run there.");
+                    Options.flag(spec, "Nothing runs there meanwhile.", "--maintenance");
+                    Options.text(spec, "TIME", "When it begins (default: now).", "--start");
+                    Options.text(
+                            spec, "SPAN", "How long it lasts (default: no end).", "--duration");
+                    Options.text(spec, "RULE", "It recurs: five cron fields.", "--cron");
+                    Options.text(
+                            spec, "ZONE", "Whose clocks the rule means (default: UTC).", "--zone");
+                    Options.text(spec, "NAMES", "Names of nodes, with commas.", "--nodes");
+                    Options.text(spec, "NAME", "All nodes of a block.", "--block");
+                    Options.text(spec, "NAME", "All nodes of a rack.", "--rack");
+                    Options.text(spec, "COUNT", "Whole nodes with so many GPUs.", "--gpus");
+                    Options.text(spec, "NAMES", "Queues that may use it, with commas.", "--queues");
+                    Options.text(spec, "NAMES", "Users who may use it, with commas.", "--users");
+                    Options.text(spec, "TEXT", "One line for people.", "--note");
+                    Options.server(spec);
+                },
+                ReservationVerb::create);
     }
 
-    /// `stoker reservation create`.
-    private static final class Create implements Verb {
+    private static int create(Arguments arguments, Session session) {
+        NewReservation request =
+                new NewReservation(
+                        arguments.only("reservation"),
+                        arguments.has("--maintenance") ? "maintenance" : null,
+                        arguments
+                                .text("--start")
+                                .map(start -> JobRequest.time("--start", start))
+                                .orElse(null),
+                        arguments.textOrNull("--duration"),
+                        arguments.textOrNull("--cron"),
+                        arguments.textOrNull("--zone"),
+                        words(arguments, "--nodes"),
+                        arguments.textOrNull("--block"),
+                        arguments.textOrNull("--rack"),
+                        arguments.text("--gpus").map(ReservationVerb::gpus).orElse(null),
+                        words(arguments, "--queues"),
+                        words(arguments, "--users"),
+                        arguments.textOrNull("--note"));
+        Reservation made =
+                Servers.client(arguments, session).reservations().create(request).value();
+        session.out().println("reservation " + line(made));
+        return ExitCode.OK;
+    }
 
-        /// Options whose text goes into the body as it is.
-        private static final Map<String, String> TEXTS =
-                new java.util.TreeMap<>(
-                        Map.of(
-                                "--duration", "duration",
-                                "--cron", "cron",
-                                "--zone", "zone",
-                                "--block", "block",
-                                "--rack", "rack",
-                                "--note", "note"));
+    private static @Nullable List<String> words(Arguments arguments, String option) {
+        return arguments
+                .text(option)
+                .map(text -> Arrays.stream(text.split(",")).map(String::strip).toList())
+                .orElse(null);
+    }
 
-        private static final Map<String, String> LISTS =
-                new java.util.TreeMap<>(
-                        Map.of("--nodes", "nodes", "--queues", "queues", "--users", "users"));
-
-        @Override
-        public String name() {
-            return "create";
+    private static int gpus(String count) {
+        try {
+            return Integer.parseInt(count);
+        } catch (NumberFormatException notANumber) {
+            throw CliFailure.usage("--gpus: expected a whole number, found " + count);
         }
+    }
 
-        @Override
-        public String summary() {
-            return "Keep nodes, a domain or so many GPUs from a time on.";
-        }
+    private static Verb showVerb() {
+        return Verb.of(
+                "show",
+                "Show one reservation: its time, its nodes and who may use it.",
+                List.of("stoker reservation show demo", "stoker reservation show demo -o yaml"),
+                spec -> {
+                    Options.words(spec, "NAME", "Its name.");
+                    Options.outputAndServer(spec);
+                },
+                ReservationVerb::show);
+    }
 
-        @Override
-        public List<String> examples() {
-            return List.of(
-                    "stoker reservation create demo --gpus 16 --start +2h --duration 1h",
-                    "stoker reservation create weekly --block b1 --cron \"0 22 * * 6\" --duration 4h --maintenance");
-        }
-
-        @Override
-        public Group group() {
-            return Group.NODES;
-        }
-
-        @Override
-        public void declare(CommandSpec spec) {
-            Options.words(spec, "NAME", "Its name; jobs say it to run there.");
-            Options.flag(spec, "Nothing runs there meanwhile.", "--maintenance");
-            Options.text(spec, "TIME", "When it begins (default: now).", "--start");
-            Options.text(spec, "SPAN", "How long it lasts (default: no end).", "--duration");
-            Options.text(spec, "RULE", "It recurs: five cron fields.", "--cron");
-            Options.text(spec, "ZONE", "Whose clocks the rule means (default: UTC).", "--zone");
-            Options.text(spec, "NAMES", "Names of nodes, with commas.", "--nodes");
-            Options.text(spec, "NAME", "All nodes of a block.", "--block");
-            Options.text(spec, "NAME", "All nodes of a rack.", "--rack");
-            Options.text(spec, "COUNT", "Whole nodes with so many GPUs.", "--gpus");
-            Options.text(spec, "NAMES", "Queues that may use it, with commas.", "--queues");
-            Options.text(spec, "NAMES", "Users who may use it, with commas.", "--users");
-            Options.text(spec, "TEXT", "One line for people.", "--note");
-            Options.server(spec);
-        }
-
-        @Override
-        public int run(Arguments arguments, Session session) {
-            Map<String, Json> body = new LinkedHashMap<>();
-            body.put("name", Json.of(arguments.only("reservation")));
-            if (arguments.has("--maintenance")) {
-                body.put("kind", Json.of("maintenance"));
-            }
-            TEXTS.forEach((option, field) ->
-                    arguments.text(option).ifPresent(text -> body.put(field, Json.of(text))));
-            arguments
-                    .text("--start")
-                    .ifPresent(start -> body.put("start", JobRequest.time("--start", start)));
-            LISTS.forEach((option, field) ->
-                    arguments.text(option).ifPresent(text -> body.put(field, words(text))));
-            arguments.text("--gpus").ifPresent(count -> body.put("gpus", Json.of(gpus(count))));
-            Json made = Servers.client(arguments, session).post(PATH, new Json.Obj(body));
-            session.out().println("reservation " + line(made));
+    private static int show(Arguments arguments, Session session) {
+        String name = arguments.only("reservation").replaceFirst("^reservation/", "");
+        Reply<Reservation> reply = Servers.client(arguments, session).reservations().get(name);
+        if (!Listing.format(arguments).forPeople()) {
+            listing().print(session, Listing.format(arguments), reply);
             return ExitCode.OK;
         }
-
-        private static Json words(String text) {
-            return new Json.Arr(
-                    Arrays.stream(text.split(",")).map(String::strip).map(Json::of).toList());
+        Reservation.Spec spec = reply.value().spec();
+        session.out().println(spec.kind() + " " + line(reply.value()));
+        names(session, "nodes", reply.value().status().nodes());
+        names(session, "queues", spec.queues());
+        names(session, "users", spec.users());
+        if (spec.cron() != null) {
+            session.out().println("recurs: " + spec.cron() + "  " + spec.zone());
         }
+        return ExitCode.OK;
+    }
 
-        private static long gpus(String count) {
-            try {
-                return Long.parseLong(count);
-            } catch (NumberFormatException notANumber) {
-                throw CliFailure.usage("--gpus: expected a whole number, found " + count);
-            }
+    private static void names(Session session, String what, List<String> names) {
+        if (!names.isEmpty()) {
+            session.out().println(what + ": " + String.join(", ", names));
         }
     }
 
-    /// `stoker reservation show`.
-    private static final class Show implements Verb {
-        @Override
-        public String name() {
-            return "show";
-        }
-
-        @Override
-        public String summary() {
-            return "Show one reservation: its time, its nodes and who may use it.";
-        }
-
-        @Override
-        public List<String> examples() {
-            return List.of("stoker reservation show demo", "stoker reservation show demo -o yaml");
-        }
-
-        @Override
-        public Group group() {
-            return Group.NODES;
-        }
-
-        @Override
-        public void declare(CommandSpec spec) {
-            Options.words(spec, "NAME", "Its name.");
-            Options.output(spec);
-            Options.server(spec);
-        }
-
-        @Override
-        public int run(Arguments arguments, Session session) {
-            String name = arguments.only("reservation");
-            Json one = Servers.client(arguments, session).get(path(name));
-            if (!Listing.format(arguments).forPeople()) {
-                new Columns(session).reservations().print(session, Listing.format(arguments), one);
-                return ExitCode.OK;
-            }
-            session.out().println(one.at("spec.kind").text() + " " + line(one));
-            names(session, "nodes", one.at("status.nodes"));
-            names(session, "queues", one.at("spec.queues"));
-            names(session, "users", one.at("spec.users"));
-            one.at("spec.cron")
-                    .words()
-                    .ifPresent(rule ->
-                            session.out()
-                                    .println(
-                                            "recurs: " + rule + "  " + one.at("spec.zone").text()));
-            return ExitCode.OK;
-        }
-
-        private static void names(Session session, String what, Json list) {
-            if (!list.items().isEmpty()) {
-                session.out()
-                        .println(
-                                what
-                                        + ": "
-                                        + String.join(
-                                                ", ",
-                                                list.items().stream().map(Json::text).toList()));
-            }
-        }
+    private static Verb deleteVerb() {
+        return Verb.of(
+                "delete",
+                "Give the nodes back; jobs on them run on.",
+                List.of("stoker reservation delete demo"),
+                spec -> {
+                    Options.words(spec, "NAME...", "Names of reservations.");
+                    Options.server(spec);
+                },
+                ReservationVerb::delete);
     }
 
-    /// `stoker reservation delete`.
-    private static final class Delete implements Verb {
-        @Override
-        public String name() {
-            return "delete";
+    private static int delete(Arguments arguments, Session session) {
+        for (String name :
+                arguments.names(
+                        "reservation",
+                        "expected the name of a reservation; `stoker reservation list` lists them")) {
+            Reservation gone =
+                    Servers.client(arguments, session).reservations().delete(name).value();
+            session.out().printf("reservation %s deleted%n", gone.metadata().name());
         }
+        return ExitCode.OK;
+    }
 
-        @Override
-        public String summary() {
-            return "Give the nodes back; jobs on them run on.";
-        }
-
-        @Override
-        public List<String> examples() {
-            return List.of("stoker reservation delete demo");
-        }
-
-        @Override
-        public Group group() {
-            return Group.NODES;
-        }
-
-        @Override
-        public void declare(CommandSpec spec) {
-            Options.words(spec, "NAME...", "Names of reservations.");
-            Options.server(spec);
-        }
-
-        @Override
-        public int run(Arguments arguments, Session session) {
-            if (arguments.positionals().isEmpty()) {
-                throw CliFailure.usage(
-                        "expected the name of a reservation; `stoker reservation list` lists them");
-            }
-            ServerClient client = Servers.client(arguments, session);
-            for (String word : arguments.positionals()) {
-                Json gone = client.call("DELETE", path(word), "application/json", "").body();
-                session.out().printf("reservation %s deleted%n", gone.at("metadata.name").text());
-            }
-            return ExitCode.OK;
-        }
+    private static Listing<Reservation> listing() {
+        return new Listing<>(
+                "reservation",
+                one -> one.metadata().name(),
+                List.of(
+                        left("RESERVATION", one -> one.metadata().name()),
+                        left("KIND", one -> one.spec().kind()),
+                        left("STATE", one -> one.status().open() ? "open" : "coming"),
+                        left("START", one -> one.status().startAt()),
+                        left("END", one -> one.status().endAt()),
+                        right("NODES", one -> one.status().nodes().size()),
+                        right("GPUS", one -> one.status().gpus()),
+                        left("CRON", (Reservation one) -> one.spec().cron()).onlyWide(),
+                        left("NOTE", (Reservation one) -> one.spec().note()).onlyWide()));
     }
 }

@@ -1,5 +1,8 @@
 package io.stoker.cli.verb.cluster;
 
+import io.stoker.api.cluster.GeneratorSettings;
+import io.stoker.api.cluster.Simulation;
+import io.stoker.api.cluster.SimulationChange;
 import io.stoker.cli.core.Arguments;
 import io.stoker.cli.core.CliFailure;
 import io.stoker.cli.core.ExitCode;
@@ -8,57 +11,33 @@ import io.stoker.cli.core.Session;
 import io.stoker.cli.core.Verb;
 import io.stoker.cli.output.Listing;
 import io.stoker.cli.verb.Servers;
-import io.stoker.cli.wire.ServerClient;
+import io.stoker.client.Reply;
+import io.stoker.client.StokerClient;
 import io.stoker.spec.document.Suggestions;
-import io.stoker.spec.json.Json;
-import io.stoker.spec.json.JsonWriter;
-import io.stoker.spec.json.YamlWriter;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import picocli.CommandLine.Model.CommandSpec;
 
 /// `stoker sim`: the job generator of a running cluster.
-public final class SimVerb implements Verb {
-    private static final String PATH = "/api/v1/simulation";
+public final class SimVerb {
 
-    @Override
-    public String name() {
-        return "sim";
+    private SimVerb() {}
+
+    public static Verb verb() {
+        return Verb.group(
+                "sim",
+                Verb.Group.WHAT_IF,
+                "Steer the job generator of a running cluster.",
+                List.of(
+                        "stoker sim rate 5",
+                        "stoker sim preset \"High Load\"",
+                        "stoker sim pause",
+                        "stoker sim resume",
+                        "stoker sim status"),
+                SimVerb::verbs);
     }
 
-    @Override
-    public String summary() {
-        return "Steer the job generator of a running cluster.";
-    }
-
-    @Override
-    public List<String> examples() {
-        return List.of(
-                "stoker sim rate 5",
-                "stoker sim preset \"High Load\"",
-                "stoker sim pause",
-                "stoker sim resume",
-                "stoker sim status");
-    }
-
-    @Override
-    public Group group() {
-        return Group.WHAT_IF;
-    }
-
-    @Override
-    public void declare(CommandSpec spec) {
-        // its words are verbs of their own
-    }
-
-    @Override
-    public int run(Arguments arguments, Session session) {
-        return ExitCode.USAGE;
-    }
-
-    @Override
-    public List<Verb> verbs() {
+    private static List<Verb> verbs() {
         return List.of(
                 new Step(Kind.RATE),
                 new Step(Kind.PRESET),
@@ -113,40 +92,45 @@ public final class SimVerb implements Verb {
             } else if (kind == Kind.PRESET) {
                 Options.words(spec, "NAME", "Light Load, Normal, High Load, Extreme or MAXIMUM.");
             }
-            Options.output(spec);
-            Options.server(spec);
+            Options.outputAndServer(spec);
         }
 
         @Override
         public int run(Arguments arguments, Session session) {
-            ServerClient client = Servers.client(arguments, session);
-            Json now =
+            StokerClient client = Servers.client(arguments, session);
+            Reply<Simulation> now =
                     switch (kind) {
-                        case STATUS -> client.get(PATH);
-                        case RATE -> patch(client, "jobsPerMinute", rate(arguments.only("rate")));
-                        case PRESET -> patch(client, "preset", Json.of(preset(client, arguments)));
-                        case PAUSE -> patch(client, "paused", Json.of(true));
-                        case RESUME -> patch(client, "paused", Json.of(false));
+                        case STATUS -> client.simulation();
+                        case RATE ->
+                                client.changeSimulation(
+                                        new SimulationChange(
+                                                rate(arguments.only("rate")),
+                                                null,
+                                                null,
+                                                null,
+                                                null));
+                        case PRESET ->
+                                client.changeSimulation(
+                                        new SimulationChange(
+                                                null, preset(client, arguments), null, null, null));
+                        case PAUSE, RESUME ->
+                                client.changeSimulation(
+                                        new SimulationChange(
+                                                null, null, kind == Kind.PAUSE, null, null));
                     };
-            switch (Listing.format(arguments)) {
-                case JSON -> session.out().println(JsonWriter.pretty(now));
-                case JSONL -> session.out().println(JsonWriter.line(now));
-                case YAML -> session.out().print(YamlWriter.write(now));
-                case TABLE, WIDE, NAME, CSV -> session.out().println(sentence(now));
-            }
+            Listing.printDocument(
+                    session,
+                    Listing.format(arguments),
+                    now.json(),
+                    () -> session.out().println(sentence(now.value())));
             return ExitCode.OK;
         }
 
-        private static Json patch(ServerClient client, String field, Json value) {
-            String body = JsonWriter.line(new Json.Obj(Map.of(field, value)));
-            return client.call("PATCH", PATH, "application/json", body).body();
-        }
-
-        private static Json rate(String text) {
+        private static double rate(String text) {
             try {
                 double rate = Double.parseDouble(text);
                 if (rate == 0 || rate >= 0.1 && rate <= 50) {
-                    return new Json.Num(text);
+                    return rate;
                 }
             } catch (NumberFormatException notANumber) {
                 // answered below
@@ -154,11 +138,11 @@ public final class SimVerb implements Verb {
             throw CliFailure.usage("rate: expected 0 or 0.1 to 50 jobs a minute, found " + text);
         }
 
-        private static String preset(ServerClient client, Arguments arguments) {
+        private static String preset(StokerClient client, Arguments arguments) {
             String wanted = String.join(" ", arguments.positionals());
             List<String> names =
-                    client.get(PATH).at("presets").items().stream()
-                            .map(preset -> preset.at("name").text())
+                    client.simulation().value().presets().stream()
+                            .map(preset -> preset.name())
                             .toList();
             return names.stream()
                     .filter(name -> name.equalsIgnoreCase(wanted))
@@ -172,15 +156,15 @@ public final class SimVerb implements Verb {
                                                     Suggestions.hint(wanted, names))));
         }
 
-        private static String sentence(Json simulation) {
-            Json spec = simulation.at("spec");
-            String preset = spec.at("preset").words().map(name -> " (" + name + ")").orElse("");
+        private static String sentence(Simulation simulation) {
+            GeneratorSettings spec = simulation.spec();
+            String preset = spec.preset() == null ? "" : " (" + spec.preset() + ")";
             return "generator: %s jobs a minute%s%s, %s simulated nodes"
                     .formatted(
-                            spec.at("jobsPerMinute").text(),
+                            spec.jobsPerMinute(),
                             preset,
-                            spec.at("paused").truth() ? ", paused" : "",
-                            simulation.at("status.simulatedNodes").text());
+                            spec.paused() ? ", paused" : "",
+                            simulation.status().simulatedNodes());
         }
     }
 }

@@ -1,19 +1,20 @@
 package io.stoker.cli.verb.cluster;
 
+import io.stoker.api.cluster.Cluster;
+import io.stoker.api.cluster.ControllerMember;
+import io.stoker.api.explain.PolicySummary;
 import io.stoker.cli.core.Arguments;
 import io.stoker.cli.core.ExitCode;
 import io.stoker.cli.core.Options;
-import io.stoker.cli.core.OutputFormat;
 import io.stoker.cli.core.Session;
 import io.stoker.cli.core.Verb;
 import io.stoker.cli.output.Listing;
 import io.stoker.cli.output.Spans;
-import io.stoker.cli.verb.Columns;
 import io.stoker.cli.verb.Servers;
-import io.stoker.cli.wire.ServerClient;
+import io.stoker.client.RecordJson;
+import io.stoker.client.Reply;
+import io.stoker.client.StokerClient;
 import io.stoker.spec.json.Json;
-import io.stoker.spec.json.JsonWriter;
-import io.stoker.spec.json.YamlWriter;
 import java.util.List;
 import java.util.Locale;
 import picocli.CommandLine.Model.CommandSpec;
@@ -42,93 +43,83 @@ public final class StatusVerb implements Verb {
 
     @Override
     public void declare(CommandSpec spec) {
-        Options.output(spec);
-        Options.server(spec);
+        Options.outputAndServer(spec);
     }
 
     @Override
     public int run(Arguments arguments, Session session) {
-        ServerClient client = Servers.client(arguments, session);
-        Json cluster = client.get("/api/v1/cluster");
-        OutputFormat format = Listing.format(arguments);
-        switch (format) {
-            case JSON -> session.out().println(JsonWriter.pretty(cluster));
-            case JSONL -> session.out().println(JsonWriter.line(cluster));
-            case YAML -> session.out().print(YamlWriter.write(cluster));
-            case TABLE, WIDE, NAME, CSV -> print(cluster, client, session);
-        }
+        StokerClient client = Servers.client(arguments, session);
+        Reply<Cluster> cluster = client.cluster();
+        Listing.printDocument(
+                session,
+                Listing.format(arguments),
+                cluster.json(),
+                () -> print(cluster.value(), client, session));
         return ExitCode.OK;
     }
 
-    private static void print(Json cluster, ServerClient client, Session session) {
-        boolean ready = cluster.at("ready").truth();
+    private static void print(Cluster cluster, StokerClient client, Session session) {
+        boolean ready = cluster.ready();
         String state = ready ? session.ink().green("ready") : session.ink().yellow("not ready");
         session.out()
                 .printf(
                         "Stoker %s at %s  %s, up %s%n",
-                        cluster.at("version").text(),
-                        client.server(),
+                        cluster.version(),
+                        client.connection().server(),
                         state,
-                        Spans.age(cluster.at("uptimeSeconds").whole()));
-        line(session, "nodes", nodes(cluster.at("nodes")));
-        line(session, "GPUs", gpus(cluster.at("gpus")));
-        line(session, "jobs", jobs(cluster.at("jobs")));
-        Json wait = cluster.at("waitSeconds");
-        if (wait.at("samples").whole() > 0) {
+                        Spans.age((long) cluster.uptimeSeconds()));
+        line(session, "nodes", nodes(cluster.nodes()));
+        line(session, "GPUs", gpus(cluster.gpus()));
+        line(session, "jobs", jobs(cluster.jobs()));
+        Cluster.Waits wait = cluster.waitSeconds();
+        if (wait.samples() > 0) {
             line(
                     session,
                     "waits",
                     String.format(
                             Locale.ROOT,
                             "p50 %.1f s, p90 %.1f s, p99 %.1f s",
-                            wait.at("p50").number(),
-                            wait.at("p90").number(),
-                            wait.at("p99").number()));
+                            wait.p50(),
+                            wait.p90(),
+                            wait.p99()));
         }
-        Json policy = cluster.at("scheduler");
-        List<Json> controllers = cluster.at("controllers").items();
+        PolicySummary policy = cluster.scheduler();
+        List<ControllerMember> controllers = cluster.controllers();
         if (controllers.size() > 1) {
             line(session, "control", controllers(controllers));
         }
-        line(session, "policy", policy.at("order").text() + ", " + policy.at("place").text());
-        double rate = cluster.at("generator.jobsPerMinute").number();
+        line(session, "policy", policy.order() + ", " + policy.place());
+        double rate = cluster.generator().jobsPerMinute();
         if (rate > 0) {
-            boolean paused = cluster.at("generator.paused").truth();
+            boolean paused = cluster.generator().paused();
             String text = String.format(Locale.ROOT, "%.1f simulated jobs a minute", rate);
             line(session, "generator", paused ? text + ", paused" : text);
         }
-        long faults = cluster.at("openFaults").whole();
+        long faults = cluster.openFaults();
         line(
                 session,
                 "faults",
                 faults == 0 ? "none open" : faults + " open (stoker fault ls --open)");
     }
 
-    private static String nodes(Json nodes) {
+    private static String nodes(Cluster.NodeCounts nodes) {
         return parts(
-                nodes.at("total").text() + ": ",
+                nodes.total() + ": ",
                 List.of("up", "suspect", "lost", "drained"),
                 nodes,
-                " ("
-                        + nodes.at("real").text()
-                        + " real, "
-                        + nodes.at("simulated").text()
-                        + " simulated)");
+                " (" + nodes.real() + " real, " + nodes.simulated() + " simulated)");
     }
 
-    private static String gpus(Json gpus) {
-        String virtual =
-                gpus.at("virtual").whole() > 0
-                        ? " (" + gpus.at("virtual").text() + " virtual)"
-                        : "";
+    private static String gpus(Cluster.GpuCounts gpus) {
+        String virtual = gpus.virtual() > 0 ? " (" + gpus.virtual() + " virtual)" : "";
         return parts(
-                gpus.at("total").text() + ": ",
+                gpus.total() + ": ",
                 List.of("allocated", "idle", "draining", "faulted", "suspect", "down"),
                 gpus,
                 virtual);
     }
 
-    private static String jobs(Json jobs) {
+    private static String jobs(Cluster.JobCounts jobs) {
         return parts(
                 "",
                 List.of(
@@ -144,7 +135,8 @@ public final class StatusVerb implements Verb {
                 "");
     }
 
-    private static String parts(String before, List<String> names, Json counts, String after) {
+    private static String parts(String before, List<String> names, Record totals, String after) {
+        Json counts = RecordJson.write(totals);
         StringBuilder out = new StringBuilder(before);
         String joint = "";
         for (String name : names) {
@@ -156,14 +148,14 @@ public final class StatusVerb implements Verb {
         return (joint.isEmpty() ? out + "none" : out.toString()) + after;
     }
 
-    private static String controllers(List<Json> all) {
+    private static String controllers(List<ControllerMember> all) {
         String leader =
                 all.stream()
-                        .filter(one -> one.at("status.role").text().equals("leader"))
-                        .map(one -> one.at("metadata.name").text() + " leads")
+                        .filter(one -> one.status().role().equals("leader"))
+                        .map(one -> one.metadata().name() + " leads")
                         .findFirst()
                         .orElse("none leads");
-        long away = all.stream().filter(Columns::away).count();
+        long away = all.stream().filter(ControllersVerb::away).count();
         return "%d controllers, %s%s"
                 .formatted(all.size(), leader, away == 0 ? "" : ", " + away + " away");
     }

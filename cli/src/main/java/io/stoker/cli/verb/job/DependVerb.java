@@ -1,19 +1,16 @@
 package io.stoker.cli.verb.job;
 
+import io.stoker.api.job.Job;
 import io.stoker.cli.core.Arguments;
 import io.stoker.cli.core.CliFailure;
 import io.stoker.cli.core.ExitCode;
 import io.stoker.cli.core.Options;
-import io.stoker.cli.core.OutputFormat;
 import io.stoker.cli.core.Session;
 import io.stoker.cli.core.Verb;
-import io.stoker.cli.output.Listing;
-import io.stoker.cli.verb.Columns;
+import io.stoker.cli.output.Cells;
 import io.stoker.cli.verb.Servers;
-import io.stoker.cli.wire.ServerClient;
-import io.stoker.spec.json.Json;
+import io.stoker.client.Reply;
 import java.util.List;
-import java.util.Map;
 import picocli.CommandLine.Model.CommandSpec;
 
 /// `stoker depend`: changes what a pending job waits for.
@@ -44,8 +41,7 @@ public final class DependVerb implements Verb {
     @Override
     public void declare(CommandSpec spec) {
         Options.words(spec, "JOB JOBS", "A job's id; what it waits for, or none.");
-        Options.output(spec);
-        Options.server(spec);
+        Options.outputAndServer(spec);
     }
 
     @Override
@@ -59,23 +55,19 @@ public final class DependVerb implements Verb {
         String job = words.getFirst();
         String id = job.startsWith("job/") ? job.substring(4) : job;
         String rules = words.getLast().equals("none") ? "" : words.getLast();
-        Json changed =
-                Servers.client(arguments, session)
-                        .post(
-                                "/api/v1/jobs/%s/dependencies".formatted(ServerClient.encode(id)),
-                                new Json.Obj(Map.of("dependencies", Json.of(rules))));
-        OutputFormat format = Listing.format(arguments);
-        if (format.forPeople()) {
-            String left = changed.at("spec.dependencies").text();
-            session.out()
-                    .printf(
-                            "job %s (%s) waits for %s%n",
-                            id,
-                            changed.at("metadata.name").text(),
-                            left.isEmpty() ? "no other job" : left);
-        } else {
-            new Columns(session).jobs().print(session, format, changed);
-        }
+        Reply<Job> changed = Servers.client(arguments, session).jobs().depend(id, rules);
+        String left = Cells.text(changed.value().spec().dependencies());
+        JobColumns.print(
+                arguments,
+                session,
+                changed,
+                () ->
+                        session.out()
+                                .printf(
+                                        "job %s (%s) waits for %s%n",
+                                        id,
+                                        changed.value().metadata().name(),
+                                        left.isEmpty() ? "no other job" : left));
         return ExitCode.OK;
     }
 }

@@ -1,5 +1,6 @@
 package io.stoker.cli.verb.job;
 
+import io.stoker.api.job.Efficiency;
 import io.stoker.cli.core.Arguments;
 import io.stoker.cli.core.ExitCode;
 import io.stoker.cli.core.Options;
@@ -9,11 +10,11 @@ import io.stoker.cli.core.Verb;
 import io.stoker.cli.output.Listing;
 import io.stoker.cli.output.Spans;
 import io.stoker.cli.verb.Servers;
-import io.stoker.cli.wire.ServerClient;
-import io.stoker.spec.json.Json;
+import io.stoker.client.Reply;
 import io.stoker.spec.json.JsonWriter;
 import java.util.List;
 import java.util.Locale;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
 
 /// `stoker eff`: what a job used of what it held.
@@ -49,24 +50,23 @@ public final class EffVerb implements Verb {
     public int run(Arguments arguments, Session session) {
         String id = arguments.only("job id");
         OutputFormat format = Listing.format(arguments);
-        Json use =
-                Servers.client(arguments, session)
-                        .get("/api/v1/jobs/%s/efficiency".formatted(ServerClient.encode(id)));
+        Reply<Efficiency> reply = Servers.client(arguments, session).jobs().efficiency(id);
         if (format == OutputFormat.JSON) {
-            session.out().println(JsonWriter.pretty(use));
+            session.out().println(JsonWriter.pretty(reply.json()));
             return ExitCode.OK;
         }
+        Efficiency use = reply.value();
         session.out()
                 .println(
                         "Job %s  %s  %s"
                                 .formatted(
-                                        use.at("job").text(),
-                                        session.ink().bold(use.at("name").text()),
-                                        session.ink().state(use.at("state").text())));
-        line(session, "GPU", gpu(use.at("gpu")));
-        line(session, "CPU", cpu(use.at("cpu")));
-        line(session, "memory", memory(use.at("memory")));
-        line(session, "time", time(use.at("time")));
+                                        use.job(),
+                                        session.ink().bold(use.name()),
+                                        session.ink().state(use.state())));
+        line(session, "GPU", gpu(use.gpu()));
+        line(session, "CPU", cpu(use.cpu()));
+        line(session, "memory", memory(use.memory()));
+        line(session, "time", time(use.time()));
         return ExitCode.OK;
     }
 
@@ -74,71 +74,70 @@ public final class EffVerb implements Verb {
         session.out().println("  %-7s %s".formatted(name, text));
     }
 
-    private static String gpu(Json gpu) {
-        if (gpu.at("count").number() == 0) {
+    private static String gpu(Efficiency.GpuUse gpu) {
+        if (gpu.count() == 0) {
             return "asked for none";
         }
-        String held = "%s held".formatted(plain(gpu.at("count").number()));
-        if (gpu.at("busyRatio").absent()) {
+        String held = "%s held".formatted(plain(gpu.count()));
+        if (gpu.busyRatio() == null) {
             return held + "; how busy they are was not measured, as for virtual GPUs";
         }
         return "%s, busy %s of the time, at most %s of memory used on one"
                 .formatted(
                         held,
-                        percent(gpu.at("busyRatio")),
-                        CheckpointText.bytes(gpu.at("memoryPeakBytes")));
+                        percent(gpu.busyRatio()),
+                        CheckpointText.bytes(gpu.memoryPeakBytes()));
     }
 
-    private static String cpu(Json cpu) {
-        if (cpu.at("coresUsed").absent()) {
+    private static String cpu(Efficiency.CpuUse cpu) {
+        if (cpu.coresUsed() == null) {
             return "not measured";
         }
         String used =
                 String.format(
                         Locale.ROOT,
                         "%s of processor time, %.2f cores a worker",
-                        span(cpu.at("usedSeconds")),
-                        cpu.at("coresUsed").number());
-        return cpu.at("usedRatio").absent()
+                        span(cpu.usedSeconds()),
+                        cpu.coresUsed());
+        return cpu.usedRatio() == null
                 ? used + " (no number of cores was asked for)"
-                : used + ", %s of what was held".formatted(percent(cpu.at("usedRatio")));
+                : used + ", %s of what was held".formatted(percent(cpu.usedRatio()));
     }
 
-    private static String memory(Json memory) {
-        if (memory.at("peakBytes").absent()) {
+    private static String memory(Efficiency.MemoryUse memory) {
+        if (memory.peakBytes() == null) {
             return "not measured";
         }
-        String used =
-                "at most %s in a worker".formatted(CheckpointText.bytes(memory.at("peakBytes")));
-        return memory.at("usedRatio").absent()
+        String used = "at most %s in a worker".formatted(CheckpointText.bytes(memory.peakBytes()));
+        return memory.usedRatio() == null
                 ? used + " (no amount was asked for)"
                 : "%s, %s of the %s that each held"
                         .formatted(
                                 used,
-                                percent(memory.at("usedRatio")),
-                                CheckpointText.bytes(memory.at("heldBytes")));
+                                percent(memory.usedRatio()),
+                                CheckpointText.bytes(memory.heldBytes()));
     }
 
-    private static String time(Json time) {
+    private static String time(Efficiency.Times time) {
         return "%s in all: waited %s, started %s, ran %s; of that %s saving, %s lost"
                 .formatted(
-                        span(time.at("totalSeconds")),
-                        span(time.at("waitingSeconds")),
-                        span(time.at("startingSeconds")),
-                        span(time.at("runningSeconds")),
-                        span(time.at("savingSeconds")),
-                        span(time.at("lostSeconds")));
+                        span(time.totalSeconds()),
+                        span(time.waitingSeconds()),
+                        span(time.startingSeconds()),
+                        span(time.runningSeconds()),
+                        span(time.savingSeconds()),
+                        span(time.lostSeconds()));
     }
 
-    private static String span(Json seconds) {
-        double value = seconds.number();
+    private static String span(@Nullable Double seconds) {
+        double value = seconds == null ? 0 : seconds;
         return value < 10
                 ? String.format(Locale.ROOT, "%.1fs", value)
                 : Spans.age(Math.round(value));
     }
 
-    private static String percent(Json ratio) {
-        return Math.round(100 * ratio.number()) + " %";
+    private static String percent(double ratio) {
+        return Math.round(100 * ratio) + " %";
     }
 
     private static String plain(double number) {

@@ -1,21 +1,17 @@
 package io.stoker.cli.verb.job;
 
+import io.stoker.api.job.Job;
 import io.stoker.cli.core.Arguments;
-import io.stoker.cli.core.CliFailure;
-import io.stoker.cli.core.ExitCode;
 import io.stoker.cli.core.Options;
-import io.stoker.cli.core.OutputFormat;
 import io.stoker.cli.core.Session;
 import io.stoker.cli.core.Verb;
-import io.stoker.cli.output.Listing;
-import io.stoker.cli.verb.Columns;
+import io.stoker.cli.verb.EachName;
 import io.stoker.cli.verb.Servers;
-import io.stoker.cli.wire.ServerClient;
-import io.stoker.spec.json.Json;
+import io.stoker.client.Jobs;
+import io.stoker.client.Reply;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import picocli.CommandLine.Model.CommandSpec;
 
 /// Verbs that change jobs: `cancel`, `hold`, `release`, `requeue`.
@@ -79,45 +75,36 @@ public record JobAction(Kind kind) implements Verb {
         if (kind.hasReason) {
             Options.text(spec, "TEXT", "Why, for the job's history.", "--reason");
         }
-        Options.output(spec);
-        Options.server(spec);
+        Options.outputAndServer(spec);
     }
 
     @Override
     public int run(Arguments arguments, Session session) {
-        if (arguments.positionals().isEmpty()) {
-            throw CliFailure.usage("expected the id of a job, such as `stoker " + name() + " 12`");
-        }
-        ServerClient client = Servers.client(arguments, session);
-        Json body =
-                new Json.Obj(
-                        arguments
-                                .text("--reason")
-                                .map(why -> Map.of("reason", Json.of(why)))
-                                .orElse(Map.of()));
-        OutputFormat format = Listing.format(arguments);
-        int exitCode = ExitCode.OK;
-        for (String word : arguments.positionals()) {
-            String id = word.startsWith("job/") ? word.substring(4) : word;
-            try {
-                Json job =
-                        client.post("/api/v1/jobs/" + ServerClient.encode(id) + "/" + name(), body);
-                if (format.forPeople()) {
-                    session.out()
-                            .printf(
-                                    "job %s (%s) %s%n",
-                                    id, job.at("metadata.name").text(), kind.done);
-                } else {
-                    new Columns(session).jobs().print(session, format, job);
-                }
-            } catch (CliFailure failure) {
-                if (failure.exitCode() == ExitCode.UNREACHABLE) {
-                    throw failure;
-                }
-                session.say(session.errInk().red("error: ") + "job " + id + ": " + failure.words());
-                exitCode = failure.exitCode();
-            }
-        }
-        return exitCode;
+        List<String> ids =
+                arguments.names(
+                        "job", "expected the id of a job, such as `stoker " + name() + " 12`");
+        Jobs jobs = Servers.client(arguments, session).jobs();
+        return EachName.run(
+                "job",
+                ids,
+                session,
+                id -> {
+                    Reply<Job> job =
+                            switch (kind) {
+                                case CANCEL -> jobs.cancel(id, arguments.textOrNull("--reason"));
+                                case REQUEUE -> jobs.requeue(id, arguments.textOrNull("--reason"));
+                                case HOLD -> jobs.hold(id);
+                                case RELEASE -> jobs.release(id);
+                            };
+                    JobColumns.print(
+                            arguments,
+                            session,
+                            job,
+                            () ->
+                                    session.out()
+                                            .printf(
+                                                    "job %s (%s) %s%n",
+                                                    id, job.value().metadata().name(), kind.done));
+                });
     }
 }

@@ -1,10 +1,17 @@
 package io.stoker.cli.verb.job;
 
+import io.stoker.api.explain.Estimate;
+import io.stoker.api.job.Job;
 import io.stoker.cli.core.Arguments;
 import io.stoker.cli.core.CliFailure;
 import io.stoker.cli.core.Options;
 import io.stoker.cli.core.Session;
 import io.stoker.cli.output.Spans;
+import io.stoker.client.Reply;
+import io.stoker.client.StokerClient;
+import io.stoker.client.Submission;
+import io.stoker.client.wire.ClientException;
+import io.stoker.client.wire.ServerClient;
 import io.stoker.spec.document.BeginTimes;
 import io.stoker.spec.document.Suggestions;
 import io.stoker.spec.json.Json;
@@ -19,18 +26,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.Supplier;
 import picocli.CommandLine.Model.CommandSpec;
 
 /// What `submit` and `run` send: a job file as it is, or one made from the command line. Flags win
 /// over the file.
 ///
-/// @param contentType of the body
 /// @param body a job file
 /// @param origin the file it came from, for messages; empty when it came from the command line
 /// @param script what became of a batch script's options, when it came from one
-public record JobRequest(
-        String contentType, String body, String origin, Optional<SlurmScript.Job> script) {
-    private static final String JSON = "application/json";
+public record JobRequest(String body, String origin, Optional<SlurmScript.Job> script) {
 
     static void declare(CommandSpec spec) {
         Options.text(spec, "NAME", "The job's name.", "-n", "--name");
@@ -84,36 +89,36 @@ public record JobRequest(
     }
 
     /// A job that came from no batch script.
-    JobRequest(String contentType, String body, String origin) {
-        this(contentType, body, origin, Optional.empty());
+    JobRequest(String body, String origin) {
+        this(body, origin, Optional.empty());
     }
 
     /// {@return the job of a file, with the flags applied}
     static JobRequest ofFile(SubmittedFile file, Arguments arguments, Session session) {
         Map<String, Json> flags = flags(arguments, session);
-        boolean json = file.text().stripLeading().startsWith("{");
+
         if (flags.isEmpty()) {
-            return new JobRequest(json ? JSON : "application/yaml", file.text(), file.name());
+            return new JobRequest(file.text(), file.name());
         }
         Json content = file.json();
         if (!(content instanceof Json.Obj(var members))) {
             throw CliFailure.usage(
                     file.name() + ":1:1: expected a job file, `key: value` on each line");
         }
-        return new JobRequest(JSON, JsonWriter.line(merged(members, flags)), file.name());
+        return new JobRequest(JsonWriter.line(merged(members, flags)), file.name());
     }
 
     /// {@return the job of a batch script as it is}
     public static JobRequest ofScript(SlurmScript.Job script, String name) {
         String job = JsonWriter.line(TreeJson.of(script.file()));
-        return new JobRequest(JSON, job, name, Optional.of(script));
+        return new JobRequest(job, name, Optional.of(script));
     }
 
     /// {@return the job of a batch script, with the flags applied}
     static JobRequest ofScript(
             SlurmScript.Job script, String name, Arguments arguments, Session session) {
         Json job = merged(TreeJson.of(script.file()).fields(), flags(arguments, session));
-        return new JobRequest(JSON, JsonWriter.line(job), name, Optional.of(script));
+        return new JobRequest(JsonWriter.line(job), name, Optional.of(script));
     }
 
     /// {@return the job that runs a command line}
@@ -123,7 +128,39 @@ public record JobRequest(
         job.put("gpus", Json.of(0));
         job.put("run", new Json.Arr(command.stream().map(Json::of).toList()));
         job.put("workdir", Json.of(session.workingDirectory().toString()));
-        return new JobRequest(JSON, JsonWriter.line(merged(job, flags(arguments, session))), "");
+        return new JobRequest(JsonWriter.line(merged(job, flags(arguments, session))), "");
+    }
+
+    /// Submits the job; see [Jobs#submit] for the reply.
+    Reply<? extends Record> submit(
+            StokerClient client, boolean dryRun, String key, Session session) {
+        return naming(
+                () -> client.jobs().submit(new Submission(body, session.user(), dryRun, key)));
+    }
+
+    /// {@return the id of the job, which is submitted once; empty for a schedule or workflow}
+    public String submit(StokerClient client, Session session) {
+        return submit(client, false, ServerClient.newKey(), session).value() instanceof Job job
+                ? Long.toString(job.metadata().id())
+                : "";
+    }
+
+    Reply<Estimate> estimate(StokerClient client, Session session) {
+        return naming(() ->
+                client.estimate(
+                        new Submission(body, session.user(), false, ServerClient.newKey())));
+    }
+
+    /// Puts the file's name before what the server finds wrong with it.
+    private <T> T naming(Supplier<T> call) {
+        try {
+            return call.get();
+        } catch (ClientException failed) {
+            if (failed.kind() == ClientException.Kind.INVALID && !origin.isEmpty()) {
+                throw CliFailure.usage(origin + ": " + failed.getMessage());
+            }
+            throw failed;
+        }
     }
 
     private static String nameOf(List<String> command) {
@@ -210,7 +247,9 @@ public record JobRequest(
     private static void time(Arguments arguments, Map<String, Json> flags) {
         Map<String, Json> time = new LinkedHashMap<>();
         arguments.text("-t").ifPresent(limit -> time.put("limit", span("--time", limit)));
-        arguments.text("--begin").ifPresent(begin -> time.put("begin", begin(begin)));
+        arguments
+                .text("--begin")
+                .ifPresent(begin -> time.put("begin", Json.of(time("--begin", begin))));
         deadline(arguments).ifPresent(deadline -> time.put("deadline", deadline));
         if (!time.isEmpty()) {
             flags.put("time", new Json.Obj(time));
@@ -233,18 +272,14 @@ public record JobRequest(
     }
 
     /// {@return the time as the server reads it: this machine's clocks and zone are meant}
-    static Json begin(String text) {
-        return time("--begin", text);
-    }
-
-    public static Json time(String option, String text) {
+    public static String time(String option, String text) {
         OptionalLong at =
                 BeginTimes.millis(text, System.currentTimeMillis(), ZoneId.systemDefault());
         if (at.isEmpty()) {
             throw CliFailure.usage(
                     "%s: expected %s, found %s".formatted(option, BeginTimes.EXPECTED, text));
         }
-        return Json.of(Instant.ofEpochMilli(at.getAsLong()).toString());
+        return Instant.ofEpochMilli(at.getAsLong()).toString();
     }
 
     private static Json span(String option, String text) {

@@ -1,22 +1,29 @@
 package io.stoker.cli.verb.job;
 
+import io.stoker.api.cluster.ClusterEvent;
+import io.stoker.api.job.GpuSeconds;
+import io.stoker.api.job.Job;
+import io.stoker.api.job.JobSpecification;
+import io.stoker.api.job.JobStatus;
 import io.stoker.cli.core.Arguments;
 import io.stoker.cli.core.ExitCode;
 import io.stoker.cli.core.Ink;
 import io.stoker.cli.core.Options;
-import io.stoker.cli.core.OutputFormat;
 import io.stoker.cli.core.Session;
 import io.stoker.cli.core.Verb;
-import io.stoker.cli.output.Listing;
+import io.stoker.cli.output.Cells;
 import io.stoker.cli.output.Spans;
 import io.stoker.cli.output.Table;
-import io.stoker.cli.verb.Columns;
 import io.stoker.cli.verb.Servers;
-import io.stoker.cli.wire.ServerClient;
-import io.stoker.spec.json.Json;
+import io.stoker.client.Jobs;
+import io.stoker.client.Query;
+import io.stoker.client.RecordJson;
+import io.stoker.client.Reply;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
 
 /// `stoker job`: everything about one job.
@@ -49,121 +56,106 @@ public final class JobVerb implements Verb {
     @Override
     public void declare(CommandSpec spec) {
         Options.words(spec, "JOB", "The job's id.");
-        Options.output(spec);
-        Options.server(spec);
+        Options.outputAndServer(spec);
     }
 
     @Override
     public int run(Arguments arguments, Session session) {
-        String id = ServerClient.encode(arguments.only("job id"));
-        ServerClient client = Servers.client(arguments, session);
-        Json job = client.get("/api/v1/jobs/" + id);
-        OutputFormat format = Listing.format(arguments);
-        if (!format.forPeople()) {
-            new Columns(session).jobs().print(session, format, job);
-            return ExitCode.OK;
-        }
-        Printer printer = new Printer(session);
-        printer.summary(job);
-        if (!job.at("status.reason").absent()) {
-            printer.section("Why");
-            WhyVerb.print(client.get("/api/v1/jobs/" + id + "/why"), session, "  ");
-        }
-        printer.workers(job);
-        printer.attempts(job);
-        printer.checkpoints(job);
-        printer.events(client.get("/api/v1/jobs/" + id + "/events?limit=1000").at("items").items());
+        String id = arguments.only("job id");
+        Jobs jobs = Servers.client(arguments, session).jobs();
+        Reply<Job> reply = jobs.get(id);
+        JobColumns.print(
+                arguments,
+                session,
+                reply,
+                () -> {
+                    JobStatus status = reply.value().status();
+                    Printer printer = new Printer(session);
+                    printer.summary(reply.value());
+                    if (status.reason() != null) {
+                        printer.section("Why");
+                        WhyVerb.print(jobs.why(id).value(), session);
+                    }
+                    printer.workers(Cells.items(status.workers()));
+                    printer.attempts(Cells.items(status.attempts()));
+                    printer.checkpoints(Cells.items(status.checkpoints()));
+                    printer.events(jobs.events(id, Query.NONE.with("limit", 1_000)).values());
+                });
         return ExitCode.OK;
     }
 
     /// Prints the sections.
     private record Printer(Session session) {
 
-        void summary(Json job) {
+        void summary(Job job) {
+            JobSpecification spec = job.spec();
+            JobStatus status = job.status();
             Ink ink = session.ink();
-            String state = job.at("status.state").text();
             session.out()
                     .println(
-                            ink.bold(
-                                            "Job "
-                                                    + Columns.jobId(job)
-                                                    + "  "
-                                                    + job.at("metadata.name").text())
+                            ink.bold("Job " + JobColumns.id(job) + "  " + job.metadata().name())
                                     + "  "
-                                    + ink.state(state));
-            line("queue", job.at("spec.queue").text() + ", user " + job.at("spec.user").text());
-            String slots = job.at("status.virtual").truth() ? " (virtual GPU slots)" : "";
-            line(
-                    "request",
-                    job.at("status.request").text()
-                            + slots
-                            + ", "
-                            + job.at("spec.realm").text()
-                            + " nodes");
-            line("size", size(job));
-            line("priority", job.at("spec.priority").text());
-            Json tasks = job.at("status.tasks");
-            if (!tasks.absent()) {
-                line("array", job.at("spec.array").text());
-                line("tasks", tasksOf(tasks));
+                                    + ink.state(status.state()));
+            line("queue", spec.queue() + ", user " + spec.user());
+            String slots = status.virtual() ? " (virtual GPU slots)" : "";
+            line("request", status.request() + slots + ", " + spec.realm() + " nodes");
+            line("size", size(spec.elastic(), status.size()));
+            line("priority", spec.priority());
+            if (status.tasks() != null) {
+                line("array", spec.array());
+                line("tasks", tasksOf(status.tasks()));
             }
-            line("waits for", job.at("spec.dependencies").text());
-            line("runs", workload(job.at("spec.workload")));
-            line("labels", labels(job.at("metadata.labels")));
-            line("submitted", Columns.time(job.at("status.submittedAt")));
-            line("started", Columns.time(job.at("status.firstStartedAt")));
-            line("finished", Columns.time(job.at("status.finishedAt")));
-            line("waited", seconds(job.at("status.waitSeconds")));
-            line("ran", seconds(job.at("status.runSeconds")));
-            line("nodes", Columns.nodes(job));
-            line("progress", CheckpointText.progress(job.at("status.progress")));
-            line("saved", CheckpointText.newest(job.at("status.checkpoint")));
-            line("kept", CheckpointText.kept(job.at("status.checkpoint")));
-            line("cause", job.at("status.cause").text());
-            line("exit code", job.at("status.exitCode").text());
-            line("message", job.at("status.message").text());
-            Json held = job.at("status.gpuSeconds");
-            if (held.at("held").number() > 0) {
+            line("waits for", spec.dependencies());
+            line("runs", workload(spec.workload()));
+            line("labels", labels(job.metadata().labels()));
+            line("submitted", Cells.time(status.submittedAt()));
+            line("started", Cells.time(status.firstStartedAt()));
+            line("finished", Cells.time(status.finishedAt()));
+            line("waited", Spans.clock((long) status.waitSeconds()));
+            line("ran", Spans.clock((long) status.runSeconds()));
+            line("nodes", JobColumns.nodes(status));
+            line("progress", CheckpointText.progress(status.progress()));
+            if (status.checkpoint() != null) {
+                line("saved", CheckpointText.newest(status.checkpoint()));
+                line("kept", CheckpointText.kept(status.checkpoint()));
+            }
+            line("cause", status.cause());
+            line("exit code", status.exitCode());
+            line("message", status.message());
+            GpuSeconds gpu = status.gpuSeconds();
+            if (gpu.held() > 0) {
                 line(
                         "GPU time",
                         "%.1f s held: %.1f useful, %.1f startup, %.1f lost"
-                                .formatted(
-                                        held.at("held").number(),
-                                        held.at("useful").number(),
-                                        held.at("startup").number(),
-                                        held.at("lost").number()));
+                                .formatted(gpu.held(), gpu.useful(), gpu.startup(), gpu.lost()));
             }
         }
 
         /// {@return the size of an elastic gang now and its rules; empty for others}
-        private static String size(Json job) {
-            Json rules = job.at("spec.elastic");
-            if (rules.absent()) {
+        private static String size(JobSpecification.@Nullable Elastic rules, int now) {
+            if (rules == null) {
                 return "";
             }
-            long now = job.at("status.size").whole();
-            String wanted =
-                    rules.at("wanted").absent()
-                            ? ""
-                            : " (" + rules.at("wanted").text() + " wanted)";
             return "%s%s, elastic %s to %s by %s, %s s between changes"
                     .formatted(
                             now == 0 ? "not running" : now + " workers",
-                            wanted,
-                            rules.at("min").text(),
-                            rules.at("max").text(),
-                            rules.at("step").text(),
-                            rules.at("pauseSeconds").text());
+                            rules.wanted() == null ? "" : " (" + rules.wanted() + " wanted)",
+                            rules.min(),
+                            rules.max(),
+                            rules.step(),
+                            rules.pauseSeconds());
         }
 
-        private static String tasksOf(Json tasks) {
-            StringBuilder out = new StringBuilder(tasks.at("count").text());
-            for (Map.Entry<String, Json> part : tasks.fields().entrySet()) {
-                if (!part.getKey().equals("count") && part.getValue().whole() > 0) {
-                    out.append(", ").append(part.getValue().text()).append(' ');
-                    out.append(part.getKey().replaceAll("([A-Z])", " $1").toLowerCase(Locale.ROOT));
-                }
-            }
+        private static String tasksOf(JobStatus.Tasks tasks) {
+            StringBuilder out = new StringBuilder().append(tasks.count());
+            RecordJson.write(tasks)
+                    .fields()
+                    .forEach((state, count) -> {
+                        if (!state.equals("count") && count.whole() > 0) {
+                            out.append(", ").append(count.text()).append(' ');
+                            out.append(state.replaceAll("([A-Z])", " $1").toLowerCase(Locale.ROOT));
+                        }
+                    });
             return out.toString();
         }
 
@@ -172,8 +164,7 @@ public final class JobVerb implements Verb {
             session.out().println(session.ink().bold(title));
         }
 
-        void workers(Json job) {
-            List<Json> workers = job.at("status.workers").items();
+        void workers(List<JobStatus.Worker> workers) {
             if (workers.isEmpty()) {
                 return;
             }
@@ -187,101 +178,93 @@ public final class JobVerb implements Verb {
                                     Table.Heading.left("STATE"),
                                     Table.Heading.right("EXIT"),
                                     Table.Heading.left("MESSAGE")));
-            for (Json worker : workers) {
+            for (JobStatus.Worker worker : workers) {
                 String gpus =
-                        String.join(
-                                ",", worker.at("gpus").items().stream().map(Json::text).toList());
+                        String.join(",", worker.gpus().stream().map(String::valueOf).toList());
                 table.row(
                         List.of(
-                                worker.at("rank").text(),
-                                worker.at("node").text(),
+                                Integer.toString(worker.rank()),
+                                worker.node(),
                                 gpus.isEmpty() ? "-" : gpus,
-                                worker.at("state").text(),
-                                worker.at("exitCode").words().orElse("-"),
-                                worker.first("message", "cause").text()));
+                                worker.state(),
+                                Objects.toString(worker.exitCode(), "-"),
+                                Cells.text(worker.message())));
             }
             table.print(session.out(), session.ink(), 0);
         }
 
-        void attempts(Json job) {
-            List<Json> attempts = job.at("status.attempts").items();
+        void attempts(List<JobStatus.Attempt> attempts) {
             if (attempts.size() < 2) {
                 return;
             }
             section("Attempts");
-            for (Json attempt : attempts) {
-                String end = attempt.at("cause").words().orElse("lives");
-                String message = attempt.at("message").text();
+            for (JobStatus.Attempt attempt : attempts) {
                 session.out()
                         .printf(
                                 "  %s  started %s  %s%s%n",
-                                attempt.at("number").text(),
-                                Columns.time(attempt.at("startedAt")),
-                                end,
-                                message.isEmpty() ? "" : ": " + message);
+                                attempt.number(),
+                                Cells.time(attempt.startedAt()),
+                                Objects.toString(attempt.cause(), "lives"),
+                                attempt.message().isEmpty() ? "" : ": " + attempt.message());
             }
         }
 
-        void checkpoints(Json job) {
-            List<Json> reports = job.at("status.checkpoints").items();
+        void checkpoints(List<JobStatus.CheckpointOutcome> reports) {
             if (reports.isEmpty()) {
                 return;
             }
             section("Checkpoints");
-            for (Json report : reports) {
+            for (JobStatus.CheckpointOutcome report : reports) {
                 session.out()
                         .printf(
                                 "  %s  %s%n",
-                                Columns.time(report.at("at")), CheckpointText.report(report));
+                                Cells.time(report.at()), CheckpointText.report(report));
             }
         }
 
-        void events(List<Json> events) {
+        void events(List<ClusterEvent> events) {
             if (events.isEmpty()) {
                 return;
             }
             section("Events");
-            for (Json event :
+            for (ClusterEvent event :
                     events.subList(Math.max(0, events.size() - MAX_EVENTS), events.size())) {
-                String decision = event.at("decision").text();
                 session.out()
                         .printf(
                                 "  %s  %s%s%n",
-                                Columns.time(event.at("time")),
-                                event.at("message").text(),
-                                decision.isEmpty() ? "" : "  (decision " + decision + ")");
+                                Cells.time(event.time()),
+                                event.message(),
+                                event.decision() == null
+                                        ? ""
+                                        : "  (decision " + event.decision() + ")");
             }
         }
 
-        private void line(String name, String value) {
-            if (!value.isEmpty()) {
+        private void line(String name, @Nullable Object value) {
+            if (!Cells.text(value).isEmpty()) {
                 session.out().printf("  %-10s %s%n", name, value);
             }
         }
 
-        private static String seconds(Json value) {
-            return value.absent() ? "" : Spans.clock(value.whole());
-        }
-
-        private static String workload(Json workload) {
-            return switch (workload.at("type").text()) {
-                case "exec" ->
-                        String.join(
-                                " ", workload.at("argv").items().stream().map(Json::text).toList());
-                case "script" -> workload.at("text").text().lines().findFirst().orElse("");
-                default -> workload.at("executor").text() + " " + labels(workload.at("parameters"));
+        private static String workload(JobSpecification.Workload workload) {
+            return switch (workload.type()) {
+                case "exec" -> String.join(" ", Cells.items(workload.argv()));
+                case "script" -> Cells.text(workload.text()).lines().findFirst().orElse("");
+                default ->
+                        workload.executor()
+                                + " "
+                                + labels(
+                                        Objects.requireNonNullElse(
+                                                workload.parameters(), Map.of()));
             };
         }
 
-        private static String labels(Json labels) {
-            StringBuilder out = new StringBuilder();
-            for (Map.Entry<String, Json> label : labels.fields().entrySet()) {
-                out.append(out.isEmpty() ? "" : ", ")
-                        .append(label.getKey())
-                        .append('=')
-                        .append(label.getValue().text());
-            }
-            return out.toString();
+        private static String labels(Map<String, String> labels) {
+            return String.join(
+                    ", ",
+                    labels.entrySet().stream()
+                            .map(label -> label.getKey() + "=" + label.getValue())
+                            .toList());
         }
     }
 }

@@ -1,22 +1,24 @@
 package io.stoker.cli.verb.job;
 
+import io.stoker.api.job.Job;
 import io.stoker.cli.core.ExitCode;
 import io.stoker.cli.core.Session;
-import io.stoker.cli.wire.ServerClient;
-import io.stoker.spec.json.Json;
+import io.stoker.cli.output.Cells;
+import io.stoker.client.StokerClient;
 import java.io.IOException;
 import java.util.List;
+import java.util.Objects;
 
 /// Waits for jobs to end and turns their ends into exit codes.
 public final class JobWatch {
     private static final List<String> LIVE = List.of("PENDING", "SCHEDULED", "RUNNING");
     private static final long FIRST_PAUSE_MILLIS = 25;
     private static final long MAX_PAUSE_MILLIS = 500;
-    private final ServerClient client;
+    private final StokerClient client;
     private final Session session;
     private long pauseMillis = FIRST_PAUSE_MILLIS;
 
-    public JobWatch(ServerClient client, Session session) {
+    public JobWatch(StokerClient client, Session session) {
         this.client = client;
         this.session = session;
     }
@@ -24,7 +26,7 @@ public final class JobWatch {
     /// {@return the exit code for the job's end, once it has ended}
     public int waitFor(String id) throws IOException {
         while (true) {
-            Json job = client.get("/api/v1/jobs/" + ServerClient.encode(id));
+            Job job = client.jobs().get(id).value();
             if (ended(job)) {
                 return exitCode(job);
             }
@@ -33,19 +35,19 @@ public final class JobWatch {
     }
 
     /// {@return whether the job will never run again}
-    public static boolean ended(Json job) {
-        return !LIVE.contains(job.at("status.state").text());
+    public static boolean ended(Job job) {
+        return !LIVE.contains(job.status().state());
     }
 
     /// {@return the exit code for a job that has ended: its own, or the one for how it ended}
-    int exitCode(Json job) {
-        String state = job.at("status.state").text();
+    int exitCode(Job job) {
+        String state = job.status().state();
         if (state.equals("COMPLETED")) {
             return ExitCode.OK;
         }
-        String id = job.at("metadata.id").text();
-        String cause = job.at("status.cause").text();
-        String message = job.at("status.message").text();
+        long id = job.metadata().id();
+        String cause = Cells.text(job.status().cause());
+        String message = Cells.text(job.status().message());
         session.say(
                 "job %s ended %s%s%s"
                         .formatted(
@@ -56,8 +58,8 @@ public final class JobWatch {
         if (state.equals("REJECTED")) {
             return ExitCode.UNSCHEDULABLE;
         }
-        long code = job.at("status.exitCode").whole();
-        return state.equals("FAILED") && code > 0 && code < 256 ? (int) code : ExitCode.ENDED_BADLY;
+        int code = Objects.requireNonNullElse(job.status().exitCode(), 0);
+        return state.equals("FAILED") && code > 0 && code < 256 ? code : ExitCode.ENDED_BADLY;
     }
 
     /// Pauses before the next look: briefly at first, longer as nothing happens.

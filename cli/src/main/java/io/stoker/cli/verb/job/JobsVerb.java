@@ -1,5 +1,6 @@
 package io.stoker.cli.verb.job;
 
+import io.stoker.api.job.Job;
 import io.stoker.cli.core.Arguments;
 import io.stoker.cli.core.ExitCode;
 import io.stoker.cli.core.Options;
@@ -7,10 +8,9 @@ import io.stoker.cli.core.OutputFormat;
 import io.stoker.cli.core.Session;
 import io.stoker.cli.core.Verb;
 import io.stoker.cli.output.Listing;
-import io.stoker.cli.verb.Columns;
 import io.stoker.cli.verb.Servers;
-import io.stoker.cli.wire.ServerClient;
-import io.stoker.spec.json.Json;
+import io.stoker.client.Items;
+import io.stoker.client.Query;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -67,58 +67,48 @@ public final class JobsVerb implements Verb {
 
     @Override
     public int run(Arguments arguments, Session session) {
-        List<String> filters = new ArrayList<>();
-        String states =
-                arguments.text("--state").map(text -> text.toUpperCase(Locale.ROOT)).orElse("");
-        if (!states.isEmpty()) {
-            filters.add("state=" + ServerClient.encode(states));
-        } else if (!arguments.has("-a")) {
-            filters.add("state=active");
-        }
-        filter(filters, arguments, "-q", "queue");
-        filter(filters, arguments, "-u", "user");
-        filter(filters, arguments, "--realm", "realm");
-        filter(filters, arguments, "-l", "labelSelector");
-        filter(filters, arguments, "--grep", "q");
-        filters.add("sort=metadata.id");
+        String states = arguments.text("--state").orElse("").toUpperCase(Locale.ROOT);
+        String usual = arguments.has("-a") ? null : "active";
+        Query filters =
+                Query.NONE
+                        .with("state", states.isEmpty() ? usual : states)
+                        .with("queue", arguments.textOrNull("-q"))
+                        .with("user", arguments.textOrNull("-u"))
+                        .with("realm", arguments.textOrNull("--realm"))
+                        .with("labelSelector", arguments.textOrNull("-l"))
+                        .with("q", arguments.textOrNull("--grep"));
         int most = arguments.whole("--limit", 1, 1_000_000).orElse(1_000L).intValue();
-        ServerClient.Items jobs =
+        Items<Job> jobs =
                 Servers.client(arguments, session)
-                        .list("/api/v1/jobs?" + String.join("&", filters), most);
+                        .jobs()
+                        .list(filters.with("sort", "metadata.id"), most);
         OutputFormat format = Listing.format(arguments);
         format = arguments.has("-w") && format == OutputFormat.TABLE ? OutputFormat.WIDE : format;
-        if (format.forPeople() && jobs.items().isEmpty()) {
+        if (format.forPeople() && jobs.values().isEmpty()) {
             session.say(
-                    arguments.has("-a") || filters.size() > 2
+                    arguments.has("-a") || filters.text().contains("&")
                             ? "No such jobs."
                             : "No job waits or runs. `stoker jobs -a` shows finished ones.");
             return ExitCode.OK;
         }
-        new Columns(session).jobs().print(session, format, jobs.whole(), jobs.items());
+        JobColumns.listing(session.ink()).print(session, format, jobs);
         if (format.forPeople() && session.terminal().outInteractive()) {
             session.say(session.errInk().dim(summary(jobs)));
         }
         return ExitCode.OK;
     }
 
-    private static void filter(
-            List<String> filters, Arguments arguments, String option, String parameter) {
-        arguments
-                .text(option)
-                .ifPresent(value -> filters.add(parameter + "=" + ServerClient.encode(value)));
-    }
-
-    private static String summary(ServerClient.Items jobs) {
+    private static String summary(Items<Job> jobs) {
         Map<String, Integer> counts = new LinkedHashMap<>();
-        for (Json job : jobs.items()) {
-            counts.merge(job.at("status.state").text().toLowerCase(Locale.ROOT), 1, Integer::sum);
+        for (Job job : jobs.values()) {
+            counts.merge(job.status().state().toLowerCase(Locale.ROOT), 1, Integer::sum);
         }
         List<String> parts = new ArrayList<>();
         counts.forEach((state, count) -> parts.add(count + " " + state.replace('_', ' ')));
-        long total = Math.max(jobs.first().at("metadata.total").whole(), jobs.items().size());
+        long total = jobs.total();
         String shown =
-                total > jobs.items().size()
-                        ? jobs.items().size() + " of " + total
+                total > jobs.values().size()
+                        ? jobs.values().size() + " of " + total
                         : Long.toString(total);
         return shown + (total == 1 ? " job: " : " jobs: ") + String.join(", ", parts);
     }

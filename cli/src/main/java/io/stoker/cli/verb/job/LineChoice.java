@@ -1,6 +1,6 @@
 package io.stoker.cli.verb.job;
 
-import io.stoker.cli.wire.ServerClient;
+import io.stoker.client.Query;
 
 /// Which lines of a job's log are wanted, and how they are shown.
 ///
@@ -30,11 +30,13 @@ record LineChoice(String ranks, long tailLines, String since, String pattern, Fo
     }
 
     /// {@return the choice as parameters of a request}
-    String query() {
-        return part("rank", ranks) + part("since", since) + part("grep", pattern);
-    }
-
-    private static String part(String name, String value) {
-        return value.isEmpty() ? "" : "&" + name + "=" + ServerClient.encode(value);
+    ///
+    /// @param attempt its number, 0 for the newest
+    Query query(long attempt) {
+        return Query.NONE
+                .with("attempt", attempt == 0 ? null : attempt)
+                .with("rank", ranks.isEmpty() ? null : ranks)
+                .with("since", since.isEmpty() ? null : since)
+                .with("grep", pattern.isEmpty() ? null : pattern);
     }
 }

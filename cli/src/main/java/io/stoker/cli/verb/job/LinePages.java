@@ -1,8 +1,10 @@
 package io.stoker.cli.verb.job;
 
+import io.stoker.api.job.LogLines;
 import io.stoker.cli.core.Session;
-import io.stoker.cli.wire.ServerClient;
-import io.stoker.spec.json.Json;
+import io.stoker.client.Query;
+import io.stoker.client.Reply;
+import io.stoker.client.StokerClient;
 import io.stoker.spec.json.JsonWriter;
 import java.time.Instant;
 import java.time.ZoneId;
@@ -23,9 +25,10 @@ final class LinePages {
             Pattern.compile(
                     "\\x1b(?!\\[[0-9;]{0,20}[A-HJKm])|[\\x00-\\x07\\x0b\\x0c\\x0e-\\x1a\\x1c-\\x1f\\x7f\\x80-\\x9f]");
 
-    private final ServerClient client;
+    private final StokerClient client;
     private final Session session;
-    private final String path;
+    private final String jobId;
+    private final Query query;
     private final LineChoice choice;
     private final Set<String> notes = new HashSet<>();
     private String cursor = "";
@@ -36,16 +39,12 @@ final class LinePages {
 
     /// @param attempt its number, 0 for the newest
     /// @param choice `tailLines` of the past are printed first
-    LinePages(ServerClient client, Session session, String jobId, long attempt, LineChoice choice) {
+    LinePages(StokerClient client, Session session, String jobId, long attempt, LineChoice choice) {
         this.client = client;
         this.session = session;
         this.choice = choice;
-        this.path =
-                "/api/v1/jobs/%s/lines?%s%s"
-                        .formatted(
-                                ServerClient.encode(jobId),
-                                attempt == 0 ? "" : "attempt=" + attempt,
-                                choice.query());
+        this.jobId = jobId;
+        this.query = choice.query(attempt);
     }
 
     /// Prints what is new.
@@ -53,30 +52,34 @@ final class LinePages {
     /// @param follow whether lines without an end wait for it
     /// @return whether there was anything, or there is more
     boolean next(boolean follow) {
-        String place =
+        Query place =
                 cursor.isEmpty()
-                        ? choice.tailLines() == 0 ? "" : "&tail=" + choice.tailLines()
-                        : "&cursor=" + cursor;
-        Json page = client.get(path + place + (follow ? "&follow" : ""));
-        boolean several = page.at("ranks").whole() > 1;
-        for (Json line : page.at("items").items()) {
-            print(line, several);
+                        ? query.with("tail", choice.tailLines() == 0 ? null : choice.tailLines())
+                        : query.with("cursor", cursor);
+        Reply<LogLines> reply = client.jobs().lines(jobId, follow ? place.flag("follow") : place);
+        LogLines page = reply.value();
+        boolean several = page.ranks() > 1;
+        if (choice.form() == LineChoice.Form.JSON) {
+            reply.json()
+                    .at("items")
+                    .items()
+                    .forEach(line -> session.out().println(JsonWriter.line(line)));
+        } else {
+            page.items().forEach(line -> print(line, several));
         }
         int silent = 0;
-        for (Json one : page.at("missing").items()) {
-            missing = one.at("message").text();
+        for (LogLines.MissingRank one : page.missing()) {
+            missing = one.message();
             silent++;
-            String note =
-                    "note: rank %s on %s: %s"
-                            .formatted(one.at("rank").text(), one.at("node").text(), missing);
-            if (!page.at("items").items().isEmpty() || several) {
+            String note = "note: rank %s on %s: %s".formatted(one.rank(), one.node(), missing);
+            if (!page.items().isEmpty() || several) {
                 say(note);
             }
         }
-        known |= !page.at("items").items().isEmpty() || silent < page.at("ranks").whole();
-        cursor = page.at("cursor").text();
-        more = page.at("more").truth();
-        return more || !page.at("items").items().isEmpty();
+        known |= !page.items().isEmpty() || silent < page.ranks();
+        cursor = page.cursor();
+        more = page.more();
+        return more || !page.items().isEmpty();
     }
 
     /// Prints what there is, and not what a running job goes on to print meanwhile.
@@ -110,22 +113,19 @@ final class LinePages {
         }
     }
 
-    private void print(Json line, boolean several) {
-        if (choice.form() == LineChoice.Form.JSON) {
-            session.out().println(JsonWriter.line(line));
-            return;
-        }
-        String text = line.at("text").text();
+    private void print(LogLines.Line line, boolean several) {
+
+        String text = line.text();
         if (session.terminal().outInteractive()) {
             text = UNFIT_FOR_TERMINALS.matcher(text).replaceAll("\ufffd");
         }
         String time = choice.form() == LineChoice.Form.TIMED && !open ? time(line) : "";
         if (several) {
-            String rank = rank((int) line.at("rank").whole());
+            String rank = rank(line.rank());
             session.out().println(time + rank + newestOfLine(text));
             return;
         }
-        open = line.at("open").truth();
+        open = line.open();
         session.out().print(time + text + (open ? "" : "\n"));
     }
 
@@ -135,8 +135,8 @@ final class LinePages {
         return line.substring(line.lastIndexOf('\r') + 1);
     }
 
-    private String time(Json line) {
-        Instant at = Instant.parse(line.at("at").text());
+    private String time(LogLines.Line line) {
+        Instant at = Instant.parse(line.at());
         return session.ink().dim(TIME.format(at.atZone(ZoneId.systemDefault()))) + " ";
     }
 

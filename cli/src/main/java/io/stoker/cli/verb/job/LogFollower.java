@@ -1,21 +1,21 @@
 package io.stoker.cli.verb.job;
 
-import io.stoker.cli.core.CliFailure;
+import io.stoker.api.job.Job;
 import io.stoker.cli.core.ExitCode;
 import io.stoker.cli.core.Session;
-import io.stoker.cli.wire.ServerClient;
-import io.stoker.spec.json.Json;
+import io.stoker.client.StokerClient;
+import io.stoker.client.wire.ClientException;
 import java.io.IOException;
 import java.util.Optional;
 
 /// Prints a job's log as it grows, attempt after attempt, until the job has ended.
 final class LogFollower {
     private static final int FINAL_LOOKS = 3;
-    private final ServerClient client;
+    private final StokerClient client;
     private final Session session;
     private final JobWatch watch;
 
-    LogFollower(ServerClient client, Session session) {
+    LogFollower(StokerClient client, Session session) {
         this.client = client;
         this.session = session;
         this.watch = new JobWatch(client, session);
@@ -25,9 +25,9 @@ final class LogFollower {
     private static boolean next(LinePages pages, boolean follow) {
         try {
             return pages.next(follow);
-        } catch (CliFailure failure) {
-            if (failure.exitCode() == ExitCode.NOT_FOUND
-                    || failure.exitCode() == ExitCode.FAILURE) {
+        } catch (ClientException failure) {
+            if (failure.kind() == ClientException.Kind.NOT_FOUND
+                    || failure.kind() == ClientException.Kind.FAILED) {
                 return false;
             }
             throw failure;
@@ -49,8 +49,8 @@ final class LogFollower {
         int quietLooks = 0;
         Optional<LinePages> pages = Optional.empty();
         while (true) {
-            Json job = client.get("/api/v1/jobs/" + ServerClient.encode(id));
-            long newest = job.at("status.attempt").whole();
+            Job job = client.jobs().get(id).value();
+            long newest = job.status().attempt();
             boolean ended = JobWatch.ended(job);
             // What an earlier attempt left without an end gets none.
             boolean lineMayEnd = !ended && newest == attempt;

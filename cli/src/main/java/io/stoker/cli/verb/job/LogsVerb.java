@@ -9,7 +9,7 @@ import io.stoker.cli.core.Session;
 import io.stoker.cli.core.Verb;
 import io.stoker.cli.output.Listing;
 import io.stoker.cli.verb.Servers;
-import io.stoker.cli.wire.ServerClient;
+import io.stoker.client.StokerClient;
 import java.io.IOException;
 import java.util.List;
 import picocli.CommandLine.Model.CommandSpec;
@@ -67,7 +67,7 @@ public final class LogsVerb implements Verb {
     @Override
     public int run(Arguments arguments, Session session) throws IOException {
         String id = arguments.only("job id");
-        ServerClient client = Servers.client(arguments, session);
+        StokerClient client = Servers.client(arguments, session);
         LineChoice choice = choice(arguments);
         if (arguments.has("-f")) {
             if (arguments.has("--attempt")) {

@@ -6,8 +6,11 @@ import io.stoker.cli.core.Options;
 import io.stoker.cli.core.Session;
 import io.stoker.cli.core.Verb;
 import io.stoker.cli.verb.Servers;
-import io.stoker.cli.wire.ServerClient;
+import io.stoker.client.StokerClient;
+import io.stoker.client.wire.ClientException;
 import io.stoker.spec.json.Json;
+import io.stoker.spec.json.JsonReader;
+import io.stoker.spec.json.JsonWriter;
 import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -63,7 +66,7 @@ public final class RunVerb implements Verb {
         if (arguments.text("--retries").isEmpty()) {
             request = withoutRetries(request);
         }
-        ServerClient client = Servers.client(arguments, session);
+        StokerClient client = Servers.client(arguments, session);
         return watch(client, request, !arguments.has("--detach-on-interrupt"), false, session);
     }
 
@@ -72,15 +75,13 @@ public final class RunVerb implements Verb {
     /// @param cancels whether Ctrl-C cancels it
     /// @param firstOnly whether only the first worker's output is shown, as it is
     public static int watch(
-            ServerClient client,
+            StokerClient client,
             JobRequest request,
             boolean cancels,
             boolean firstOnly,
             Session session)
             throws IOException {
-        ServerClient.Reply reply =
-                SubmitVerb.send(client, request, false, ServerClient.newKey(), session);
-        String id = reply.body().at("metadata.id").text();
+        String id = request.submit(client, session);
         session.say(session.errInk().dim("job " + id));
         AtomicBoolean over = new AtomicBoolean();
         Thread cancel = new Thread(() -> cancel(client, id, over), "cancel");
@@ -95,23 +96,18 @@ public final class RunVerb implements Verb {
 
     /// A person watches: a command that fails has failed.
     private static JobRequest withoutRetries(JobRequest request) {
-        Map<String, Json> job =
-                new LinkedHashMap<>(io.stoker.spec.json.JsonReader.read(request.body()).fields());
+        Map<String, Json> job = new LinkedHashMap<>(JsonReader.read(request.body()).fields());
         job.put("retries", Json.of(0));
-        return new JobRequest(
-                request.contentType(),
-                io.stoker.spec.json.JsonWriter.line(new Json.Obj(job)),
-                request.origin());
+        return new JobRequest(JsonWriter.line(new Json.Obj(job)), request.origin());
     }
 
-    private static void cancel(ServerClient client, String id, AtomicBoolean over) {
+    private static void cancel(StokerClient client, String id, AtomicBoolean over) {
         if (over.get()) {
             return;
         }
         try {
-            Map<String, Json> body = Map.of("reason", Json.of("interrupted at the terminal"));
-            client.post("/api/v1/jobs/" + ServerClient.encode(id) + "/cancel", new Json.Obj(body));
-        } catch (CliFailure gone) {
+            client.jobs().cancel(id, "interrupted at the terminal");
+        } catch (ClientException gone) {
             // the process ends anyway, and the job is where the controller says it is
         }
     }

@@ -1,19 +1,15 @@
 package io.stoker.cli.verb.job;
 
+import io.stoker.api.job.Job;
 import io.stoker.cli.core.Arguments;
 import io.stoker.cli.core.CliFailure;
 import io.stoker.cli.core.ExitCode;
 import io.stoker.cli.core.Options;
-import io.stoker.cli.core.OutputFormat;
 import io.stoker.cli.core.Session;
 import io.stoker.cli.core.Verb;
-import io.stoker.cli.output.Listing;
-import io.stoker.cli.verb.Columns;
 import io.stoker.cli.verb.Servers;
-import io.stoker.cli.wire.ServerClient;
-import io.stoker.spec.json.Json;
+import io.stoker.client.Reply;
 import java.util.List;
-import java.util.Map;
 import picocli.CommandLine.Model.CommandSpec;
 
 /// `stoker scale`: chooses how many workers an elastic job has.
@@ -44,8 +40,7 @@ public final class ScaleVerb implements Verb {
                 spec,
                 "JOB WORKERS",
                 "A job's id; how many workers, or auto to leave that to the scheduler.");
-        Options.output(spec);
-        Options.server(spec);
+        Options.outputAndServer(spec);
     }
 
     @Override
@@ -58,21 +53,17 @@ public final class ScaleVerb implements Verb {
         }
         String job = words.getFirst();
         String id = job.startsWith("job/") ? job.substring(4) : job;
-        Json changed =
-                Servers.client(arguments, session)
-                        .post(
-                                "/api/v1/jobs/%s/scale".formatted(ServerClient.encode(id)),
-                                new Json.Obj(Map.of("workers", Json.of(workers(words.getLast())))));
-        OutputFormat format = Listing.format(arguments);
-        if (format.forPeople()) {
-            session.out().println("job " + id + " " + told(changed));
-        } else {
-            new Columns(session).jobs().print(session, format, changed);
-        }
+        Reply<Job> changed =
+                Servers.client(arguments, session).jobs().scale(id, workers(words.getLast()));
+        JobColumns.print(
+                arguments,
+                session,
+                changed,
+                () -> session.out().println("job " + id + " " + told(changed.value())));
         return ExitCode.OK;
     }
 
-    private static long workers(String word) {
+    private static int workers(String word) {
         if (word.equals("auto")) {
             return 0;
         }
@@ -80,22 +71,22 @@ public final class ScaleVerb implements Verb {
             throw CliFailure.usage(
                     "WORKERS: expected a number of 1 or more, or auto, found '" + word + "'");
         }
-        return Long.parseLong(word);
+        return Integer.parseInt(word);
     }
 
-    private static String told(Json job) {
-        String name = "(" + job.at("metadata.name").text() + ")";
-        Json wanted = job.at("spec.elastic.wanted");
-        long now = job.at("status.size").whole();
-        if (wanted.absent()) {
+    private static String told(Job job) {
+        String name = "(" + job.metadata().name() + ")";
+        Integer wanted = job.spec().elastic() == null ? null : job.spec().elastic().wanted();
+        long now = job.status().size();
+        if (wanted == null) {
             return name + ": the scheduler chooses its size again";
         }
         if (now == 0) {
-            return "%s starts with at most %s workers".formatted(name, wanted.text());
+            return "%s starts with at most %s workers".formatted(name, wanted);
         }
-        return now >= wanted.whole()
-                ? "%s has %s workers".formatted(name, wanted.text())
+        return now >= wanted
+                ? "%s has %s workers".formatted(name, wanted)
                 : "%s has %d workers and grows to %s when GPUs are idle that no waiting job could use"
-                        .formatted(name, now, wanted.text());
+                        .formatted(name, now, wanted);
     }
 }

@@ -1,183 +1,168 @@
 package io.stoker.cli.verb.job;
 
+import static io.stoker.cli.output.Listing.Column.left;
+import static io.stoker.cli.output.Listing.Column.right;
+
+import io.stoker.api.job.Schedule;
 import io.stoker.cli.core.Arguments;
-import io.stoker.cli.core.CliFailure;
 import io.stoker.cli.core.ExitCode;
 import io.stoker.cli.core.Options;
 import io.stoker.cli.core.Session;
 import io.stoker.cli.core.Verb;
 import io.stoker.cli.output.Listing;
-import io.stoker.cli.verb.Columns;
 import io.stoker.cli.verb.ListVerb;
 import io.stoker.cli.verb.Servers;
-import io.stoker.cli.wire.ServerClient;
-import io.stoker.spec.json.Json;
+import io.stoker.client.Reply;
+import io.stoker.client.Schedules;
 import java.util.List;
-import java.util.Map;
-import picocli.CommandLine.Model.CommandSpec;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.BiFunction;
+import java.util.function.Function;
 
 /// `stoker schedule`: jobs that recur.
-public final class ScheduleVerb implements Verb {
+public final class ScheduleVerb {
 
-    static final String PATH = "/api/v1/schedules";
+    private ScheduleVerb() {}
 
-    @Override
-    public String name() {
-        return "schedule";
+    public static Verb verb() {
+        return Verb.group(
+                "schedule",
+                Verb.Group.JOBS,
+                "List, show, pause, resume and delete schedules of jobs.",
+                List.of(
+                        "stoker schedule list",
+                        "stoker schedule show nightly",
+                        "stoker schedule pause nightly",
+                        "stoker submit nightly.yaml   # a job file with `schedule` makes one"),
+                ScheduleVerb::verbs);
     }
 
-    @Override
-    public String summary() {
-        return "List, show, pause, resume and delete schedules of jobs.";
-    }
-
-    @Override
-    public List<String> examples() {
+    private static List<Verb> verbs() {
         return List.of(
-                "stoker schedule list",
-                "stoker schedule show nightly",
-                "stoker schedule pause nightly",
-                "stoker submit nightly.yaml   # a job file with `schedule` makes one");
-    }
-
-    @Override
-    public Group group() {
-        return Group.JOBS;
-    }
-
-    @Override
-    public void declare(CommandSpec spec) {
-        // its words are verbs of their own
-    }
-
-    @Override
-    public int run(Arguments arguments, Session session) {
-        return ExitCode.USAGE;
-    }
-
-    @Override
-    public List<Verb> verbs() {
-        return List.of(
-                new ListVerb(ListVerb.Kind.SCHEDULES, "list"),
-                new Show(),
-                new Change("pause", "Let due times pass without a run.", "paused"),
-                new Change("resume", "Run again from the next due time on.", "runs again"),
-                new Change("delete", "Forget schedules; their jobs stay.", "deleted"));
+                ListVerb.of(
+                        "list",
+                        "List schedules, when each is due next and its last job.",
+                        List.of("stoker schedule list", "stoker schedule list -o json"),
+                        (client, filters, max) -> client.schedules().list(filters, max),
+                        _ -> listing()),
+                showVerb(),
+                change(
+                        "pause",
+                        "Let due times pass without a run.",
+                        Schedules::pause,
+                        _ -> "paused"),
+                change(
+                        "resume",
+                        "Run again from the next due time on.",
+                        Schedules::resume,
+                        one -> "runs again. " + nextTimes(one)),
+                change(
+                        "delete",
+                        "Forget schedules; their jobs stay.",
+                        Schedules::delete,
+                        _ -> "deleted"));
     }
 
     /// {@return what there is to say about the next times, such as `Next: 2026-01-05T06:00:00Z,
     /// ...`}
-    static String nextTimes(Json schedule) {
-        List<String> times =
-                schedule.at("status.nextTimes").items().stream().map(Json::text).toList();
+    static String nextTimes(Schedule schedule) {
+        List<String> times = schedule.status().nextTimes();
         return times.isEmpty() ? "It is paused." : "Next: " + String.join(", ", times) + ".";
     }
 
-    private static String path(String word) {
-        String name = word.startsWith("schedule/") ? word.substring(9) : word;
-        return PATH + "/" + ServerClient.encode(name);
+    private static Verb showVerb() {
+        return Verb.of(
+                "show",
+                "Show one schedule: its rule, next times and last runs.",
+                List.of("stoker schedule show nightly", "stoker schedule show nightly -o yaml"),
+                spec -> {
+                    Options.words(spec, "SCHEDULE", "Its name.");
+                    Options.outputAndServer(spec);
+                },
+                ScheduleVerb::show);
     }
 
-    /// `stoker schedule show`.
-    private static final class Show implements Verb {
-        @Override
-        public String name() {
-            return "show";
+    private static int show(Arguments arguments, Session session) {
+        String name = arguments.only("schedule").replaceFirst("^schedule/", "");
+        Reply<Schedule> reply = Servers.client(arguments, session).schedules().get(name);
+        if (!Listing.format(arguments).forPeople()) {
+            listing().print(session, Listing.format(arguments), reply);
+            return ExitCode.OK;
         }
-
-        @Override
-        public String summary() {
-            return "Show one schedule: its rule, next times and last runs.";
-        }
-
-        @Override
-        public List<String> examples() {
-            return List.of("stoker schedule show nightly", "stoker schedule show nightly -o yaml");
-        }
-
-        @Override
-        public Group group() {
-            return Group.JOBS;
-        }
-
-        @Override
-        public void declare(CommandSpec spec) {
-            Options.words(spec, "SCHEDULE", "Its name.");
-            Options.output(spec);
-            Options.server(spec);
-        }
-
-        @Override
-        public int run(Arguments arguments, Session session) {
-            String name = arguments.only("schedule");
-            Json schedule = Servers.client(arguments, session).get(path(name));
-            if (!Listing.format(arguments).forPeople()) {
-                new Columns(session)
-                        .schedules()
-                        .print(session, Listing.format(arguments), schedule);
-                return ExitCode.OK;
-            }
+        Schedule one = reply.value();
+        session.out()
+                .printf(
+                        "%s  %s  %s  overlap: %s%n%s%n",
+                        one.metadata().name(),
+                        one.spec().cron(),
+                        one.spec().zone(),
+                        one.spec().overlap(),
+                        nextTimes(one));
+        for (Schedule.Run run : one.status().runs()) {
             session.out()
                     .printf(
-                            "%s  %s  %s  overlap: %s%n%s%n",
-                            schedule.at("metadata.name").text(),
-                            schedule.at("spec.cron").text(),
-                            schedule.at("spec.zone").text(),
-                            schedule.at("spec.overlap").text(),
-                            nextTimes(schedule));
-            for (Json run : schedule.at("status.runs").items()) {
-                session.out()
-                        .printf(
-                                "due %s  job %s  %s%n",
-                                run.at("dueAt").text(),
-                                run.at("jobId").text(),
-                                run.at("state").words().orElse("forgotten"));
-            }
-            return ExitCode.OK;
+                            "due %s  job %s  %s%n",
+                            run.dueAt(), run.jobId(), Objects.toString(run.state(), "forgotten"));
         }
+        return ExitCode.OK;
     }
 
-    /// `stoker schedule pause`, `resume` and `delete`.
-    ///
-    /// @param done what the schedule is afterwards
-    private record Change(String name, String summary, String done) implements Verb {
-        @Override
-        public List<String> examples() {
-            return List.of("stoker schedule " + name + " nightly");
-        }
+    /// @param done says what the schedule is afterwards
+    private static Verb change(
+            String name,
+            String summary,
+            BiFunction<Schedules, String, Reply<Schedule>> change,
+            Function<Schedule, String> done) {
+        return Verb.of(
+                name,
+                summary,
+                List.of("stoker schedule " + name + " nightly"),
+                spec -> {
+                    Options.words(spec, "SCHEDULE...", "Names of schedules.");
+                    Options.server(spec);
+                },
+                (arguments, session) -> {
+                    for (String each :
+                            arguments.names(
+                                    "schedule",
+                                    "expected the name of a schedule; `stoker schedule list` lists them")) {
+                        Schedule changed =
+                                change.apply(Servers.client(arguments, session).schedules(), each)
+                                        .value();
+                        session.out()
+                                .printf(
+                                        "schedule %s %s%n",
+                                        changed.metadata().name(), done.apply(changed));
+                    }
+                    return ExitCode.OK;
+                });
+    }
 
-        @Override
-        public Group group() {
-            return Group.JOBS;
-        }
+    static Listing<Schedule> listing() {
+        return new Listing<>(
+                "schedule",
+                one -> one.metadata().name(),
+                List.of(
+                        left("SCHEDULE", one -> one.metadata().name()),
+                        left("CRON", one -> one.spec().cron()),
+                        left("ZONE", one -> one.spec().zone()),
+                        left("STATE", one -> one.spec().paused() ? "paused" : "active"),
+                        left(
+                                "NEXT",
+                                one -> one.status().nextTimes().stream().findFirst().orElse("")),
+                        right(
+                                "LAST JOB",
+                                one -> lastRun(one).map(Schedule.Run::jobId).orElse(null)),
+                        left(
+                                        "LAST DUE",
+                                        (Schedule one) ->
+                                                lastRun(one).map(Schedule.Run::dueAt).orElse(""))
+                                .onlyWide(),
+                        left("OVERLAP", (Schedule one) -> one.spec().overlap()).onlyWide()));
+    }
 
-        @Override
-        public void declare(CommandSpec spec) {
-            Options.words(spec, "SCHEDULE...", "Names of schedules.");
-            Options.server(spec);
-        }
-
-        @Override
-        public int run(Arguments arguments, Session session) {
-            if (arguments.positionals().isEmpty()) {
-                throw CliFailure.usage(
-                        "expected the name of a schedule; `stoker schedule list` lists them");
-            }
-            ServerClient client = Servers.client(arguments, session);
-            for (String word : arguments.positionals()) {
-                String path = path(word);
-                Json changed =
-                        name.equals("delete")
-                                ? client.call("DELETE", path, "application/json", "").body()
-                                : client.post(path + "/" + name, new Json.Obj(Map.of()));
-                session.out()
-                        .printf(
-                                "schedule %s %s%s%n",
-                                changed.at("metadata.name").text(),
-                                done,
-                                name.equals("resume") ? ". " + nextTimes(changed) : "");
-            }
-            return ExitCode.OK;
-        }
+    private static Optional<Schedule.Run> lastRun(Schedule schedule) {
+        return schedule.status().runs().stream().findFirst();
     }
 }

@@ -1,5 +1,11 @@
 package io.stoker.cli.verb.job;
 
+import static io.stoker.cli.output.Listing.Column.left;
+import static io.stoker.cli.output.Listing.Column.right;
+
+import io.stoker.api.job.Job;
+import io.stoker.api.job.Schedule;
+import io.stoker.api.job.SubmittedWorkflow;
 import io.stoker.cli.core.Arguments;
 import io.stoker.cli.core.CliFailure;
 import io.stoker.cli.core.ExitCode;
@@ -7,11 +13,12 @@ import io.stoker.cli.core.Options;
 import io.stoker.cli.core.OutputFormat;
 import io.stoker.cli.core.Session;
 import io.stoker.cli.core.Verb;
+import io.stoker.cli.output.Cells;
 import io.stoker.cli.output.Listing;
-import io.stoker.cli.verb.Columns;
 import io.stoker.cli.verb.Servers;
-import io.stoker.cli.wire.ServerClient;
-import io.stoker.spec.json.Json;
+import io.stoker.client.Reply;
+import io.stoker.client.StokerClient;
+import io.stoker.client.wire.ServerClient;
 import io.stoker.spec.sbatch.Manner;
 import io.stoker.spec.sbatch.SlurmScript;
 import java.io.IOException;
@@ -78,8 +85,7 @@ public final class SubmitVerb implements Verb {
                 "--lenient");
         Options.text(
                 spec, "KEY", "Submitting twice with one key makes one job.", "--idempotency-key");
-        Options.output(spec);
-        Options.server(spec);
+        Options.outputAndServer(spec);
     }
 
     @Override
@@ -90,34 +96,32 @@ public final class SubmitVerb implements Verb {
         }
         Manner manner = request.script().map(SlurmScript.Job::manner).orElse(Manner.USUAL);
         request.script().ifPresent(script -> ScriptNotes.tell(script, request.origin(), session));
-        ServerClient client = Servers.client(arguments, session);
+        StokerClient client = Servers.client(arguments, session);
         if (manner.testOnly()) {
             return EstimateVerb.estimate(client, request, Listing.format(arguments), session);
         }
         boolean dry = arguments.has("--dry-run");
         String key = arguments.text("--idempotency-key").orElseGet(ServerClient::newKey);
-        ServerClient.Reply reply = send(client, request, dry, key, session);
+        Reply<? extends Record> reply = request.submit(client, dry, key, session);
         OutputFormat format = Listing.format(arguments);
-        if (reply.body().at("kind").text().equals("Schedule")) {
-            return scheduled(arguments, session, dry, reply);
+        if (reply.value() instanceof Schedule schedule) {
+            return scheduled(arguments, session, schedule, reply);
         }
-        if (reply.body().at("kind").text().equals("Workflow")) {
-            return workflow(arguments, session, dry, reply);
+        if (reply.value() instanceof SubmittedWorkflow workflow) {
+            return workflow(arguments, session, workflow, reply);
         }
-        String id = reply.body().at("metadata.id").text();
-        if (dry) {
-            print(session, format, reply.body(), "");
+        if (!(reply.value() instanceof Job job)) {
+            Listing.printDocument(session, format, reply.json(), () -> {});
             session.say("The job is valid. Nothing was submitted.");
             return ExitCode.OK;
         }
+        String id = Long.toString(job.metadata().id());
         if (arguments.has("--parsable") || manner.parsable()) {
             session.out().println(id);
+        } else if (!manner.quiet() && format.forPeople()) {
+            session.out().println(submitted(job, reply.replayed()));
         } else if (!manner.quiet()) {
-            print(
-                    session,
-                    format,
-                    reply.body(),
-                    submitted(reply, id) + WhyVerb.deadline(reply.body().at("status.deadline")));
+            JobColumns.listing(session.ink()).printOne(session, format, reply.json(), job);
         }
         session.out().flush();
         if (arguments.has("-f")) {
@@ -129,50 +133,53 @@ public final class SubmitVerb implements Verb {
     }
 
     private static int workflow(
-            Arguments arguments, Session session, boolean dry, ServerClient.Reply reply) {
+            Arguments arguments, Session session, SubmittedWorkflow workflow, Reply<?> reply) {
         OutputFormat format = Listing.format(arguments);
-        List<Json> jobs = reply.body().at("jobs").items();
+        List<SubmittedWorkflow.Step> jobs = workflow.jobs();
         if (arguments.has("-f") || arguments.has("-W")) {
             session.say("A workflow has several jobs; --wait and --follow are for one.");
         }
         if (!format.forPeople()) {
-            new Columns(session).workflows().print(session, format, reply.body());
+            new Listing<SubmittedWorkflow>(
+                            "workflow",
+                            one -> one.metadata().name(),
+                            List.of(
+                                    left("WORKFLOW", one -> one.metadata().name()),
+                                    right("JOBS", one -> one.jobs().size())))
+                    .printOne(session, format, reply.json(), workflow);
         } else if (arguments.has("--parsable")) {
-            jobs.forEach(job -> session.out().println(job.at("id").text()));
-        } else if (dry) {
+            jobs.forEach(job -> session.out().println(Cells.text(job.id())));
+        } else if (arguments.has("--dry-run")) {
             session.say("The workflow is valid. Nothing was submitted.");
         } else {
             session.out()
                     .printf(
                             "%s workflow %s: %d jobs.%n",
                             reply.replayed() ? "Already submitted" : "Submitted",
-                            reply.body().at("metadata.name").text(),
+                            workflow.metadata().name(),
                             jobs.size());
-            for (Json job : jobs) {
-                String needs = String.join(", ", job.at("needs").fields().keySet());
+            for (SubmittedWorkflow.Step job : jobs) {
+                String needs = String.join(", ", job.needs().keySet());
                 session.out()
                         .printf(
                                 "  job %s  %s%s%n",
-                                job.at("id").text(),
-                                job.at("name").text(),
-                                needs.isEmpty() ? "" : "  needs " + needs);
+                                job.id(), job.name(), needs.isEmpty() ? "" : "  needs " + needs);
             }
         }
         return ExitCode.OK;
     }
 
     private static int scheduled(
-            Arguments arguments, Session session, boolean dry, ServerClient.Reply reply) {
-        Json schedule = reply.body();
-        String name = schedule.at("metadata.name").text();
+            Arguments arguments, Session session, Schedule schedule, Reply<?> reply) {
+        String name = schedule.metadata().name();
         OutputFormat format = Listing.format(arguments);
         if (!format.forPeople()) {
-            new Columns(session).schedules().print(session, format, schedule);
+            ScheduleVerb.listing().printOne(session, format, reply.json(), schedule);
         } else if (arguments.has("--parsable")) {
             session.out().println(name);
         } else {
             String made =
-                    dry
+                    arguments.has("--dry-run")
                             ? "Would schedule "
                             : reply.replayed()
                                     ? "Already scheduled "
@@ -185,35 +192,6 @@ public final class SubmitVerb implements Verb {
             session.say("There is no job to wait for yet: `stoker schedule show " + name + "`.");
         }
         return ExitCode.OK;
-    }
-
-    public static ServerClient.Reply send(
-            ServerClient client, JobRequest request, boolean dry, String key, Session session) {
-        return send(client, "/api/v1/jobs", request, dry, key, session);
-    }
-
-    static ServerClient.Reply send(
-            ServerClient client,
-            String route,
-            JobRequest request,
-            boolean dry,
-            String key,
-            Session session) {
-        List<String> query = new ArrayList<>();
-        String user = session.user();
-        if (!user.isBlank()) {
-            query.add("user=" + ServerClient.encode(user));
-        }
-        if (dry) {
-            query.add("dryRun=true");
-        }
-        String path = route + (query.isEmpty() ? "" : "?" + String.join("&", query));
-        try {
-            return client.call("POST", path, request.contentType(), request.body(), key);
-        } catch (CliFailure failure) {
-            boolean fromFile = failure.exitCode() == ExitCode.USAGE && !request.origin().isEmpty();
-            throw fromFile ? CliFailure.usage(request.origin() + ": " + failure.words()) : failure;
-        }
     }
 
     static JobRequest request(Arguments arguments, Session session) {
@@ -251,17 +229,12 @@ public final class SubmitVerb implements Verb {
         return JobRequest.ofFile(file, arguments, session);
     }
 
-    private static String submitted(ServerClient.Reply reply, String id) {
-        String queue = reply.body().at("spec.queue").text();
-        String already = reply.replayed() ? "Already submitted as job " : "Submitted job ";
-        return "%s%s (%s). Follow it: stoker logs %s -f".formatted(already, id, queue, id);
-    }
-
-    private static void print(Session session, OutputFormat format, Json job, String sentence) {
-        if (!format.forPeople()) {
-            new Columns(session).jobs().print(session, format, job);
-        } else if (!sentence.isEmpty()) {
-            session.out().println(sentence);
-        }
+    private static String submitted(Job job, boolean replayed) {
+        return "%s %d (%s). Follow it: stoker logs %2$d -f%s"
+                .formatted(
+                        replayed ? "Already submitted as job" : "Submitted job",
+                        job.metadata().id(),
+                        job.spec().queue(),
+                        OutlookText.deadline(job.status().deadline()));
     }
 }

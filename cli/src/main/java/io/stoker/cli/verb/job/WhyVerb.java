@@ -1,19 +1,18 @@
 package io.stoker.cli.verb.job;
 
+import io.stoker.api.explain.WaitReason;
+import io.stoker.api.explain.Why;
 import io.stoker.cli.core.Arguments;
 import io.stoker.cli.core.ExitCode;
 import io.stoker.cli.core.Options;
-import io.stoker.cli.core.OutputFormat;
 import io.stoker.cli.core.Session;
 import io.stoker.cli.core.Verb;
+import io.stoker.cli.output.Cells;
 import io.stoker.cli.output.Listing;
 import io.stoker.cli.output.Spans;
-import io.stoker.cli.verb.Columns;
 import io.stoker.cli.verb.Servers;
-import io.stoker.cli.wire.ServerClient;
-import io.stoker.spec.json.Json;
-import io.stoker.spec.json.JsonWriter;
-import io.stoker.spec.json.YamlWriter;
+import io.stoker.client.Reply;
+import java.io.PrintStream;
 import java.util.List;
 import java.util.Locale;
 import picocli.CommandLine.Model.CommandSpec;
@@ -44,129 +43,97 @@ public final class WhyVerb implements Verb {
     public void declare(CommandSpec spec) {
         Options.words(spec, "JOB", "The job's id.");
         Options.flag(spec, "Show what its priority is made of, and its place.", "--priority");
-        Options.output(spec);
-        Options.server(spec);
+        Options.outputAndServer(spec);
     }
 
     @Override
     public int run(Arguments arguments, Session session) {
-        String id = ServerClient.encode(arguments.only("job id"));
-        Json why = Servers.client(arguments, session).get("/api/v1/jobs/" + id + "/why");
-        OutputFormat format = Listing.format(arguments);
-        switch (format) {
-            case JSON -> session.out().println(JsonWriter.pretty(why));
-            case JSONL -> session.out().println(JsonWriter.line(why));
-            case YAML -> session.out().print(YamlWriter.write(why));
-            case TABLE, WIDE, NAME, CSV -> {
-                session.out()
-                        .println(
-                                session.ink().bold("Job " + why.at("job").text())
-                                        + "  "
-                                        + session.ink().state(why.at("state").text()));
-                if (arguments.has("--priority")) {
-                    printPriority(why, session);
-                } else {
-                    print(why, session, "  ");
-                }
-            }
-        }
+        String id = arguments.only("job id");
+        Reply<Why> reply = Servers.client(arguments, session).jobs().why(id);
+        Why why = reply.value();
+        Listing.printDocument(
+                session,
+                Listing.format(arguments),
+                reply.json(),
+                () -> {
+                    session.out()
+                            .println(
+                                    session.ink().bold("Job " + why.job())
+                                            + "  "
+                                            + session.ink().state(why.state()));
+                    if (arguments.has("--priority")) {
+                        printPriority(why, session);
+                    } else {
+                        print(why, session);
+                    }
+                });
         return ExitCode.OK;
     }
 
-    /// {@return what was answered about a deadline, on a line of its own; empty for none}
-    static String deadline(Json deadline) {
-        if (deadline.absent()) {
-            return "";
-        }
-        String due = Columns.time(deadline.at("at"));
-        String ends = Columns.time(deadline.at("endsBy"));
-        if (deadline.at("atRisk").truth()) {
-            return "\nDeadline %s at risk: %s"
-                    .formatted(
-                            due,
-                            ends.isEmpty() ? "no place is foreseen" : "expected end by " + ends);
-        }
-        return deadline.at("answer").text().equals("guaranteed")
-                ? "\nDeadline %s guaranteed: starts by %s, ends by %s"
-                        .formatted(due, Columns.time(deadline.at("startsBy")), ends)
-                : "\nDeadline %s: best effort".formatted(due);
-    }
-
-    private static void printPriority(Json why, Session session) {
-        Json priority = why.at("priority");
-        if (priority.absent()) {
-            session.out().println("  it does not wait for a place: " + why.at("summary").text());
+    private static void printPriority(Why why, Session session) {
+        Why.Priority priority = why.priority();
+        if (priority == null) {
+            session.out().println("  it does not wait for a place: " + why.summary());
             return;
         }
-        session.out().printf("  class       %10s%n", priority.at("class").text());
-        session.out().printf("  priority    %10s%n", priority.at("priority").text());
-        session.out().printf("  ageing      %s%n", points(priority.at("ageing")));
+        session.out().printf("  class       %10s%n", priority.class_());
+        session.out().printf("  priority    %10s%n", priority.priority());
+        session.out().printf("  ageing      %s%n", points(priority.ageing()));
         session.out()
                 .printf(
                         "  fair share  %s%s%n",
-                        points(priority.at("fairShare")),
-                        priority.at("fairShareCounts").truth()
+                        points(priority.fairShare()),
+                        priority.fairShareCounts()
                                 ? ""
                                 : "   (not added: only the order multifactor adds it)");
-        session.out().printf("  total       %s%n", points(priority.at("total")));
-        Json position = why.at("position");
-        session.out()
-                .printf(
-                        "  place %s in its queue, %s of %s overall, by the order %s%s%n",
-                        position.at("queue").text(),
-                        position.at("overall").text(),
-                        position.at("of").text(),
-                        priority.at("order").text(),
-                        priority.at("queueOrder").text().equals(priority.at("order").text())
-                                ? ""
-                                : ", in its queue " + priority.at("queueOrder").text());
-    }
-
-    private static String points(Json value) {
-        return String.format(Locale.ROOT, "%10.1f", value.number());
-    }
-
-    static void print(Json why, Session session, String indent) {
-        String summary = why.at("summary").text();
-        session.out().println(indent + summary);
-        if (!why.at("position").absent()) {
-            Json position = why.at("position");
-            String asked = "%s in its queue, %s of %s overall, for %s";
+        session.out().printf("  total       %s%n", points(priority.total()));
+        if (why.position() != null) {
+            String own =
+                    priority.queueOrder().equals(priority.order())
+                            ? ""
+                            : ", in its queue " + priority.queueOrder();
             session.out()
-                    .println(
-                            indent
-                                    + asked.formatted(
-                                            "place " + position.at("queue").text(),
-                                            position.at("overall").text(),
-                                            position.at("of").text(),
-                                            Spans.age(why.at("waitingSeconds").whole())));
+                    .printf(
+                            "  %s, by the order %s%s%n",
+                            place(why.position()), priority.order(), own);
         }
-        for (Json reason : why.at("all").items()) {
-            String message = reason.at("message").text();
-            if (!summary.contains(message)) {
-                session.out().println(indent + "and: " + message);
+    }
+
+    private static String points(double value) {
+        return String.format(Locale.ROOT, "%10.1f", value);
+    }
+
+    private static String place(Why.Position position) {
+        return "place %s in its queue, %s of %s overall"
+                .formatted(position.queue(), position.overall(), position.of());
+    }
+
+    static void print(Why why, Session session) {
+        PrintStream out = session.out();
+        out.println("  " + why.summary());
+        if (why.position() != null) {
+            out.println(
+                    "  "
+                            + place(why.position())
+                            + ", for "
+                            + Spans.age((long) why.waitingSeconds()));
+        }
+        for (WaitReason reason : why.all()) {
+            if (!why.summary().contains(reason.message())) {
+                out.println("  and: " + reason.message());
             }
         }
-        String deadline = deadline(why.at("deadline"));
-        if (!deadline.isEmpty()) {
-            session.out().println(indent + deadline.strip());
+        if (why.deadline() != null) {
+            out.println("  " + OutlookText.deadline(why.deadline()).strip());
         }
-        String decision = why.at("decision").text();
-        if (!decision.isEmpty()) {
-            session.out()
-                    .println(
-                            "%slast decided in %s: stoker decision %s"
-                                    .formatted(indent, decision, decision));
+        if (why.decision() != null) {
+            out.println("  last decided in %1$s: stoker decision %1$s".formatted(why.decision()));
         }
-        EstimateVerb.printStart(why, session, indent);
-        EstimateVerb.printAdvice(why, session, indent);
-        for (Json past : why.at("history").items()) {
-            session.out()
-                    .println(
-                            indent
-                                    + Columns.time(past.at("time"))
-                                    + "  "
-                                    + past.at("message").text());
-        }
+        OutlookText.printStart(why.estimate(), session);
+        OutlookText.printAdvice(
+                Cells.items(why.blockers()), Cells.items(why.whatWouldHelp()), session);
+        why.history()
+                .forEach(past ->
+                        out.println("  " + Cells.time(past.time()) + "  " + past.message()));
     }
 }

@@ -2,6 +2,7 @@ package io.stoker.cli.verb.tool;
 
 import io.stoker.cli.core.Arguments;
 import io.stoker.cli.core.CliFailure;
+import io.stoker.cli.core.CommandTree;
 import io.stoker.cli.core.ExitCode;
 import io.stoker.cli.core.Options;
 import io.stoker.cli.core.Session;
@@ -10,6 +11,8 @@ import io.stoker.spec.document.Suggestions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
+import picocli.AutoComplete;
+import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
 
 /// `stoker completion`: scripts that complete verbs, options, job ids and node names.
@@ -71,72 +74,50 @@ public final class CompletionVerb implements Verb {
         return ExitCode.OK;
     }
 
+    /// Picocli's script knows verbs and options. Job ids and node names come from the cluster.
     private String bash() {
-        StringBuilder cases = new StringBuilder();
-        for (Verb verb : verbs.get()) {
-            cases.append("        ")
-                    .append(verb.name())
-                    .append(") words=\"")
-                    .append(words(verb))
-                    .append("\" ;;\n");
-        }
-        return """
-        # bash completion for stoker
-        _stoker() {
-            local current="${COMP_WORDS[COMP_CWORD]}" verb="${COMP_WORDS[1]}" words=""
-            if [ "$COMP_CWORD" -le 1 ]; then
-                COMPREPLY=($(compgen -W "%s --help --version" -- "$current"))
-                return
-            fi
-            case "$verb" in
-        %s    esac
-            case "$current" in
-                -*) ;;
-                *)
-                    case "$verb" in
-                        %s)
-                            words="$(timeout 1 "${COMP_WORDS[0]}" jobs -a --limit 200 -o name 2>/dev/null | sed 's,^job/,,')" ;;
-                        %s)
-                            words="$(timeout 1 "${COMP_WORDS[0]}" nodes -o name 2>/dev/null | sed 's,^node/,,')" ;;
-                    esac ;;
-            esac
-            COMPREPLY=($(compgen -W "$words" -- "$current"))
-        }
-        complete -o default -F _stoker stoker ./stoker
-        """
-                .formatted(
-                        String.join(" ", names(verbs.get())),
-                        cases,
-                        String.join("|", OF_JOBS),
-                        String.join("|", OF_NODES));
+        CommandSpec root = CommandSpec.create().name("stoker");
+        Options.flag(root, "Show help.", "--help");
+        Options.flag(root, "Show the version.", "--version");
+        addVerbs(root, verbs.get());
+        return AutoComplete.bash("stoker", new CommandLine(root))
+                + """
+
+                _stoker_names() {
+                    local kind list current="${COMP_WORDS[COMP_CWORD]}"
+                    _complete_stoker
+                    [[ -z ${BASH_VERSION:-} ]] || compopt -o default # file names
+                    [[ $COMP_CWORD -gt 1 && $current != -* ]] || return 0
+                    case "${COMP_WORDS[1]}" in
+                        %s) kind=job list=(jobs -a --limit 200) ;;
+                        %s) kind=node list=(nodes) ;;
+                        *) return 0 ;;
+                    esac
+                    list="$(timeout 1 "${COMP_WORDS[0]}" "${list[@]}" -o name 2>/dev/null | sed "s,^$kind/,,")"
+                    COMPREPLY=()
+                    while IFS= read -r kind; do
+                        [[ -n $kind && $kind == "$current"* ]] && COMPREPLY+=("$kind")
+                    done <<<"$list"
+                    return 0
+                }
+                complete -o default -F _stoker_names stoker ./stoker
+                """
+                        .formatted(String.join("|", OF_JOBS), String.join("|", OF_NODES));
     }
 
+    private static void addVerbs(CommandSpec parent, List<Verb> level) {
+        for (Verb verb : level) {
+            CommandSpec spec = CommandTree.spec(verb, List.of(verb.name())).name(verb.name());
+            addVerbs(spec, verb.verbs());
+            parent.addSubcommand(verb.name(), spec);
+        }
+    }
+
+    /// Zsh runs the same script. From a file in `fpath`, its first call must also complete.
     private String zsh() {
-        StringBuilder lines =
-                new StringBuilder("#compdef stoker\n# zsh completion for stoker\n_stoker() {\n");
-        lines.append("  local -a verbs\n  verbs=(\n");
-        for (Verb verb : verbs.get()) {
-            String summary = verb.summary().replace("'", "").replace(":", "\\:");
-            lines.append("    '").append(verb.name()).append(':').append(summary).append("'\n");
-        }
-        lines.append(
-                "  )\n  if (( CURRENT == 2 )); then\n    _describe 'verb' verbs\n    return\n  fi\n");
-        lines.append("  case \"${words[2]}\" in\n");
-        for (Verb verb : verbs.get()) {
-            lines.append("    ")
-                    .append(verb.name())
-                    .append(") compadd -- ")
-                    .append(words(verb))
-                    .append(" ;;\n");
-        }
-        lines.append("  esac\n  case \"${words[2]}\" in\n    ").append(String.join("|", OF_JOBS));
-        lines.append(
-                ") compadd -- $(timeout 1 stoker jobs -a --limit 200 -o name 2>/dev/null | sed 's,^job/,,') ;;\n    ");
-        lines.append(String.join("|", OF_NODES));
-        lines.append(
-                ") compadd -- $(timeout 1 stoker nodes -o name 2>/dev/null | sed 's,^node/,,') ;;\n");
-        lines.append("  esac\n  _files\n}\ncompdef _stoker stoker 2>/dev/null || _stoker \"$@\"\n");
-        return lines.toString();
+        return "#compdef stoker\nfunction compopt { : }\n"
+                + bash()
+                + "[[ $funcstack[1] != _stoker ]] || _bash_complete -o default -F _stoker_names\n";
     }
 
     private String fish() {

@@ -7,9 +7,10 @@ import io.stoker.cli.core.Options;
 import io.stoker.cli.core.Session;
 import io.stoker.cli.core.Verb;
 import io.stoker.cli.core.Version;
+import io.stoker.cli.output.Cells;
 import io.stoker.cli.verb.Servers;
-import io.stoker.cli.wire.ServerClient;
-import io.stoker.spec.json.Json;
+import io.stoker.client.StokerClient;
+import io.stoker.client.wire.ClientException;
 import java.util.List;
 import picocli.CommandLine.Model.CommandSpec;
 
@@ -46,16 +47,15 @@ public final class VersionVerb implements Verb {
         session.out().println(Version.line());
         if (!arguments.has("--client")) {
             try {
-                ServerClient client = Servers.client(arguments, session);
-                Json version = client.get("/version");
+                StokerClient client = Servers.client(arguments, session);
                 session.out()
                         .println(
                                 "controller "
-                                        + version.at("version").text()
+                                        + client.version().value().version()
                                         + " at "
-                                        + client.server());
-            } catch (CliFailure silent) {
-                session.say(silent.words().lines().findFirst().orElse(""));
+                                        + client.connection().server());
+            } catch (CliFailure | ClientException silent) {
+                session.say(Cells.text(silent.getMessage()).lines().findFirst().orElse(""));
             }
         }
         return ExitCode.OK;

@@ -1,5 +1,9 @@
 package io.stoker.dist.verb.admin;
 
+import static io.stoker.cli.output.Listing.Column.left;
+import static io.stoker.cli.output.Listing.Column.right;
+
+import io.stoker.api.access.AuditList;
 import io.stoker.cli.config.SettingsLoader;
 import io.stoker.cli.core.Arguments;
 import io.stoker.cli.core.CliFailure;
@@ -8,140 +12,99 @@ import io.stoker.cli.core.Options;
 import io.stoker.cli.core.Session;
 import io.stoker.cli.core.Verb;
 import io.stoker.cli.output.Listing;
-import io.stoker.cli.verb.Columns;
 import io.stoker.cli.verb.Servers;
+import io.stoker.client.Query;
 import io.stoker.server.access.AuditFiles;
-import io.stoker.spec.json.Json;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import picocli.CommandLine.Model.CommandSpec;
 
 /// `stoker audit`: who did what, and whether the log of it is whole.
-public final class AuditVerb implements Verb {
-    @Override
-    public String name() {
-        return "audit";
+public final class AuditVerb {
+
+    private AuditVerb() {}
+
+    public static Verb verb() {
+        return Verb.group(
+                "audit",
+                Verb.Group.CLUSTER,
+                "Show who changed what or was refused, and check that the log of it is whole.",
+                List.of("stoker audit show", "stoker audit verify"),
+                AuditVerb::verbs);
     }
 
-    @Override
-    public String summary() {
-        return "Show who changed what or was refused, and check that the log of it is whole.";
+    private static List<Verb> verbs() {
+        return List.of(showVerb(), verifyVerb());
     }
 
-    @Override
-    public List<String> examples() {
-        return List.of("stoker audit show", "stoker audit verify");
+    private static Verb showVerb() {
+        return Verb.of(
+                "show",
+                "Show the newest entries of a controller's audit log.",
+                List.of("stoker audit show", "stoker audit show --limit 1000 -o json"),
+                spec -> {
+                    Options.text(spec, "N", "Most entries, 1 to 10000. Default 100.", "--limit");
+                    Options.outputAndServer(spec);
+                },
+                AuditVerb::show);
     }
 
-    @Override
-    public Group group() {
-        return Group.CLUSTER;
+    private static int show(Arguments arguments, Session session) {
+        long limit = arguments.whole("--limit", 1, 10_000).orElse(100L);
+        listing()
+                .print(
+                        session,
+                        Listing.format(arguments),
+                        Servers.client(arguments, session).audit(Query.NONE.with("limit", limit)));
+        return ExitCode.OK;
     }
 
-    @Override
-    public void declare(CommandSpec spec) {
-        // its words are verbs of their own
-    }
-
-    @Override
-    public int run(Arguments arguments, Session session) {
-        return ExitCode.USAGE;
-    }
-
-    @Override
-    public List<Verb> verbs() {
-        return List.of(new Show(), new Verify());
-    }
-
-    /// `stoker audit show`.
-    private static final class Show implements Verb {
-        @Override
-        public String name() {
-            return "show";
-        }
-
-        @Override
-        public String summary() {
-            return "Show the newest entries of a controller's audit log.";
-        }
-
-        @Override
-        public List<String> examples() {
-            return List.of("stoker audit show", "stoker audit show --limit 1000 -o json");
-        }
-
-        @Override
-        public Group group() {
-            return Group.CLUSTER;
-        }
-
-        @Override
-        public void declare(CommandSpec spec) {
-            Options.text(spec, "N", "Most entries, 1 to 10000. Default 100.", "--limit");
-            Options.output(spec);
-            Options.server(spec);
-        }
-
-        @Override
-        public int run(Arguments arguments, Session session) {
-            long limit = arguments.whole("--limit", 1, 10_000).orElse(100L);
-            Json list = Servers.client(arguments, session).get("/api/v1/audit?limit=" + limit);
-            new Columns(session)
-                    .audit()
-                    .print(session, Listing.format(arguments), list, list.at("items").items());
-            return ExitCode.OK;
-        }
+    private static Verb verifyVerb() {
+        return Verb.of(
+                "verify",
+                "Look whether a line of the audit log was changed, removed or moved.",
+                List.of("stoker audit verify", "stoker audit verify /var/lib/stoker"),
+                spec ->
+                        Options.words(
+                                spec,
+                                "[DIR]",
+                                "The controller's data directory. Default the usual one."),
+                AuditVerb::verify);
     }
 
     /// `stoker audit verify`: reads the files themselves, so that no server has to be believed.
-    private static final class Verify implements Verb {
-        @Override
-        public String name() {
-            return "verify";
+    private static int verify(Arguments arguments, Session session) throws IOException {
+        Path data =
+                arguments.positionals().isEmpty()
+                        ? SettingsLoader.loadForClient(arguments, session).dataDirectory()
+                        : session.path(arguments.only("directory"));
+        Path folder = data.resolve("audit");
+        if (!Files.isDirectory(folder)) {
+            throw new CliFailure(
+                    ExitCode.NOT_FOUND, "there is no audit log in " + folder.toAbsolutePath());
         }
+        AuditFiles.Finding found = new AuditFiles(folder).verify();
+        if (!found.damage().isEmpty()) {
+            throw new CliFailure(
+                    ExitCode.FAILURE,
+                    "%s%n  %d lines before it are whole".formatted(found.damage(), found.lines()));
+        }
+        session.out().printf("%d lines, whole; the last is %s%n", found.lines(), found.last());
+        return ExitCode.OK;
+    }
 
-        @Override
-        public String summary() {
-            return "Look whether a line of the audit log was changed, removed or moved.";
-        }
-
-        @Override
-        public List<String> examples() {
-            return List.of("stoker audit verify", "stoker audit verify /var/lib/stoker");
-        }
-
-        @Override
-        public Group group() {
-            return Group.CLUSTER;
-        }
-
-        @Override
-        public void declare(CommandSpec spec) {
-            Options.words(spec, "[DIR]", "The controller's data directory. Default the usual one.");
-        }
-
-        @Override
-        public int run(Arguments arguments, Session session) throws IOException {
-            Path data =
-                    arguments.positionals().isEmpty()
-                            ? SettingsLoader.loadForClient(arguments, session).dataDirectory()
-                            : session.path(arguments.only("directory"));
-            Path folder = data.resolve("audit");
-            if (!Files.isDirectory(folder)) {
-                throw new CliFailure(
-                        ExitCode.NOT_FOUND, "there is no audit log in " + folder.toAbsolutePath());
-            }
-            AuditFiles.Finding found = new AuditFiles(folder).verify();
-            if (!found.damage().isEmpty()) {
-                throw new CliFailure(
-                        ExitCode.FAILURE,
-                        "%s%n  %d lines before it are whole"
-                                .formatted(found.damage(), found.lines()));
-            }
-            session.out().printf("%d lines, whole; the last is %s%n", found.lines(), found.last());
-            return ExitCode.OK;
-        }
+    private static Listing<AuditList.Entry> listing() {
+        return new Listing<>(
+                "entry",
+                AuditList.Entry::number,
+                List.of(
+                        left("TIME", AuditList.Entry::at),
+                        left("WHO", AuditList.Entry::who),
+                        left("WHAT", AuditList.Entry::what),
+                        right("OUTCOME", AuditList.Entry::outcome),
+                        left("MADE", AuditList.Entry::made),
+                        left("TOKEN", AuditList.Entry::token).onlyWide(),
+                        right("NUMBER", AuditList.Entry::number).onlyWide()));
     }
 }

@@ -84,7 +84,7 @@ public final class BackupVerb implements Verb {
                             fromJournal(session.path(data.get()), unfinished);
                         } else {
                             Servers.client(arguments, session)
-                                    .get("/api/v1/backup", body -> fill(unfinished, body));
+                                    .backup(body -> fill(unfinished, body));
                         }
                         checked.set(Backup.read(unfinished));
                     });

@@ -41,44 +41,24 @@ import picocli.CommandLine.Model.CommandSpec;
 
 /// `stoker certs`: who may speak to this cluster from other machines. Works on a controller's own
 /// files, whether it runs or not: who may read them is who may let machines in.
-public final class CertsVerb implements Verb {
+public final class CertsVerb {
 
-    @Override
-    public String name() {
-        return "certs";
+    private CertsVerb() {}
+
+    public static Verb verb() {
+        return Verb.group(
+                "certs",
+                Verb.Group.CLUSTER,
+                "Let machines join, list their certificates, take them back.",
+                List.of(
+                        "stoker certs join",
+                        "stoker certs list",
+                        "stoker certs revoke n02",
+                        "stoker certs export-ca > ca.pem"),
+                CertsVerb::verbs);
     }
 
-    @Override
-    public String summary() {
-        return "Let machines join, list their certificates, take them back.";
-    }
-
-    @Override
-    public List<String> examples() {
-        return List.of(
-                "stoker certs join",
-                "stoker certs list",
-                "stoker certs revoke n02",
-                "stoker certs export-ca > ca.pem");
-    }
-
-    @Override
-    public Group group() {
-        return Group.CLUSTER;
-    }
-
-    @Override
-    public void declare(CommandSpec spec) {
-        // its words are verbs of their own
-    }
-
-    @Override
-    public int run(Arguments arguments, Session session) {
-        return ExitCode.USAGE;
-    }
-
-    @Override
-    public List<Verb> verbs() {
+    private static List<Verb> verbs() {
         List<Verb> verbs = new ArrayList<>();
         for (Word word : Word.values()) {
             verbs.add(new Part(word));
@@ -301,7 +281,7 @@ public final class CertsVerb implements Verb {
                 Holder holder = Holder.of(one).orElseThrow();
                 items.add(item(holder.kind().word(), holder.name(), one, standing(trust, one)));
             }
-            new Listing(
+            new Listing<Json>(
                             "certificate",
                             one -> one.at("name").text(),
                             List.of(
@@ -309,7 +289,8 @@ public final class CertsVerb implements Verb {
                                     left("NAME", one -> one.at("name").text()),
                                     left("STATUS", one -> one.at("status").text()),
                                     left("UNTIL", one -> one.at("until").text()),
-                                    left("SHA-256", one -> one.at("sha256").text()).onlyWide()))
+                                    left("SHA-256", (Json one) -> one.at("sha256").text())
+                                            .onlyWide()))
                     .print(session, Listing.format(arguments), new Json.Arr(items), items);
         }
 

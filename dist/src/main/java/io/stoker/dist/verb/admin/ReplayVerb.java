@@ -4,7 +4,6 @@ import io.stoker.cli.core.Arguments;
 import io.stoker.cli.core.CliFailure;
 import io.stoker.cli.core.ExitCode;
 import io.stoker.cli.core.Options;
-import io.stoker.cli.core.OutputFormat;
 import io.stoker.cli.core.Session;
 import io.stoker.cli.core.Verb;
 import io.stoker.cli.output.Listing;
@@ -12,8 +11,6 @@ import io.stoker.cli.output.Spans;
 import io.stoker.raft.JournalReplay;
 import io.stoker.raft.api.JournalException;
 import io.stoker.spec.json.Json;
-import io.stoker.spec.json.JsonWriter;
-import io.stoker.spec.json.YamlWriter;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.util.LinkedHashMap;
@@ -60,14 +57,11 @@ public final class ReplayVerb implements Verb {
         } catch (JournalException refused) {
             throw new CliFailure(ExitCode.FAILURE, String.valueOf(refused.getMessage()));
         }
-        OutputFormat format = Listing.format(arguments);
-        Json json = json(directory, replay);
-        switch (format) {
-            case JSON -> session.out().println(JsonWriter.pretty(json));
-            case JSONL -> session.out().println(JsonWriter.line(json));
-            case YAML -> session.out().print(YamlWriter.write(json));
-            case TABLE, WIDE, NAME, CSV -> print(replay, session);
-        }
+        Listing.printDocument(
+                session,
+                Listing.format(arguments),
+                json(directory, replay),
+                () -> print(replay, session));
         replay.stuck().ifPresent(why -> session.say(session.errInk().red("stopped: ") + why));
         return replay.same() ? ExitCode.OK : ExitCode.FAILURE;
     }

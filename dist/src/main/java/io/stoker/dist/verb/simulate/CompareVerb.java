@@ -189,7 +189,7 @@ public final class CompareVerb implements Verb {
             List<String> measures,
             Arguments arguments,
             Session session) {
-        List<Listing.Column> columns = new ArrayList<>();
+        List<Listing.Column<Json>> columns = new ArrayList<>();
         for (String key : vary.keySet()) {
             columns.add(
                     Listing.Column.left(
@@ -205,7 +205,7 @@ public final class CompareVerb implements Verb {
         }
         List<Json> items = rows.stream().map(CompareVerb::json).toList();
         Json whole = new Json.Obj(Map.of("rows", new Json.Arr(items)));
-        new Listing("row", row -> row.at("settings").fields().toString(), columns)
+        new Listing<Json>("row", row -> row.at("settings").fields().toString(), columns)
                 .print(session, Listing.format(arguments), whole, items);
     }
 

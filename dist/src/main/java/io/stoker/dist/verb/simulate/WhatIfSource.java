@@ -120,18 +120,16 @@ record WhatIfSource(Outset outset, String load) {
 
     private static StateImage live(Arguments arguments, Session session) {
         return Servers.client(arguments, session)
-                .get(
-                        "/api/v1/state",
-                        body -> {
-                            try {
-                                return SnapshotCodec.read(new BufferedInputStream(body, 1 << 16));
-                            } catch (MalformedException other) {
-                                throw new CliFailure(
-                                        ExitCode.FAILURE,
-                                        "the controller's state cannot be read: %s; use the `stoker` of its version"
-                                                .formatted(other.getMessage()));
-                            }
-                        });
+                .state(body -> {
+                    try {
+                        return SnapshotCodec.read(new BufferedInputStream(body, 1 << 16));
+                    } catch (MalformedException other) {
+                        throw new CliFailure(
+                                ExitCode.FAILURE,
+                                "the controller's state cannot be read: %s; use the `stoker` of its version"
+                                        .formatted(other.getMessage()));
+                    }
+                });
     }
 
     private static StateImage last(Path data) {

@@ -43,7 +43,7 @@ record WhatIfTable(WhatIfSource source, List<Long> jobs, Outlook asItIs, List<Ou
 
     void print(Session session, OutputFormat format) {
         boolean people = format.forPeople();
-        List<Listing.Column> columns = new ArrayList<>();
+        List<Listing.Column<Json>> columns = new ArrayList<>();
         columns.add(Listing.Column.left("", row -> row.at(people ? "words" : "key").text()));
         columns.add(Listing.Column.right("as it is", row -> cell(row, "asItIs", people)));
         for (int i = 0; i < changed.size(); i++) {
@@ -57,7 +57,7 @@ record WhatIfTable(WhatIfSource source, List<Long> jobs, Outlook asItIs, List<Ou
                                 "", row -> difference(row, key, row.at(chance).truth())));
             }
         }
-        new Listing("measure", row -> row.at("key").text(), columns)
+        new Listing<Json>("measure", row -> row.at("key").text(), columns)
                 .print(session, format, json(), rows());
         if (people) {
             session.out().flush(); // What is said goes below the table.

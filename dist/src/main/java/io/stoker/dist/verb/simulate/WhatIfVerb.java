@@ -100,8 +100,7 @@ public final class WhatIfVerb implements Verb {
                 "TIME",
                 "Begin so long before the journal's end, with the jobs that really came.",
                 "--since");
-        Options.output(spec);
-        Options.server(spec);
+        Options.outputAndServer(spec);
     }
 
     @Override

@@ -14,39 +14,23 @@ import java.util.List;
 import picocli.CommandLine.Model.CommandSpec;
 
 /// `stoker compat`: commands of other systems, for the hands that know them.
-public final class CompatVerb implements Verb {
-    @Override
-    public String name() {
-        return "compat";
+public final class CompatVerb {
+
+    private CompatVerb() {}
+
+    public static Verb verb() {
+        return Verb.group(
+                "compat",
+                Verb.Group.TOOLS,
+                "Use the commands of another system: sbatch, squeue and others of Slurm.",
+                List.of(
+                        "stoker compat slurm --install ~/slurm",
+                        "stoker compat slurm -- squeue --me"),
+                CompatVerb::verbs);
     }
 
-    @Override
-    public String summary() {
-        return "Use the commands of another system: sbatch, squeue and others of Slurm.";
-    }
-
-    @Override
-    public List<String> examples() {
-        return List.of(
-                "stoker compat slurm --install ~/slurm", "stoker compat slurm -- squeue --me");
-    }
-
-    @Override
-    public Group group() {
-        return Group.TOOLS;
-    }
-
-    @Override
-    public void declare(CommandSpec spec) {}
-
-    @Override
-    public List<Verb> verbs() {
+    private static List<Verb> verbs() {
         return List.of(new Slurm());
-    }
-
-    @Override
-    public int run(Arguments arguments, Session session) {
-        return ExitCode.USAGE;
     }
 
     /// `stoker compat slurm`.

@@ -2,6 +2,8 @@ package io.stoker.dist.verb.slurm;
 
 import io.stoker.agent.slurm.CommandLine;
 import io.stoker.agent.slurm.SlurmOptions;
+import io.stoker.api.compat.SlurmReply;
+import io.stoker.api.compat.SlurmRequest;
 import io.stoker.cli.core.Arguments;
 import io.stoker.cli.core.CliFailure;
 import io.stoker.cli.core.ExitCode;
@@ -14,12 +16,11 @@ import io.stoker.cli.verb.job.JobRequest;
 import io.stoker.cli.verb.job.JobWatch;
 import io.stoker.cli.verb.job.RunVerb;
 import io.stoker.cli.verb.job.ScriptNotes;
-import io.stoker.cli.verb.job.SubmitVerb;
 import io.stoker.cli.verb.job.SubmittedFile;
-import io.stoker.cli.wire.ServerClient;
+import io.stoker.client.StokerClient;
+import io.stoker.client.wire.ClientException;
 import io.stoker.spec.document.Suggestions;
 import io.stoker.spec.foreign.ShellText;
-import io.stoker.spec.json.Json;
 import io.stoker.spec.sbatch.Manner;
 import io.stoker.spec.sbatch.Misuse;
 import io.stoker.spec.sbatch.SbatchOption;
@@ -28,9 +29,7 @@ import io.stoker.spec.sbatch.SlurmScript;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 
 /// Slurm's commands for users outside a job. They print, and end, as Slurm's own do.
@@ -76,6 +75,8 @@ final class SlurmProgram {
             return refused(name, misuse.words());
         } catch (CommandLine.Misuse misuse) {
             return refused(name, String.valueOf(misuse.getMessage()));
+        } catch (ClientException failed) {
+            return refused(name, CliFailure.of(failed).words());
         } catch (CliFailure failure) {
             return refused(name, failure.words());
         }
@@ -91,21 +92,14 @@ final class SlurmProgram {
         if (name.equals("scontrol") && line.rest().isEmpty()) {
             return refused(name, "expected a command such as show job, requeue or hold");
         }
-        Map<String, Json> options = new LinkedHashMap<>();
-        line.options().forEach((option, value) -> options.put(option, Json.of(value)));
-        Map<String, Json> body = new LinkedHashMap<>();
-        body.put("options", new Json.Obj(options));
-        body.put("words", new Json.Arr(line.rest().stream().map(Json::of).toList()));
-        Json answer =
+        SlurmReply answer =
                 Servers.client(arguments, session)
-                        .post(
-                                "/api/v1/slurm/%s?user=%s"
-                                        .formatted(name, ServerClient.encode(session.user())),
-                                new Json.Obj(body));
-        session.out().print(answer.at("output").text());
+                        .slurm(name, session.user(), new SlurmRequest(line.options(), line.rest()))
+                        .value();
+        session.out().print(answer.output());
         session.out().flush();
-        session.err().print(answer.at("errors").text());
-        return (int) answer.at("code").whole();
+        session.err().print(answer.errors());
+        return answer.code();
     }
 
     private int sbatch(List<String> words) throws Misuse, IOException {
@@ -127,13 +121,11 @@ final class SlurmProgram {
         ScriptNotes.tell(script, file.name(), session);
         Manner manner = script.manner();
         JobRequest request = JobRequest.ofScript(script, "");
-        ServerClient client = Servers.client(arguments, session);
+        StokerClient client = Servers.client(arguments, session);
         if (manner.testOnly()) {
             return EstimateVerb.estimate(client, request, OutputFormat.TABLE, session);
         }
-        ServerClient.Reply reply =
-                SubmitVerb.send(client, request, false, ServerClient.newKey(), session);
-        String id = reply.body().at("metadata.id").text();
+        String id = request.submit(client, session);
         if (manner.parsable()) {
             session.out().println(id);
         } else if (!manner.quiet()) {
@@ -167,7 +159,7 @@ final class SlurmProgram {
                                 session.environment(),
                                 session.workingDirectory(),
                                 false);
-        ServerClient client = Servers.client(arguments, session);
+        StokerClient client = Servers.client(arguments, session);
         return RunVerb.watch(client, JobRequest.ofScript(script, ""), true, true, session);
     }
 }

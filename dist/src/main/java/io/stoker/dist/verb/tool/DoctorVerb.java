@@ -84,8 +84,8 @@ public final class DoctorVerb implements Verb {
         }
     }
 
-    private static Listing listing() {
-        return new Listing(
+    private static Listing<Json> listing() {
+        return new Listing<>(
                 "check",
                 item -> item.at("subject").text(),
                 List.of(

@@ -6,7 +6,8 @@ import io.stoker.cli.config.SettingsLoader;
 import io.stoker.cli.core.ExitCode;
 import io.stoker.cli.core.Session;
 import io.stoker.cli.verb.job.JobWatch;
-import io.stoker.cli.wire.ServerClient;
+import io.stoker.client.StokerClient;
+import io.stoker.client.wire.ServerClient;
 import io.stoker.dist.assembly.ClusterPlan;
 import io.stoker.dist.assembly.ClusterProcess;
 import io.stoker.dist.assembly.Demo;
@@ -127,7 +128,7 @@ final class ServerTraining {
                         data.resolve(name),
                         false,
                         Optional.empty(),
-                        join.map(cluster -> new Newcomer(() -> cluster))));
+                        join.map(StokerClient::new).map(cluster -> new Newcomer(() -> cluster))));
     }
 
     private static ServerClient client(ClusterProcess process) {
@@ -157,7 +158,10 @@ final class ServerTraining {
                 "/api/v1/jobs", JsonReader.read("{\"name\":\"a\",\"gpus\":1,\"run\":[\"true\"]}"));
         client.post("/submit", JsonReader.read("{\"workload\":\"sleep\",\"duration\":0}"));
         client.call("POST", "/api/v1/jobs", "application/yaml", "name: b\nrun: 'true'\n");
-        for (int look = 0; look < MOST_LOOKS && !ended(client.get("/api/v1/jobs/1")); look++) {
+        for (int look = 0;
+                look < MOST_LOOKS
+                        && !JobWatch.ended(new StokerClient(client).jobs().get("1").value());
+                look++) {
             client.get("/api/v1/cluster");
         }
         PATHS.forEach(client::get);
@@ -165,9 +169,5 @@ final class ServerTraining {
         for (int job = 0; job < SHORT_JOBS; job++) {
             client.post("/submit", shortJob);
         }
-    }
-
-    private static boolean ended(Json job) {
-        return JobWatch.ended(job);
     }
 }

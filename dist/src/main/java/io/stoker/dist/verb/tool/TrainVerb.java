@@ -1,5 +1,16 @@
 package io.stoker.dist.verb.tool;
 
+import io.stoker.api.cluster.Cluster;
+import io.stoker.api.cluster.ClusterEvent;
+import io.stoker.api.cluster.ServerVersion;
+import io.stoker.api.cluster.Simulation;
+import io.stoker.api.explain.Why;
+import io.stoker.api.job.Job;
+import io.stoker.api.job.LogLines;
+import io.stoker.api.node.Fault;
+import io.stoker.api.node.Gpu;
+import io.stoker.api.node.Node;
+import io.stoker.api.policy.Queue;
 import io.stoker.cli.core.Arguments;
 import io.stoker.cli.core.CommandTree;
 import io.stoker.cli.core.ExitCode;
@@ -7,16 +18,22 @@ import io.stoker.cli.core.Options;
 import io.stoker.cli.core.Session;
 import io.stoker.cli.core.Terminal;
 import io.stoker.cli.core.Verb;
+import io.stoker.spec.json.Json;
+import io.stoker.spec.json.JsonWriter;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InputStreamReader;
 import java.io.OutputStream;
 import java.io.PrintStream;
+import java.lang.reflect.ParameterizedType;
+import java.lang.reflect.RecordComponent;
+import java.lang.reflect.Type;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
@@ -25,27 +42,20 @@ import picocli.CommandLine.Model.CommandSpec;
 /// `stoker train`: runs the client verbs once against canned answers, so that the launcher can
 /// record which classes they load. Not shown to people.
 public final class TrainVerb implements Verb {
-    private static final String JOB =
-            """
-            {"kind":"Job","metadata":{"id":1,"name":"a","labels":{"a":"b"},"continue":null,"total":1},
-             "spec":{"queue":"default","user":"a","realm":"real","priority":500,"workers":2,
-             "workload":{"type":"exec","argv":["true"]},"time":{"limitSeconds":60}},
-             "status":{"state":"COMPLETED","request":"1x1","attempt":1,"waitSeconds":0.5,"runSeconds":1.5,
-             "startedAt":"2026-01-01T00:00:00Z","submittedAt":"2026-01-01T00:00:00Z","nodes":["n01"],
-             "nodeCount":1,"exitCode":0,"workers":[{"rank":0,"node":"n01","gpus":[0]}],"attempts":[]}}\
-            """;
-    private static final String ANSWER =
-            """
-            {"kind":"Any","version":"0","ready":true,"metadata":{"id":1,"name":"a","continue":null,"total":1},
-             "job":1,"state":"PENDING","summary":"waits","position":{"queue":1,"overall":1,"of":1},
-             "nodes":{"total":1},"gpus":{"total":1},"jobs":{"running":1},"spec":{"jobsPerMinute":1},
-             "status":{"state":"COMPLETED"},"items":[%s]}\
-            """
-                    .formatted(JOB);
-
-    /// Whoever reads lines goes on as long as there are some.
-    private static final String NO_MORE_LINES =
-            "{\"ranks\":1,\"items\":[],\"missing\":[],\"cursor\":\"\",\"more\":false}";
+    /// The reply to a request: the first type whose path it contains.
+    private static final List<Map.Entry<String, Class<?>>> REPLIES =
+            List.of(
+                    Map.entry("/lines", LogLines.class),
+                    Map.entry("/why", Why.class),
+                    Map.entry("/events", ClusterEvent.class),
+                    Map.entry("/jobs", Job.class),
+                    Map.entry("/nodes", Node.class),
+                    Map.entry("/gpus", Gpu.class),
+                    Map.entry("/queues", Queue.class),
+                    Map.entry("/faults", Fault.class),
+                    Map.entry("/cluster", Cluster.class),
+                    Map.entry("/simulation", Simulation.class),
+                    Map.entry("/", ServerVersion.class));
 
     private final Supplier<List<Verb>> verbs;
 
@@ -150,13 +160,9 @@ public final class TrainVerb implements Verb {
                 while (line != null && !line.isEmpty()) {
                     line = in.readLine();
                 }
-                boolean one =
-                        first != null
-                                && (first.startsWith("POST")
-                                        || first.startsWith("GET /api/v1/jobs/1 "));
-                boolean lines = first != null && first.contains("/lines?");
-                String answer = lines ? NO_MORE_LINES : one ? JOB : ANSWER;
-                byte[] body = answer.getBytes(StandardCharsets.UTF_8);
+                byte[] body =
+                        JsonWriter.line(reply(String.valueOf(first)))
+                                .getBytes(StandardCharsets.UTF_8);
                 String head =
                         "HTTP/1.1 200 OK\r\nContent-Length: "
                                 + body.length
@@ -167,5 +173,38 @@ public final class TrainVerb implements Verb {
                 // the client went away, or the training is over
             }
         }
+    }
+
+    private static Json reply(String request) {
+        Class<?> type =
+                REPLIES.stream()
+                        .filter(each -> request.contains(each.getKey()))
+                        .findFirst()
+                        .<Class<?>>map(Map.Entry::getValue)
+                        .orElse(Job.class);
+        Json one = sample("", type);
+        return request.contains("limit=")
+                ? new Json.Obj(Map.of("items", new Json.Arr(List.of(one))))
+                : one;
+    }
+
+    /// {@return a value with every field set} Jobs have ended and logs are empty, so no verb waits.
+    private static Json sample(String name, Type type) {
+        if (type instanceof ParameterizedType generic) {
+            boolean filled = generic.getRawType() == List.class && !name.equals("items");
+            return filled
+                    ? new Json.Arr(List.of(sample("", generic.getActualTypeArguments()[0])))
+                    : Json.NULL;
+        }
+        if (type instanceof Class<?> plain && plain.isRecord()) {
+            Map<String, Json> fields = new LinkedHashMap<>();
+            for (RecordComponent each : plain.getRecordComponents()) {
+                fields.put(each.getName(), sample(each.getName(), each.getGenericType()));
+            }
+            return new Json.Obj(fields);
+        }
+        return type == String.class
+                ? Json.of(name.equals("state") ? "COMPLETED" : "2026-01-01T00:00:00Z")
+                : Json.of(1);
     }
 }

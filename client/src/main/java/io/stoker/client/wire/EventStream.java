@@ -1,4 +1,4 @@
-package io.stoker.cli.wire;
+package io.stoker.client.wire;
 
 import io.stoker.spec.json.Json;
 import io.stoker.spec.json.JsonReader;
@@ -11,9 +11,9 @@ public final class EventStream implements AutoCloseable {
     /// A message is one line, with up to 200 events.
     private static final int MAX_MESSAGE_BYTES = 64 << 20;
 
-    private final HttpWire.Answer answer;
+    private final Transport.Answer answer;
 
-    EventStream(HttpWire.Answer answer) {
+    EventStream(Transport.Answer answer) {
         this.answer = answer;
     }
 

@@ -1,7 +1,6 @@
-package io.stoker.cli.wire;
+package io.stoker.client.wire;
 
-import io.stoker.cli.core.CliFailure;
-import io.stoker.cli.core.ExitCode;
+import io.stoker.client.wire.ClientException.Kind;
 import io.stoker.spec.json.Json;
 import io.stoker.spec.json.JsonReader;
 import io.stoker.spec.json.JsonWriter;
@@ -21,11 +20,10 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import javax.net.ssl.SSLException;
-import javax.net.ssl.SSLSocketFactory;
 
 /// The HTTP API of a cluster. Any controller will do: where several are named and one does not
-/// answer, the next is asked. Every call opens a connection of its own; what goes wrong becomes a
-/// [CliFailure] with the exit code and the words for it.
+/// answer, the next is asked. What goes wrong becomes a [ClientException]. For one thread at a
+/// time.
 public final class ServerClient {
     private static final int READ_MILLIS = 30_000;
     private static final int MAX_ATTEMPTS = 5;
@@ -44,7 +42,7 @@ public final class ServerClient {
 
     private final List<URI> servers;
     private final Map<URI, Optional<String>> tokens;
-    private final Optional<SSLSocketFactory> sockets;
+    private final Transport transport;
     private final Consumer<String> warnings;
     private int current;
     private boolean warned;
@@ -52,30 +50,23 @@ public final class ServerClient {
     /// @param server such as `http://127.0.0.1:8000`
     /// @param token sent as bearer token, when there is one
     public ServerClient(URI server, Optional<String> token) {
-        this(Map.of(server, token), Optional.empty());
+        this(Map.of(server, token), new HttpWire(Optional.empty()), _ -> {});
     }
 
     /// @param tokens controllers of one cluster, at least one, and what is sent to each as bearer
     ///   token
-    /// @param sockets make connections to `https` servers, and know them; Java's own when absent
-    public ServerClient(Map<URI, Optional<String>> tokens, Optional<SSLSocketFactory> sockets) {
-        this(tokens, sockets, _ -> {});
-    }
-
     /// @param warnings is told when answers begin to be old
     public ServerClient(
-            Map<URI, Optional<String>> tokens,
-            Optional<SSLSocketFactory> sockets,
-            Consumer<String> warnings) {
+            Map<URI, Optional<String>> tokens, Transport transport, Consumer<String> warnings) {
         this.warnings = warnings;
         this.servers = List.copyOf(tokens.keySet());
         this.tokens = Map.copyOf(tokens);
-        this.sockets = sockets;
+        this.transport = transport;
     }
 
     /// {@return a client of the controller that it talks to, with another token}
     public ServerClient withToken(String token) {
-        return new ServerClient(Map.of(server(), Optional.of(token)), sockets, warnings);
+        return new ServerClient(Map.of(server(), Optional.of(token)), transport, warnings);
     }
 
     /// {@return the token that opened the cluster, when there is one}
@@ -108,7 +99,7 @@ public final class ServerClient {
     public <T> T get(String path, BodyReader<T> reader) {
         Map<String, String> headers = new LinkedHashMap<>();
         headers.put("Accept", "*/*");
-        try (HttpWire.Answer answer = open("GET", path, headers, "", READ_MILLIS)) {
+        try (Transport.Answer answer = open("GET", path, headers, "", READ_MILLIS)) {
             if (answer.status() >= 400) {
                 throw problem(answer.status(), text(answer));
             }
@@ -185,7 +176,7 @@ public final class ServerClient {
             headers.put(CONSISTENT, "true");
         }
         for (int attempt = 1; ; attempt++) {
-            try (HttpWire.Answer answer = open(method, path, headers, body, READ_MILLIS)) {
+            try (Transport.Answer answer = open(method, path, headers, body, READ_MILLIS)) {
                 String text = text(answer);
                 if (answer.status() < 400) {
                     warnOfAge(answer, method.equals("GET") && !headers.containsKey(CONSISTENT));
@@ -205,7 +196,7 @@ public final class ServerClient {
                 }
                 pause(answer.header("retry-after"), attempt);
             } catch (IOException broken) {
-                throw repeatable(method, path) || broken instanceof HttpWire.NotSent
+                throw repeatable(method, path) || broken instanceof Transport.NotSent
                         ? unreachable(broken)
                         : uncertain(broken);
             }
@@ -217,7 +208,7 @@ public final class ServerClient {
     }
 
     /// Once, not for each page of a list.
-    private void warnOfAge(HttpWire.Answer answer, boolean old) {
+    private void warnOfAge(Transport.Answer answer, boolean old) {
         if (old && !warned) {
             String millis = answer.header("stoker-age-millis");
             warnings.accept(
@@ -237,7 +228,7 @@ public final class ServerClient {
         try {
             Map<String, String> headers = new LinkedHashMap<>();
             headers.put("Accept", "text/event-stream");
-            HttpWire.Answer answer = open("GET", path, headers, "", READ_MILLIS * 2);
+            Transport.Answer answer = open("GET", path, headers, "", READ_MILLIS * 2);
             if (answer.status() >= 400) {
                 String text = text(answer);
                 answer.close();
@@ -263,7 +254,7 @@ public final class ServerClient {
 
     /// Asks one controller after the other until one answers. A request that may have arrived is
     /// repeated only where that is safe.
-    private HttpWire.Answer open(
+    private Transport.Answer open(
             String method, String path, Map<String, String> headers, String body, int readMillis)
             throws IOException {
         byte[] bytes = body.getBytes(StandardCharsets.UTF_8);
@@ -278,16 +269,12 @@ public final class ServerClient {
                 if (!repeatable && !last) {
                     requireAwake();
                 }
-                HttpWire.Answer answer =
-                        HttpWire.send(
-                                server(),
-                                new HttpWire.Request(method, path, headers, bytes, silence),
-                                sockets);
-                // No other one is asked any more, and a stream may be quiet for long.
-                answer.socket().setSoTimeout(readMillis);
-                return answer;
+                // Once it answers, no other one is asked, and a stream may be quiet for long.
+                return transport.send(
+                        server(),
+                        new Transport.Request(method, path, headers, bytes, silence, readMillis));
             } catch (IOException broken) {
-                if (!repeatable && !(broken instanceof HttpWire.NotSent)) {
+                if (!repeatable && !(broken instanceof Transport.NotSent)) {
                     throw broken;
                 }
                 current = (current + 1) % servers.size();
@@ -299,20 +286,25 @@ public final class ServerClient {
     }
 
     /// A frozen controller still takes connections, and would swallow what can be sent only once.
-    private void requireAwake() throws HttpWire.NotSent {
+    private void requireAwake() throws Transport.NotSent {
         try {
-            HttpWire.send(
+            transport
+                    .send(
                             server(),
-                            new HttpWire.Request(
-                                    "GET", "/healthz", Map.of(), new byte[0], READ_MILLIS_OF_ONE),
-                            sockets)
+                            new Transport.Request(
+                                    "GET",
+                                    "/healthz",
+                                    Map.of(),
+                                    new byte[0],
+                                    READ_MILLIS_OF_ONE,
+                                    READ_MILLIS_OF_ONE))
                     .close();
         } catch (IOException silent) {
-            throw new HttpWire.NotSent(silent);
+            throw new Transport.NotSent(silent);
         }
     }
 
-    private static String text(HttpWire.Answer answer) throws IOException {
+    private static String text(Transport.Answer answer) throws IOException {
         byte[] bytes = answer.body().readNBytes(MAX_REPLY_BYTES + 1);
         if (bytes.length > MAX_REPLY_BYTES) {
             throw new IOException("the reply has more than 256 MiB");
@@ -327,8 +319,8 @@ public final class ServerClient {
         try {
             return JsonReader.read(text);
         } catch (JsonReader.JsonException notJson) {
-            throw new CliFailure(
-                    ExitCode.UNREACHABLE,
+            throw new ClientException(
+                    Kind.UNAVAILABLE,
                     "%s does not answer as a Stoker controller: %s"
                             .formatted(server(), notJson.getMessage()));
         }
@@ -349,9 +341,9 @@ public final class ServerClient {
         }
     }
 
-    private CliFailure uncertain(IOException broken) {
-        return new CliFailure(
-                ExitCode.UNREACHABLE,
+    private ClientException uncertain(IOException broken) {
+        return new ClientException(
+                Kind.UNAVAILABLE,
                 "%s did not answer: %s%n  It may have been done: look before you ask again.%s"
                         .formatted(
                                 server(),
@@ -363,8 +355,8 @@ public final class ServerClient {
         return server().getScheme().equals("http") && broken instanceof EOFException;
     }
 
-    private CliFailure unreachable(IOException broken) {
-        if (broken instanceof HttpWire.NotSent && broken.getCause() instanceof IOException cause) {
+    private ClientException unreachable(IOException broken) {
+        if (broken instanceof Transport.NotSent && broken.getCause() instanceof IOException cause) {
             return unreachable(cause);
         }
         String why =
@@ -378,30 +370,29 @@ public final class ServerClient {
         } else if (broken instanceof SSLException) {
             return notTrusted(broken);
         }
-        return new CliFailure(
-                ExitCode.UNREACHABLE,
-                "no controller at %s: %s%n  %s"
+        String message =
+                "no controller at %s: %s"
                         .formatted(
                                 String.join(", ", servers.stream().map(URI::toString).toList()),
-                                why,
-                                maySpeakTls(broken)
-                                        ? "If it speaks TLS, as it does where other machines reach it, say https://"
-                                        : "Start one with `stoker up`, or name another with --server URL or STOKER_SERVER."));
+                                why);
+        return maySpeakTls(broken)
+                ? new ClientException(
+                        Kind.UNAVAILABLE,
+                        message
+                                + "\n  If it speaks TLS, as it does where other machines reach it, say https://")
+                : new ClientException(Kind.NO_CONTROLLER, message);
     }
 
-    private CliFailure notTrusted(IOException broken) {
+    private ClientException notTrusted(IOException broken) {
         Throwable root = broken;
         while (root.getCause() != null) {
             root = root.getCause();
         }
-        return new CliFailure(
-                ExitCode.UNREACHABLE,
-                ("%s is not believed: %s%n  If it is yours, name its certificate with --ca FILE or STOKER_CA:"
-                                + " `stoker certs export-ca` prints it on the controller.")
-                        .formatted(server(), root.getMessage()));
+        return new ClientException(
+                Kind.UNTRUSTED, "%s is not believed: %s".formatted(server(), root.getMessage()));
     }
 
-    private static CliFailure problem(int status, String text) {
+    private static ClientException problem(int status, String text) {
         return new ApiProblem(status, text).failure();
     }
 }

@@ -1,4 +1,4 @@
-package io.stoker.cli.wire;
+package io.stoker.client.wire;
 
 import java.io.BufferedInputStream;
 import java.io.ByteArrayOutputStream;
@@ -17,63 +17,32 @@ import javax.net.ssl.SSLSocketFactory;
 
 /// One HTTP/1.1 request over a connection of its own. Leaner than a general client, because a verb
 /// makes one or two requests and should not load and start more than they need.
-final class HttpWire {
+public final class HttpWire implements Transport {
     private static final int CONNECT_MILLIS = 3_000;
     private static final int MAX_LINE_BYTES = 64 * 1024;
 
-    private HttpWire() {}
+    private final Optional<SSLSocketFactory> sockets;
 
-    /// A request.
-    ///
-    /// @param method such as `GET`
-    /// @param pathAndQuery starts with `/`
-    /// @param readMillis longest silence of the server, 0 for any
-    record Request(
-            String method,
-            String pathAndQuery,
-            Map<String, String> headers,
-            byte[] body,
-            int readMillis) {}
-
-    /// An answer whose body is still to be read; closing it closes the connection.
-    record Answer(int status, Map<String, String> headers, InputStream body, Socket socket)
-            implements AutoCloseable {
-
-        /// {@return the header under its lower-case name, empty when there is none}
-        String header(String name) {
-            return headers.getOrDefault(name, "");
-        }
-
-        @Override
-        public void close() throws IOException {
-            socket.close();
-        }
-    }
-
-    /// A failure before any of the request has left.
-    static final class NotSent extends IOException {
-        private static final long serialVersionUID = 1;
-
-        NotSent(IOException why) {
-            super(why.getMessage(), why);
-        }
-    }
-
-    /// Sends the request and reads the answer up to its body.
-    ///
     /// @param sockets make connections to an `https` server; Java's own when absent
-    static Answer send(URI server, Request request, Optional<SSLSocketFactory> sockets)
-            throws IOException {
+    public HttpWire(Optional<SSLSocketFactory> sockets) {
+        this.sockets = sockets;
+    }
+
+    @Override
+    public Answer send(URI server, Request request) throws IOException {
         Socket socket;
         try {
-            socket = connect(server, sockets, request.readMillis());
+            socket = connect(server, sockets, request.headerMillis());
         } catch (IOException away) {
             throw new NotSent(away);
         }
         try {
             socket.getOutputStream().write(bytes(server, request));
             socket.getOutputStream().flush();
-            return answer(new BufferedInputStream(socket.getInputStream(), 64 * 1024), socket);
+            Answer answer =
+                    answer(new BufferedInputStream(socket.getInputStream(), 64 * 1024), socket);
+            socket.setSoTimeout(request.bodyMillis());
+            return answer;
         } catch (IOException | RuntimeException broken) {
             socket.close();
             throw broken;

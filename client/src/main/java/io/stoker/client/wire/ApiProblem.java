@@ -1,15 +1,13 @@
-package io.stoker.cli.wire;
+package io.stoker.client.wire;
 
-import io.stoker.cli.core.CliFailure;
-import io.stoker.cli.core.ExitCode;
+import io.stoker.client.wire.ClientException.Kind;
 import io.stoker.spec.json.Json;
 import io.stoker.spec.json.JsonReader;
 
-/// An error reply (RFC 9457) in the CLI's words.
+/// An error reply (RFC 9457) as an exception.
 record ApiProblem(int status, String text) {
 
-    /// {@return the failure to end the verb with}
-    CliFailure failure() {
+    ClientException failure() {
         Json problem = read();
         String code = problem.at("code").text();
         StringBuilder words = new StringBuilder();
@@ -23,7 +21,7 @@ record ApiProblem(int status, String text) {
         }
         problem.at("help").words().ifPresent(help -> words.append("\n  ").append(help));
         problem.at("jobId").words().ifPresent(id -> words.append("\n  kept as job ").append(id));
-        return new CliFailure(exitCode(code), words.toString());
+        return new ClientException(kind(code), code, words.toString());
     }
 
     private static void appendError(StringBuilder words, Json error, String detail) {
@@ -64,17 +62,17 @@ record ApiProblem(int status, String text) {
         return "the server answered " + status + (line.isEmpty() ? "" : ": " + line);
     }
 
-    private int exitCode(String code) {
+    private Kind kind(String code) {
         if (code.equals("gang_too_large")) {
-            return ExitCode.UNSCHEDULABLE;
+            return Kind.UNSCHEDULABLE;
         }
         return switch (status) {
-            case 400, 413, 415, 422 -> ExitCode.USAGE;
-            case 401, 403 -> ExitCode.NOT_ALLOWED;
-            case 404, 410 -> ExitCode.NOT_FOUND;
-            case 409, 412 -> ExitCode.CONFLICT;
-            case 502, 503, 504 -> ExitCode.UNREACHABLE;
-            default -> ExitCode.FAILURE;
+            case 400, 413, 415, 422 -> Kind.INVALID;
+            case 401, 403 -> Kind.NOT_ALLOWED;
+            case 404, 410 -> Kind.NOT_FOUND;
+            case 409, 412 -> Kind.CONFLICT;
+            case 502, 503, 504 -> Kind.UNAVAILABLE;
+            default -> Kind.FAILED;
         };
     }
 }

@@ -1,4 +1,4 @@
-package io.stoker.cli.wire;
+package io.stoker.client.wire;
 
 import java.io.ByteArrayInputStream;
 import java.io.IOException;

@@ -1,0 +1,54 @@
+package io.stoker.cli.output;
+
+import java.time.Instant;
+import java.time.ZoneId;
+import java.time.format.DateTimeParseException;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/// Values of the API as people read them. What is null is the empty text.
+public final class Cells {
+    private Cells() {}
+
+    public static String text(@Nullable Object value) {
+        return value == null ? "" : value.toString();
+    }
+
+    /// {@return the list, empty when a reply left it out}
+    public static <T> List<T> items(@Nullable List<T> list) {
+        return list == null ? List.of() : list;
+    }
+
+    /// {@return thousandths of a GPU or core in whole ones, with one decimal where needed}
+    public static String milli(long milli) {
+        return milli % 1_000 == 0
+                ? Long.toString(milli / 1_000)
+                : String.format(Locale.ROOT, "%.1f", milli / 1_000.0);
+    }
+
+    /// {@return an RFC 3339 time on this machine's clock}
+    public static String time(@Nullable String time) {
+        return instant(time)
+                .map(at -> Spans.time(at, Instant.now(), ZoneId.systemDefault()))
+                .orElse("");
+    }
+
+    /// {@return how long ago an RFC 3339 time is}
+    public static String age(@Nullable String since) {
+        return instant(since)
+                .map(at ->
+                        Spans.age(
+                                Math.max(0, Instant.now().getEpochSecond() - at.getEpochSecond())))
+                .orElse("");
+    }
+
+    private static Optional<Instant> instant(@Nullable String time) {
+        try {
+            return Optional.ofNullable(time).map(Instant::parse);
+        } catch (DateTimeParseException notATime) {
+            return Optional.empty();
+        }
+    }
+}

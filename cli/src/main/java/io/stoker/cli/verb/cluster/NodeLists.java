@@ -1,0 +1,144 @@
+package io.stoker.cli.verb.cluster;
+
+import static io.stoker.cli.output.Listing.Column.left;
+import static io.stoker.cli.output.Listing.Column.right;
+
+import io.stoker.api.node.Gpu;
+import io.stoker.api.node.Node;
+import io.stoker.cli.core.Ink;
+import io.stoker.cli.core.Options;
+import io.stoker.cli.core.Verb;
+import io.stoker.cli.output.Cells;
+import io.stoker.cli.output.Listing;
+import io.stoker.cli.verb.ListVerb;
+import io.stoker.client.StokerClient;
+import java.util.List;
+import java.util.Locale;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Model.CommandSpec;
+
+/// `stoker nodes` and `stoker gpus`.
+public final class NodeLists {
+    private NodeLists() {}
+
+    public static Verb nodes() {
+        return ListVerb.of(
+                        "nodes",
+                        "List nodes: their state, GPUs (allocated/idle/faulted/total) and jobs.",
+                        List.of("stoker nodes", "stoker nodes -o wide", "stoker nodes -o name"),
+                        (client, filters, max) -> client.nodes().list(filters, max),
+                        NodeLists::nodeColumns)
+                .with(NodeLists::realm)
+                .under(Verb.Group.NODES);
+    }
+
+    public static Verb gpus() {
+        return ListVerb.of(
+                        "gpus",
+                        "List GPUs, all or those of some nodes.",
+                        List.of("stoker gpus", "stoker gpus n01", "stoker gpus -o csv"),
+                        StokerClient::gpus,
+                        NodeLists::gpuColumns)
+                .with(NodeLists::realm)
+                .with(spec -> Options.words(spec, "[NODE...]", "Only GPUs of these nodes."))
+                .under(Verb.Group.NODES);
+    }
+
+    private static void realm(CommandSpec spec) {
+        Options.text(spec, "REALM", "real or simulated.", "--realm");
+    }
+
+    private static Listing<Node> nodeColumns(Ink ink) {
+        return new Listing<>(
+                "node",
+                node -> node.metadata().name(),
+                List.of(
+                        left("NODE", node -> node.metadata().name()),
+                        left("REALM", node -> node.spec().realm()),
+                        left("STATE", (Node node) -> node.status().display()).painted(ink::state),
+                        left("GPUS(A/I/F/T)", node -> counts(node.status().gpus())),
+                        left("TYPE", NodeLists::types),
+                        left("RACK", node -> node.spec().rack()),
+                        right("UTIL", node -> percent(node.status().utilizationRatio())),
+                        right("TEMP", node -> rounded(node.status().maxTemperatureCelsius(), "C")),
+                        right("POWER", node -> rounded(node.status().powerWatts(), "W")),
+                        right("JOBS", node -> node.status().jobs().size()),
+                        right("AGE", node -> Cells.age(node.status().stateSince())),
+                        right("CPUS", (Node node) -> Cells.milli(node.spec().cpuMilli()))
+                                .onlyWide(),
+                        right("MEMORY", (Node node) -> size(node.spec().memoryMib())).onlyWide(),
+                        right("HEARD", NodeLists::heard).onlyWide(),
+                        left("ADDRESS", (Node node) -> node.spec().address()).onlyWide(),
+                        left("REASON", node -> node.status().drainReason())));
+    }
+
+    private static Listing<Gpu> gpuColumns(Ink ink) {
+        return new Listing<>(
+                "gpu",
+                gpu -> gpu.node() + "/" + gpu.index(),
+                List.of(
+                        left("NODE", Gpu::node),
+                        right("GPU", Gpu::index),
+                        left("TYPE", gpu -> type(gpu.type(), gpu.virtual())),
+                        left("STATE", Gpu::state).painted(ink::state),
+                        measured("UTIL", now -> percent(now.utilizationRatio())),
+                        right("MEM", NodeLists::memory),
+                        measured("TEMP", now -> rounded(now.temperatureCelsius(), "C")),
+                        measured("POWER", now -> rounded(now.powerWatts(), "W")),
+                        measured("XID", now -> now.xid() == 0 ? "" : Long.toString(now.xid())),
+                        right("HELD", (Gpu gpu) -> gpu.heldMilli() / 10 + "%").onlyWide(),
+                        left("UUID", Gpu::uuid).onlyWide(),
+                        left("JOB", NodeLists::jobs)));
+    }
+
+    private static Listing.Column<Gpu> measured(
+            String title, Function<Gpu.Telemetry, String> cell) {
+        return right(title, gpu -> gpu.telemetry() == null ? "" : cell.apply(gpu.telemetry()));
+    }
+
+    private static String counts(Node.GpuCounts gpus) {
+        return "%s/%s/%s/%s".formatted(gpus.allocated(), gpus.idle(), gpus.faulted(), gpus.total());
+    }
+
+    private static String types(Node node) {
+        return node.spec().gpus().stream()
+                .map(gpu -> type(gpu.type(), gpu.virtual()))
+                .distinct()
+                .collect(Collectors.joining(","));
+    }
+
+    private static String type(String type, boolean virtual) {
+        return virtual && !type.equals("virtual") ? type + " virtual" : type;
+    }
+
+    private static String heard(Node node) {
+        Double seconds = node.status().lastHeardSeconds();
+        return seconds == null ? "" : String.format(Locale.ROOT, "%.1fs", seconds);
+    }
+
+    private static String memory(Gpu gpu) {
+        String used =
+                gpu.telemetry() == null ? "" : size(gpu.telemetry().memoryUsedBytes() >> 20) + "/";
+        return used + size(gpu.memoryMib());
+    }
+
+    private static String jobs(Gpu gpu) {
+        return gpu.jobs().stream()
+                .map(job -> job.id() + " " + job.name())
+                .collect(Collectors.joining(","));
+    }
+
+    private static String size(long mib) {
+        return mib >= 1_024 ? mib / 1_024 + "GiB" : mib + "MiB";
+    }
+
+    private static String percent(@Nullable Double ratio) {
+        return ratio == null ? "" : rounded(ratio * 100, "%");
+    }
+
+    private static String rounded(@Nullable Double number, String unit) {
+        return number == null ? "" : Math.round(number) + unit;
+    }
+}

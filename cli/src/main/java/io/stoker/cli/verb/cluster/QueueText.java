@@ -1,0 +1,134 @@
+package io.stoker.cli.verb.cluster;
+
+import static io.stoker.cli.output.Listing.Column.left;
+import static io.stoker.cli.output.Listing.Column.right;
+
+import io.stoker.api.policy.Queue;
+import io.stoker.cli.output.Cells;
+import io.stoker.cli.output.Listing;
+import io.stoker.cli.output.Spans;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+
+/// Queues in words and as rows of a table.
+final class QueueText {
+
+    private QueueText() {}
+
+    static List<String> lines(Queue queue) {
+        Queue.Spec spec = queue.spec();
+        Queue.Status status = queue.status();
+        List<String> lines = new ArrayList<>();
+        lines.add(
+                "queue %s is %s, weight %s"
+                        .formatted(
+                                queue.metadata().name(),
+                                spec.paused() ? "paused" : "open",
+                                spec.weight()));
+        lines.add("  quota    " + quota(spec));
+        lines.add(
+                "  limits   %s GPUs, %s jobs; each user %s GPUs, %s jobs"
+                        .formatted(
+                                limit(gpus(spec.maxGpuMilli())),
+                                limit(Integer.toString(spec.maxJobsRunning())),
+                                limit(gpus(spec.maxGpuMilliPerUser())),
+                                limit(Integer.toString(spec.maxJobsPerUser()))));
+        if (spec.budgetGpuSeconds() > 0) {
+            lines.add("  budget   " + budget(spec, status));
+        }
+        if (!spec.order().isEmpty() || !spec.place().isEmpty()) {
+            lines.add(
+                    "  policies order %s, place %s"
+                            .formatted(own(spec.order()), own(spec.place())));
+        }
+        lines.add("  holds    " + holds(spec, status));
+        lines.add(
+                "  jobs     %s run, %s start, %s wait for %s GPUs"
+                        .formatted(
+                                status.running(),
+                                status.scheduled(),
+                                status.pending(),
+                                gpus(status.pendingGpuMilli())));
+        return lines;
+    }
+
+    private static String quota(Queue.Spec spec) {
+        return spec.quotaGpuMilli() == 0 && spec.borrowGpuMilli() < 0
+                ? "none"
+                : "%s GPUs, borrows %s, lends %s"
+                        .formatted(
+                                gpus(spec.quotaGpuMilli()),
+                                atMost(spec.borrowGpuMilli()),
+                                atMost(spec.lendGpuMilli()));
+    }
+
+    private static String holds(Queue.Spec spec, Queue.Status status) {
+        String held =
+                "%s GPUs, lately %s on average"
+                        .formatted(gpus(status.heldGpuMilli()), gpus(status.recentGpuMilli()));
+        long borrowed = status.borrowedGpuMilli();
+        return spec.quotaGpuMilli() == 0 || borrowed == 0
+                ? held
+                : held
+                        + "; with the queues below it %s more than the quota, which others may ask for"
+                                .formatted(gpus(status.borrowedGpuMilli()));
+    }
+
+    private static String own(String name) {
+        return name.isEmpty() ? "as the cluster" : name;
+    }
+
+    private static String budget(Queue.Spec spec, Queue.Status status) {
+        return String.format(
+                Locale.ROOT,
+                "%.2f of %.2f GPU-hours spent, the next begins at %s",
+                status.spentGpuSeconds() / 3_600,
+                spec.budgetGpuSeconds() / 3_600,
+                status.budgetRefillsAt());
+    }
+
+    private static String atMost(long milli) {
+        return milli < 0 ? "any" : "up to " + gpus(milli);
+    }
+
+    private static String limit(String number) {
+        return number.equals("0") ? "any" : number;
+    }
+
+    static String gpus(long milli) {
+
+        return milli % 1_000 == 0
+                ? Long.toString(milli / 1_000)
+                : String.format(Locale.ROOT, "%.3f", milli / 1_000.0);
+    }
+
+    static Listing<Queue> listing() {
+        return new Listing<>(
+                "queue",
+                queue -> queue.metadata().name(),
+                List.of(
+                        left("QUEUE", queue -> queue.metadata().name()),
+                        left("STATE", queue -> queue.spec().paused() ? "paused" : "open"),
+                        right("GPUS", queue -> Cells.milli(queue.status().heldGpuMilli())),
+                        right("QUOTA", QueueText::quotaCell),
+                        right("RUNNING", queue -> queue.status().running()),
+                        right("PENDING", queue -> queue.status().pending()),
+                        right("WANTED", queue -> Cells.milli(queue.status().pendingGpuMilli())),
+                        right("HELD", queue -> queue.status().held()),
+                        right("OLDEST", QueueText::oldest),
+                        right("FINISHED", (Queue queue) -> queue.status().finished()).onlyWide()));
+    }
+
+    /// {@return the quota, and what is held beyond it: `8+2`}
+    private static String quotaCell(Queue queue) {
+        long quota = queue.spec().quotaGpuMilli();
+        long borrowed = queue.status().borrowedGpuMilli();
+        return quota == 0 ? "-" : gpus(quota) + (borrowed == 0 ? "" : "+" + gpus(borrowed));
+    }
+
+    private static String oldest(Queue queue) {
+        Double seconds = queue.status().oldestPendingSeconds();
+        return seconds == null ? "" : Spans.age(seconds.longValue());
+    }
+}

@@ -1,0 +1,125 @@
+package io.stoker.cli.verb.job;
+
+import static io.stoker.cli.output.Listing.Column.left;
+import static io.stoker.cli.output.Listing.Column.right;
+
+import io.stoker.api.job.Job;
+import io.stoker.api.job.JobStatus;
+import io.stoker.cli.core.Arguments;
+import io.stoker.cli.core.Ink;
+import io.stoker.cli.core.OutputFormat;
+import io.stoker.cli.core.Session;
+import io.stoker.cli.output.Cells;
+import io.stoker.cli.output.Listing;
+import io.stoker.cli.output.Spans;
+import io.stoker.client.Reply;
+import java.util.List;
+
+/// Jobs as rows of a table.
+final class JobColumns {
+    private JobColumns() {}
+
+    static Listing<Job> listing(Ink ink) {
+        return new Listing<>(
+                "job",
+                job -> job.metadata().id(),
+                List.of(
+                        right("ID", JobColumns::id),
+                        left("NAME", job -> job.metadata().name()),
+                        left("QUEUE", job -> job.spec().queue()),
+                        left("USER", job -> job.spec().user()),
+                        left("REALM", job -> job.spec().realm()),
+                        left("ST", JobColumns::letters).painted(ink::state),
+                        right("TIME/LIMIT", JobColumns::timeAndLimit),
+                        left(
+                                "REQ",
+                                job ->
+                                        job.status().request()
+                                                + (job.status().virtual() ? " virtual" : "")),
+                        right("PRIO", (Job job) -> job.spec().priority()).onlyWide(),
+                        right("TRY", (Job job) -> job.status().attempt()).onlyWide(),
+                        right("RETRIES", (Job job) -> job.status().retries()).onlyWide(),
+                        right("REQUEUES", (Job job) -> job.status().requeues()).onlyWide(),
+                        left("SUBMITTED", (Job job) -> Cells.time(job.status().submittedAt()))
+                                .onlyWide(),
+                        right("WAIT", (Job job) -> Spans.age((long) job.status().waitSeconds()))
+                                .onlyWide(),
+                        right("EXIT", (Job job) -> job.status().exitCode()).onlyWide(),
+                        left("NODES (REASON)", job -> nodesOrReason(job.status()))));
+    }
+
+    /// Prints one job in the format that a program asked for, or runs `forPeople`.
+    static void print(Arguments arguments, Session session, Reply<Job> job, Runnable forPeople) {
+        OutputFormat format = Listing.format(arguments);
+        if (format.forPeople()) {
+            forPeople.run();
+        } else {
+            listing(session.ink()).print(session, format, job);
+        }
+    }
+
+    /// {@return how people call a job: `12`, a task `12_7`, an array `12_[0-99]`}
+    static String id(Job job) {
+        String array = Cells.text(job.spec().array());
+        if (!array.isEmpty()) {
+            return job.metadata().id()
+                    + "_["
+                    + (array.length() > 16 ? array.substring(0, 13) + "..." : array)
+                    + "]";
+        }
+        Job.ArrayTask task = job.metadata().task();
+        return task == null ? Long.toString(job.metadata().id()) : task.name();
+    }
+
+    static String nodes(JobStatus status) {
+        int more = status.nodeCount() - status.nodes().size();
+        return String.join(",", status.nodes()) + (more > 0 ? " +" + more : "");
+    }
+
+    /// {@return Slurm's letters for the state}
+    private static String letters(Job job) {
+        return switch (job.status().state()) {
+            case "PENDING" -> "PD";
+            case "SCHEDULED" -> "CF";
+            case "RUNNING" -> "R";
+            case "COMPLETED" -> "CD";
+            case "FAILED" -> "F";
+            case "CANCELLED" -> "CA";
+            case "TIMED_OUT" -> "TO";
+            case "DEADLINE_MISSED" -> "DL";
+            case "REJECTED" -> "RJ";
+            default -> job.status().state();
+        };
+    }
+
+    private static String timeAndLimit(Job job) {
+        JobStatus status = job.status();
+        boolean ran = status.startedAt() != null && !status.state().equals("PENDING");
+        Double limit = job.spec().time().limitSeconds();
+        return Spans.clock((long) (ran ? status.runSeconds() : status.waitSeconds()))
+                + "/"
+                + (limit == null ? "-" : Spans.clock(limit.longValue()));
+    }
+
+    private static String nodesOrReason(JobStatus status) {
+        String state = status.state();
+        String reason = status.reason() == null ? "NotEvaluated" : status.reason().code();
+        JobStatus.Tasks tasks = status.tasks();
+        if (tasks != null && List.of("PENDING", "RUNNING").contains(state)) {
+            return "%d run, %d wait%s, %d done"
+                    .formatted(
+                            tasks.running(),
+                            tasks.pending(),
+                            tasks.pending() == 0 ? "" : " (" + reason + ")",
+                            tasks.count() - tasks.pending() - tasks.running());
+        }
+        if (state.equals("PENDING")) {
+            return "(" + reason + ")";
+        }
+        String cause = Cells.text(status.cause());
+        String message = Cells.text(status.message());
+        String why = cause + (cause.isEmpty() || message.isEmpty() ? "" : ": ") + message;
+        boolean well = List.of("SCHEDULED", "RUNNING", "COMPLETED").contains(state);
+        return well || why.isEmpty() ? nodes(status) : "(" + why + ")";
+    }
+}

@@ -1,0 +1,83 @@
+package io.stoker.cli.verb.job;
+
+import io.stoker.api.explain.BlockingJob;
+import io.stoker.api.explain.Remedy;
+import io.stoker.api.job.DeadlineStatus;
+import io.stoker.api.job.EstimatedStart;
+import io.stoker.cli.core.Session;
+import io.stoker.cli.output.Cells;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// What `why`, `estimate`, `job` and `submit` say about a job's start and its deadline.
+final class OutlookText {
+    private OutlookText() {}
+
+    static void printStart(@Nullable EstimatedStart start, Session session) {
+        if (start == null) {
+            return;
+        }
+        session.out()
+                .println(
+                        start.p50() == null
+                                ? "  start not foreseen within a year"
+                                : "  expected start %s (P10 %s, P90 %s)"
+                                        .formatted(
+                                                time(start.p50()),
+                                                time(start.p10()),
+                                                time(start.p90())));
+        session.out().println("    by " + start.basis());
+        if (start.endedEarly() != null) {
+            session.out().println("    ended early: " + start.endedEarly());
+        }
+    }
+
+    static void printAdvice(List<BlockingJob> blockers, List<Remedy> remedies, Session session) {
+        blockers.forEach(blocker -> session.out().println("  " + blocker(blocker)));
+        for (Remedy help : remedies) {
+            String who = help.who().equals("operator") ? " (an operator's change)" : "";
+            session.out()
+                    .println(
+                            "  would start %s with %s%s"
+                                    .formatted(help.startsIn(), help.change(), who));
+        }
+    }
+
+    /// {@return whether a deadline is guaranteed, on a line of its own; empty for none}
+    static String deadline(@Nullable DeadlineStatus deadline) {
+        if (deadline == null) {
+            return "";
+        }
+        String due = Cells.time(deadline.at());
+        String ends = Cells.time(deadline.endsBy());
+        if (deadline.atRisk()) {
+            return "\nDeadline %s at risk: %s"
+                    .formatted(
+                            due,
+                            ends.isEmpty() ? "no place is foreseen" : "expected end by " + ends);
+        }
+        return deadline.answer().equals("guaranteed")
+                ? "\nDeadline %s guaranteed: starts by %s, ends by %s"
+                        .formatted(due, Cells.time(deadline.startsBy()), ends)
+                : "\nDeadline %s: best effort".formatted(due);
+    }
+
+    private static String time(@Nullable String at) {
+        return at == null ? "not foreseen" : Cells.time(at);
+    }
+
+    private static String blocker(BlockingJob blocker) {
+        String who = "job %s of %s".formatted(blocker.job(), blocker.owner());
+        String release = blocker.expectedRelease();
+        if (blocker.gpus() == 0 && release == null) {
+            return who + " is not over";
+        }
+        return "%s holds %s GPUs%s"
+                .formatted(
+                        who,
+                        blocker.gpus(),
+                        release == null
+                                ? ", its end is not known"
+                                : " until about " + Cells.time(release));
+    }
+}

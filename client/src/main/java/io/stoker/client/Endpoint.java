@@ -1,0 +1,40 @@
+package io.stoker.client;
+
+import io.stoker.client.wire.ServerClient;
+import io.stoker.spec.json.JsonWriter;
+
+/// One URL of the API.
+record Endpoint(ServerClient server, String path) {
+    private static final String JSON = "application/json";
+
+    Endpoint at(String segment) {
+        return new Endpoint(server, path + "/" + ServerClient.encode(segment));
+    }
+
+    Endpoint with(Query query) {
+        return query.text().isEmpty() ? this : new Endpoint(server, path + "?" + query.text());
+    }
+
+    <T> Reply<T> get(Class<T> type) {
+        return Reply.of(server.call("GET", path, JSON, ""), type);
+    }
+
+    /// {@return one page of a list}
+    <T> Items<T> page(Class<T> type) {
+        return Items.of(server.get(path), type);
+    }
+
+    /// {@return the pages of a list, up to `max` items}
+    <T> Items<T> list(Class<T> type, int max) {
+        return Items.of(server.list(path, max).whole(), type);
+    }
+
+    <T> Reply<T> send(String method, Object body, Class<T> type) {
+        return Reply.of(
+                server.call(method, path, JSON, JsonWriter.line(RecordJson.write(body))), type);
+    }
+
+    <T> Reply<T> delete(Class<T> type) {
+        return Reply.of(server.call("DELETE", path, JSON, ""), type);
+    }
+}

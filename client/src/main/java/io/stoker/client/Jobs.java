@@ -1,0 +1,85 @@
+package io.stoker.client;
+
+import io.stoker.api.ReasonRequest;
+import io.stoker.api.cluster.ClusterEvent;
+import io.stoker.api.explain.Why;
+import io.stoker.api.job.CheckpointRequest;
+import io.stoker.api.job.DependenciesRequest;
+import io.stoker.api.job.Efficiency;
+import io.stoker.api.job.Job;
+import io.stoker.api.job.JobDryRun;
+import io.stoker.api.job.LogLines;
+import io.stoker.api.job.ScaleRequest;
+import io.stoker.api.job.Schedule;
+import io.stoker.api.job.SubmittedWorkflow;
+import io.stoker.client.wire.ServerClient;
+import org.jspecify.annotations.Nullable;
+
+/// Jobs, each named by its id, or by a name such as `12_7` for a task of an array.
+public final class Jobs extends Resources<Job> {
+    Jobs(Endpoint collection) {
+        super(collection, Job.class);
+    }
+
+    /// Submits a job file.
+    ///
+    /// @return a [Job]; a [Schedule] or [SubmittedWorkflow] when the file describes one; a
+    ///   [JobDryRun] for a job that is only checked
+    public Reply<? extends Record> submit(Submission file) {
+        ServerClient.Reply reply = file.send(collection());
+        return switch (reply.body().at("kind").text()) {
+            case "Schedule" -> Reply.of(reply, Schedule.class);
+            case "Workflow" -> Reply.of(reply, SubmittedWorkflow.class);
+            default ->
+                    file.dryRun() ? Reply.of(reply, JobDryRun.class) : Reply.of(reply, Job.class);
+        };
+    }
+
+    public Reply<Job> cancel(String id, @Nullable String reason) {
+        return action(id, "cancel", new ReasonRequest(reason));
+    }
+
+    public Reply<Job> requeue(String id, @Nullable String reason) {
+        return action(id, "requeue", new ReasonRequest(reason));
+    }
+
+    public Reply<Job> hold(String id) {
+        return action(id, "hold");
+    }
+
+    public Reply<Job> release(String id) {
+        return action(id, "release");
+    }
+
+    /// Sets the size of an elastic job; 0 leaves it to the scheduler.
+    public Reply<Job> scale(String id, int workers) {
+        return action(id, "scale", new ScaleRequest(workers));
+    }
+
+    /// Replaces what a job waits for, such as `afterok:12`; empty for nothing.
+    public Reply<Job> depend(String id, String dependencies) {
+        return action(id, "dependencies", new DependenciesRequest(dependencies));
+    }
+
+    /// Asks a running job to save, and returns before it has.
+    public Reply<Job> checkpoint(String id, @Nullable String timeout) {
+        return action(id, "checkpoint", new CheckpointRequest(timeout));
+    }
+
+    public Reply<Why> why(String id) {
+        return collection().at(id).at("why").get(Why.class);
+    }
+
+    public Reply<Efficiency> efficiency(String id) {
+        return collection().at(id).at("efficiency").get(Efficiency.class);
+    }
+
+    public Items<ClusterEvent> events(String id, Query query) {
+        return collection().at(id).at("events").with(query).page(ClusterEvent.class);
+    }
+
+    /// {@return one page of the job's log; its `cursor` leads to the next}
+    public Reply<LogLines> lines(String id, Query query) {
+        return collection().at(id).at("lines").with(query).get(LogLines.class);
+    }
+}

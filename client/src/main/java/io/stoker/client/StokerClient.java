@@ -1,0 +1,170 @@
+package io.stoker.client;
+
+import io.stoker.api.access.AuditList;
+import io.stoker.api.access.CallerIdentity;
+import io.stoker.api.access.SignInLink;
+import io.stoker.api.cluster.Cluster;
+import io.stoker.api.cluster.ClusterEvent;
+import io.stoker.api.cluster.ServerVersion;
+import io.stoker.api.cluster.Simulation;
+import io.stoker.api.cluster.SimulationChange;
+import io.stoker.api.compat.SlurmReply;
+import io.stoker.api.compat.SlurmRequest;
+import io.stoker.api.explain.Decision;
+import io.stoker.api.explain.Estimate;
+import io.stoker.api.explain.SchedulingPlan;
+import io.stoker.api.node.Gpu;
+import io.stoker.api.policy.Policy;
+import io.stoker.client.wire.ClientException;
+import io.stoker.client.wire.EventStream;
+import io.stoker.client.wire.JdkTransport;
+import io.stoker.client.wire.ServerClient;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.util.Map;
+import java.util.Optional;
+
+/// A client of one cluster. A failed call throws [ClientException]. For one thread at a time.
+///
+/// ```
+/// try (HttpClient http = HttpClient.newHttpClient()) {
+///     StokerClient client = StokerClient.of(URI.create(url), Optional.of(token), http);
+///     if (client.jobs().submit(new Submission("run: ./train")).value() instanceof Job job) {
+///         System.out.println(job.metadata().id());
+///     }
+/// }
+/// ```
+///
+/// @param connection does failover and retries, and reaches the routes that have no method here
+public record StokerClient(ServerClient connection) {
+    /// {@return a client of one controller that uses the JDK's HTTP client}
+    public static StokerClient of(URI url, Optional<String> token, HttpClient http) {
+        return new StokerClient(
+                new ServerClient(Map.of(url, token), new JdkTransport(http), _ -> {}));
+    }
+
+    public Jobs jobs() {
+        return new Jobs(api("jobs"));
+    }
+
+    public Schedules schedules() {
+        return new Schedules(api("schedules"));
+    }
+
+    public Nodes nodes() {
+        return new Nodes(api("nodes"));
+    }
+
+    public Queues queues() {
+        return new Queues(api("queues"));
+    }
+
+    public Reservations reservations() {
+        return new Reservations(api("reservations"));
+    }
+
+    public PowerBudgets powerBudgets() {
+        return new PowerBudgets(api("power-budgets"));
+    }
+
+    public Faults faults() {
+        return new Faults(api("faults"));
+    }
+
+    public Tokens tokens() {
+        return new Tokens(api("tokens"));
+    }
+
+    public Controllers controllers() {
+        return new Controllers(api("controllers"));
+    }
+
+    public Items<Gpu> gpus(Query filters, int max) {
+        return api("gpus").with(filters).list(Gpu.class, max);
+    }
+
+    public Reply<Cluster> cluster() {
+        return api("cluster").get(Cluster.class);
+    }
+
+    public Reply<ServerVersion> version() {
+        return new Endpoint(connection, "/version").get(ServerVersion.class);
+    }
+
+    /// {@return when a job would start; nothing is submitted}
+    public Reply<Estimate> estimate(Submission file) {
+        return Reply.of(file.send(api("estimates")), Estimate.class);
+    }
+
+    public Items<Decision> decisions(Query query) {
+        return api("decisions").with(query).page(Decision.class);
+    }
+
+    public Reply<Decision> decision(String id) {
+        return api("decisions").at(id).get(Decision.class);
+    }
+
+    public Reply<SchedulingPlan> plan(String id) {
+        return api("plans").at(id).get(SchedulingPlan.class);
+    }
+
+    public Items<ClusterEvent> events(Query query) {
+        return api("events").with(query).page(ClusterEvent.class);
+    }
+
+    /// Opens live updates of topics such as `events` or `jobs,nodes`. The caller closes the stream.
+    public EventStream stream(String topics) {
+        return connection.stream(api("stream").with(Query.NONE.with("topics", topics)).path());
+    }
+
+    public Reply<Policy> policy() {
+        return api("policies").get(Policy.class);
+    }
+
+    /// Changes policies by name, so that it also reaches those of a newer server.
+    public Reply<Policy> changePolicy(Map<String, ?> changes) {
+        return api("policies").send("PUT", changes, Policy.class);
+    }
+
+    public Reply<Simulation> simulation() {
+        return api("simulation").get(Simulation.class);
+    }
+
+    public Reply<Simulation> changeSimulation(SimulationChange change) {
+        return api("simulation").send("PATCH", change, Simulation.class);
+    }
+
+    public Reply<CallerIdentity> identity() {
+        return api("identity").get(CallerIdentity.class);
+    }
+
+    public Reply<SignInLink> createSignInLink() {
+        return api("sessions").at("links").send("POST", Map.of(), SignInLink.class);
+    }
+
+    public Items<AuditList.Entry> audit(Query query) {
+        return api("audit").with(query).page(AuditList.Entry.class);
+    }
+
+    /// Runs a Slurm command such as `squeue` on the server.
+    public Reply<SlurmReply> slurm(String command, String user, SlurmRequest request) {
+        return api("slurm")
+                .at(command)
+                .with(Query.NONE.with("user", user))
+                .send("POST", request, SlurmReply.class);
+    }
+
+    /// Downloads a backup, which has the cluster's secrets in it.
+    public <T> T backup(ServerClient.BodyReader<T> reader) {
+        return connection.get(api("backup").path(), reader);
+    }
+
+    /// Downloads the state that planning sees, in the format of a snapshot.
+    public <T> T state(ServerClient.BodyReader<T> reader) {
+        return connection.get(api("state").path(), reader);
+    }
+
+    private Endpoint api(String collection) {
+        return new Endpoint(connection, "/api/v1").at(collection);
+    }
+}

@@ -1,0 +1,20 @@
+package io.stoker.client;
+
+import io.stoker.api.access.NewToken;
+import io.stoker.api.access.Token;
+import io.stoker.api.access.TokenRequest;
+
+/// Access tokens.
+public final class Tokens extends Resources<Token> {
+    Tokens(Endpoint collection) {
+        super(collection, Token.class);
+    }
+
+    public Reply<NewToken> create(TokenRequest request) {
+        return collection().send("POST", request, NewToken.class);
+    }
+
+    public void revoke(String id) {
+        remove(id);
+    }
+}

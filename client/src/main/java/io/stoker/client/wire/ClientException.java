@@ -1,0 +1,47 @@
+package io.stoker.client.wire;
+
+/// A call that failed. The message says what was expected and what was found.
+public final class ClientException extends RuntimeException {
+    private static final long serialVersionUID = 1;
+
+    private final Kind kind;
+    private final String code;
+
+    /// Why a call failed.
+    public enum Kind {
+        /// The request is malformed or a value is not allowed.
+        INVALID,
+        NOT_ALLOWED,
+        NOT_FOUND,
+        /// The resource is in a state that does not allow the request.
+        CONFLICT,
+        /// The job can never fit on this cluster.
+        UNSCHEDULABLE,
+        /// There is no leader, or the reply was lost. A change may have been made.
+        UNAVAILABLE,
+        /// No controller accepted the connection.
+        NO_CONTROLLER,
+        /// The controller's TLS certificate cannot be verified.
+        UNTRUSTED,
+        FAILED
+    }
+
+    ClientException(Kind kind, String message) {
+        this(kind, "", message);
+    }
+
+    ClientException(Kind kind, String code, String message) {
+        super(message);
+        this.kind = kind;
+        this.code = code;
+    }
+
+    public Kind kind() {
+        return kind;
+    }
+
+    /// {@return the API's error code, such as `unknown_job`; empty when the server sent none}
+    public String code() {
+        return code;
+    }
+}
