@@ -54,7 +54,7 @@ torchrun_outlives_restarts() {
     return
   fi
   mkdir "$cluster/job"
-  # Debian 12's torchrun needs the PET_ variables: docs/reference/launchers.md.
+  # Debian 12's torchrun needs the PET_ variables: docs/reference/environment.md.
   cat >"$cluster/train.yaml" <<YAML
 name: train
 workers: 2
@@ -183,7 +183,7 @@ mkdir "$work/previous"
 git archive "$previous_release" | tar -x -C "$work/previous"
 stoker=$work/previous/stoker
 STOKER_TRAIN=no "$stoker" version --client
-# The previous release stops its workers when a restart outlasts the lease: docs/how-to/upgrade.md.
+# The previous release stops its workers when a restart outlasts the lease: docs/operate/backup-and-upgrade.md.
 STOKER_LEASE=5m new_cluster upgrade
 mkdir "$cluster/job"
 start_cluster

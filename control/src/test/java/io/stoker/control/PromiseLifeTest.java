@@ -46,7 +46,7 @@ class PromiseLifeTest {
         return theatre.job(job).promise().orElseThrow();
     }
 
-    /// The example of docs/explanation/deadlines.md.
+    /// The example of docs/jobs/schedules-and-deadlines.md.
     @Test
     void aPlaceIsKeptThatOthersMayUseOnlyUntilItIsNeeded() {
         theatre.joinReal("n1", 4, 0);

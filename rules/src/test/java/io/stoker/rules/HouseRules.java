@@ -29,7 +29,8 @@ final class HouseRules {
             List.of("model", "scheduler", "control", "simulator", "chaos");
 
     /// Rooms of simulations that read and write files, have threads, or follow the wall clock.
-    private static final List<String> EDGES = List.of("model.edge", "simulator.edge", "chaos.edge");
+    private static final List<String> EDGES =
+            List.of("model.edge", "control.edge", "simulator.edge", "chaos.edge");
 
     private static final Set<String> HASH_ORDERED =
             Set.of(

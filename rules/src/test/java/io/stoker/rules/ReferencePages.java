@@ -90,7 +90,7 @@ final class ReferencePages {
         lines.add(
                 "What becomes of each option in the `#SBATCH` lines of a script that `stoker submit` gets, or on the command line of");
         lines.add(
-                "`sbatch`. `stoker submit SCRIPT --explain` tells it for one script. [Come from Slurm](../how-to/come-from-slurm.md) shows how.");
+                "`sbatch`. `stoker submit SCRIPT --explain` tells it for one script. [Come from Slurm](../jobs/from-slurm-and-others.md) shows how.");
         for (Fate fate : Fate.values()) {
             lines.add("");
             lines.add("## " + heading(fate));

@@ -14,7 +14,7 @@ class ReferencePagesTest {
 
     @Test
     void pageOfSettingsSaysWhatTheCodeSays() throws IOException {
-        compare("docs/reference/config.md", ReferencePages.settings());
+        compare("docs/reference/settings.md", ReferencePages.settings());
     }
 
     @Test
