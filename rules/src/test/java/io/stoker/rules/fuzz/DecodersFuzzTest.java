@@ -47,6 +47,7 @@ import io.stoker.spec.document.Format;
 import io.stoker.spec.document.Quantities;
 import io.stoker.spec.document.Trees;
 import io.stoker.spec.foreign.ForeignSystem;
+import io.stoker.spec.foreign.ImportException;
 import io.stoker.spec.jobfile.JobFile;
 import io.stoker.spec.jobfile.WorkflowFile;
 import io.stoker.spec.json.JsonReader;
@@ -104,7 +105,8 @@ class DecodersFuzzTest {
 
     static List<byte[]> files(String below, String ending) {
         try (Stream<Path> files = Files.list(REPOSITORY.resolve(below))) {
-            return files.filter(file -> file.toString().endsWith(ending))
+            return files.filter(
+                            file -> Files.isRegularFile(file) && file.toString().endsWith(ending))
                     .sorted()
                     .map(DecodersFuzzTest::bytes)
                     .toList();
@@ -358,16 +360,17 @@ class DecodersFuzzTest {
             holds(
                     honest,
                     INPUTS / 2,
-                    Trial.text(system.word(), text -> system.read(text, "file"), CliFailure.class));
+                    Trial.text(
+                            system.word(),
+                            text -> system.read(text, "file"),
+                            ImportException.class));
         }
     }
 
     @Test
     void traces() throws Exception {
         List<byte[]> honest = new ArrayList<>(files("examples/traces", ""));
-        honest.add(
-                "; MaxNodes: 4\n1 0 10 3600 4 -1 -1 4 7200 -1 1 3 1 -1 1 -1 -1 -1\n"
-                        .getBytes(UTF_8));
+        honest.addAll(files("examples/traces/formats", ""));
         Path file = directory.resolve("trace.csv");
         for (TraceFormat format : TraceFormat.values()) {
             if (!format.ofRequests() && format != TraceFormat.JOURNAL) {
