@@ -209,5 +209,13 @@ await "the held job to complete" job_is "$held" "COMPLETED 1"
 kill -0 "$(<"$cluster/job/starts")" || fail "the running job lost its process"
 touch "$cluster/job/stop"
 await "the running job to complete in its first attempt" job_is "$running" "COMPLETED 1"
+
+section "the previous command line against the new controller"
+stoker=$work/previous/stoker
+expect 42 cli run --gpus 1 -- expr 40 + 2
+expect COMPLETED cli job "$completed"
+expect n2 cli nodes
+expect "weight 3" cli queue create upgraded --weight 3
+expect ready cli status
 stop_cluster
 section "done"
