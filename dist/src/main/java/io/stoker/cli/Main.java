@@ -1,6 +1,7 @@
 package io.stoker.cli;
 
 import io.stoker.cli.core.CommandTree;
+import io.stoker.cli.core.ExitCode;
 import io.stoker.cli.core.Session;
 import io.stoker.cli.core.Terminal;
 import io.stoker.dist.Verbs;
@@ -46,7 +47,10 @@ public final class Main {
         int code = new CommandTree(Verbs.all()).run(List.of(words), session);
         out.flush();
         err.flush();
-        System.exit(code);
+        // System.exit looks for a logger in every jar, which is a tenth of the time of a verb.
+        if (code != ExitCode.OK || Thread.activeCount() > 1) {
+            System.exit(code);
+        }
     }
 
     private static PrintStream stream(FileDescriptor descriptor, boolean flushing) {

@@ -1,9 +1,12 @@
 package io.stoker.cli.core;
 
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.OptionSpec;
+import picocli.CommandLine.Model.PositionalParamSpec;
 import picocli.CommandLine.ParseResult;
 
 /// What the user typed after a verb.
@@ -25,7 +28,8 @@ public final class Arguments {
 
     /// {@return the option's value, when it was given}
     public Optional<String> text(String option) {
-        return Optional.ofNullable(parsed.matchedOption(option)).map(OptionSpec::<String>getValue);
+        OptionSpec matched = parsed.matchedOption(option);
+        return matched == null ? Optional.empty() : Optional.ofNullable(matched.getValue());
     }
 
     /// {@return the values of an option that may be repeated, in order}
@@ -58,10 +62,11 @@ public final class Arguments {
     /// {@return the parameters that are no options, in order}
     public List<String> positionals() {
         // Where options stand between them, each group names all of them again.
-        return parsed.matchedPositionals().stream()
-                .distinct()
-                .flatMap(positional -> positional.stringValues().stream())
-                .toList();
+        List<String> words = new ArrayList<>();
+        for (PositionalParamSpec positional : new LinkedHashSet<>(parsed.matchedPositionals())) {
+            words.addAll(positional.stringValues());
+        }
+        return List.copyOf(words);
     }
 
     /// {@return the only parameter}

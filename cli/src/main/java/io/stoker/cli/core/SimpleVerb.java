@@ -10,22 +10,12 @@ import picocli.CommandLine.Model.CommandSpec;
 public record SimpleVerb(
         Text text,
         Group group,
-        Consumer<CommandSpec> options,
+        Consumer<? super CommandSpec> options,
         Action action,
         Supplier<List<Verb>> below)
         implements Verb {
     /// What help shows.
     public record Text(String name, String summary, List<String> examples) {}
-
-    /// {@return this verb under a heading of the overview; verbs below a group need none}
-    public SimpleVerb under(Group heading) {
-        return new SimpleVerb(text, heading, options, action, below);
-    }
-
-    /// {@return this verb with more options, which help lists first}
-    public SimpleVerb with(Consumer<CommandSpec> more) {
-        return new SimpleVerb(text, group, more.andThen(options), action, below);
-    }
 
     @Override
     public String name() {

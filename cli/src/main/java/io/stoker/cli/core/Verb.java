@@ -9,8 +9,8 @@ import picocli.CommandLine.Model.CommandSpec;
 /// One word of the command line, such as `submit`, or `sim` with its own words below it.
 public interface Verb {
 
-    /// {@return a verb made of its parts, without a class of its own}
-    static SimpleVerb of(
+    /// {@return a verb below a group, without a class of its own}
+    static Verb of(
             String name,
             String summary,
             List<String> examples,
@@ -31,10 +31,12 @@ public interface Verb {
             String summary,
             List<String> examples,
             Supplier<List<Verb>> verbs) {
+        // The start-up cache cannot hold a lambda that names a class of picocli.
+        Consumer<Object> noOptions = _ -> {};
         return new SimpleVerb(
                 new SimpleVerb.Text(name, summary, examples),
                 group,
-                _ -> {},
+                noOptions,
                 (_, _) -> ExitCode.USAGE,
                 verbs);
     }

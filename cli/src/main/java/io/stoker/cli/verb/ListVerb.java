@@ -4,6 +4,7 @@ import io.stoker.cli.core.Arguments;
 import io.stoker.cli.core.ExitCode;
 import io.stoker.cli.core.Ink;
 import io.stoker.cli.core.Options;
+import io.stoker.cli.core.Session;
 import io.stoker.cli.core.SimpleVerb;
 import io.stoker.cli.core.Verb;
 import io.stoker.cli.output.Listing;
@@ -14,11 +15,16 @@ import java.util.List;
 import java.util.function.Function;
 import picocli.CommandLine.Model.CommandSpec;
 
-/// Verbs that list one kind of resource.
-public final class ListVerb {
+/// A verb that lists one kind of resource.
+///
+/// @param filters its options beside `--grep`
+public record ListVerb<T>(
+        SimpleVerb.Text text,
+        Source<T> source,
+        Function<Ink, Listing<T>> listing,
+        List<Filter> filters)
+        implements Verb {
     private static final int MAX_ITEMS = 1_000_000;
-
-    private ListVerb() {}
 
     /// Where the items come from.
     @FunctionalInterface
@@ -26,41 +32,68 @@ public final class ListVerb {
         Items<T> list(StokerClient client, Query filters, int max);
     }
 
-    /// {@return a verb with `--grep`} It also sends `--open`, `--realm` and names of nodes, where a
-    /// caller adds those options.
-    public static <T> SimpleVerb of(
+    /// Options that narrow a list.
+    public enum Filter {
+        NODES,
+        OPEN,
+        REALM
+    }
+
+    public static <T> Verb of(
             String name,
             String summary,
             List<String> examples,
             Source<T> source,
-            Function<Ink, Listing<T>> listing) {
-        return Verb.of(
-                name,
-                summary,
-                examples,
-                ListVerb::declare,
-                (arguments, session) -> {
-                    Items<T> items =
-                            source.list(
-                                    Servers.client(arguments, session),
-                                    filters(arguments),
-                                    MAX_ITEMS);
-                    listing.apply(session.ink()).print(session, Listing.format(arguments), items);
-                    return ExitCode.OK;
-                });
+            Function<Ink, Listing<T>> listing,
+            Filter... filters) {
+        return new ListVerb<>(
+                new SimpleVerb.Text(name, summary, examples), source, listing, List.of(filters));
     }
 
-    private static void declare(CommandSpec spec) {
+    @Override
+    public String name() {
+        return text.name();
+    }
+
+    @Override
+    public String summary() {
+        return text.summary();
+    }
+
+    @Override
+    public List<String> examples() {
+        return text.examples();
+    }
+
+    @Override
+    public Group group() {
+        return Group.NODES;
+    }
+
+    @Override
+    public void declare(CommandSpec spec) {
+        for (Filter filter : filters) {
+            switch (filter) {
+                case NODES -> Options.words(spec, "[NODE...]", "Only GPUs of these nodes.");
+                case OPEN -> Options.flag(spec, "Only open faults.", "--open");
+                case REALM -> Options.text(spec, "REALM", "real or simulated.", "--realm");
+            }
+        }
         Options.text(spec, "TEXT", "Only those with this text.", "--grep");
         Options.outputAndServer(spec);
     }
 
-    private static Query filters(Arguments arguments) {
+    @Override
+    public int run(Arguments arguments, Session session) {
         List<String> nodes = arguments.positionals();
-        return Query.NONE
-                .with("node", nodes.isEmpty() ? null : String.join(",", nodes))
-                .with("state", arguments.has("--open") ? "open" : null)
-                .with("realm", arguments.textOrNull("--realm"))
-                .with("q", arguments.textOrNull("--grep"));
+        Query query =
+                Query.NONE
+                        .with("node", nodes.isEmpty() ? null : String.join(",", nodes))
+                        .with("state", arguments.has("--open") ? "open" : null)
+                        .with("realm", arguments.textOrNull("--realm"))
+                        .with("q", arguments.textOrNull("--grep"));
+        Items<T> items = source.list(Servers.client(arguments, session), query, MAX_ITEMS);
+        listing.apply(session.ink()).print(session, Listing.format(arguments), items);
+        return ExitCode.OK;
     }
 }

@@ -158,7 +158,7 @@ public final class ServerClient {
 
     /// Makes one call. A POST carries an idempotency key of its own.
     public Reply call(String method, String path, String contentType, String body) {
-        return call(method, path, contentType, body, newKey());
+        return call(method, path, contentType, body, method.equals("POST") ? newKey() : "");
     }
 
     /// Makes one call with the idempotency key of the caller.

@@ -28,13 +28,28 @@ public sealed interface Json {
     }
 
     /// A text.
-    record Str(String value) implements Json {}
+    record Str(String value) implements Json {
+        @Override
+        public String text() {
+            return value;
+        }
+    }
 
     /// A number, kept as it was written.
-    record Num(String literal) implements Json {}
+    record Num(String literal) implements Json {
+        @Override
+        public String text() {
+            return literal;
+        }
+    }
 
     /// `true` or `false`.
-    record Bool(boolean value) implements Json {}
+    record Bool(boolean value) implements Json {
+        @Override
+        public String text() {
+            return Boolean.toString(value);
+        }
+    }
 
     /// `null`.
     record Null() implements Json {}
@@ -81,14 +96,7 @@ public sealed interface Json {
 
     /// {@return a text, number or truth value as text; empty for anything else}
     default String text() {
-        return switch (this) {
-            case Str(String value) -> value;
-            case Num(String literal) -> literal;
-            case Bool(boolean value) -> Boolean.toString(value);
-            case Null ignored -> "";
-            case Obj ignored -> "";
-            case Arr ignored -> "";
-        };
+        return "";
     }
 
     /// {@return the text, when there is one that is not empty}

@@ -46,12 +46,12 @@ public final class FaultVerb {
         return List.of(
                 injectVerb(),
                 ListVerb.of(
-                                "ls",
-                                "List faults, newest first.",
-                                List.of("stoker fault ls", "stoker fault ls --open"),
-                                (client, filters, max) -> client.faults().list(filters, max),
-                                _ -> listing())
-                        .with(spec -> Options.flag(spec, "Only open faults.", "--open")),
+                        "ls",
+                        "List faults, newest first.",
+                        List.of("stoker fault ls", "stoker fault ls --open"),
+                        (client, filters, max) -> client.faults().list(filters, max),
+                        _ -> listing(),
+                        ListVerb.Filter.OPEN),
                 clearVerb());
     }
 

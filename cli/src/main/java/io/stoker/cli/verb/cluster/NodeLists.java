@@ -6,7 +6,6 @@ import static io.stoker.cli.output.Listing.Column.right;
 import io.stoker.api.node.Gpu;
 import io.stoker.api.node.Node;
 import io.stoker.cli.core.Ink;
-import io.stoker.cli.core.Options;
 import io.stoker.cli.core.Verb;
 import io.stoker.cli.output.Cells;
 import io.stoker.cli.output.Listing;
@@ -17,7 +16,6 @@ import java.util.Locale;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
-import picocli.CommandLine.Model.CommandSpec;
 
 /// `stoker nodes` and `stoker gpus`.
 public final class NodeLists {
@@ -25,29 +23,23 @@ public final class NodeLists {
 
     public static Verb nodes() {
         return ListVerb.of(
-                        "nodes",
-                        "List nodes: their state, GPUs (allocated/idle/faulted/total) and jobs.",
-                        List.of("stoker nodes", "stoker nodes -o wide", "stoker nodes -o name"),
-                        (client, filters, max) -> client.nodes().list(filters, max),
-                        NodeLists::nodeColumns)
-                .with(NodeLists::realm)
-                .under(Verb.Group.NODES);
+                "nodes",
+                "List nodes: their state, GPUs (allocated/idle/faulted/total) and jobs.",
+                List.of("stoker nodes", "stoker nodes -o wide", "stoker nodes -o name"),
+                (client, filters, max) -> client.nodes().list(filters, max),
+                NodeLists::nodeColumns,
+                ListVerb.Filter.REALM);
     }
 
     public static Verb gpus() {
         return ListVerb.of(
-                        "gpus",
-                        "List GPUs, all or those of some nodes.",
-                        List.of("stoker gpus", "stoker gpus n01", "stoker gpus -o csv"),
-                        StokerClient::gpus,
-                        NodeLists::gpuColumns)
-                .with(NodeLists::realm)
-                .with(spec -> Options.words(spec, "[NODE...]", "Only GPUs of these nodes."))
-                .under(Verb.Group.NODES);
-    }
-
-    private static void realm(CommandSpec spec) {
-        Options.text(spec, "REALM", "real or simulated.", "--realm");
+                "gpus",
+                "List GPUs, all or those of some nodes.",
+                List.of("stoker gpus", "stoker gpus n01", "stoker gpus -o csv"),
+                StokerClient::gpus,
+                NodeLists::gpuColumns,
+                ListVerb.Filter.NODES,
+                ListVerb.Filter.REALM);
     }
 
     private static Listing<Node> nodeColumns(Ink ink) {

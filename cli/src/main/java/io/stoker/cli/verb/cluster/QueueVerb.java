@@ -58,12 +58,11 @@ public final class QueueVerb {
     /// {@return `stoker queue list`, which is also `stoker queues`}
     public static Verb listVerb(String name) {
         return ListVerb.of(
-                        name,
-                        "List queues and what waits in them.",
-                        List.of("stoker queues", "stoker queues -o json"),
-                        (client, filters, max) -> client.queues().list(filters, max),
-                        _ -> QueueText.listing())
-                .under(Verb.Group.NODES);
+                name,
+                "List queues and what waits in them.",
+                List.of("stoker queues", "stoker queues -o json"),
+                (client, filters, max) -> client.queues().list(filters, max),
+                _ -> QueueText.listing());
     }
 
     private static String queue(Arguments arguments) {
