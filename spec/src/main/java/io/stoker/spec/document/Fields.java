@@ -191,7 +191,7 @@ public final class Fields {
         Optional<T> parsed =
                 value.flatMap(found ->
                         found instanceof Tree.Scalar scalar
-                                ? parser.apply(scalar.text())
+                                ? parser.apply(scalar.plain())
                                 : Optional.empty());
         if (value.isPresent() && parsed.isEmpty()) {
             wrong(name, "expected %s, found %s".formatted(expected, describe.apply(value.get())));

@@ -79,7 +79,7 @@ final class ResourceFields {
         }
         return switch (value.get()) {
             case Tree.Scalar scalar ->
-                    fields.made("gpus", GpuRequest.NONE, () -> ofText(scalar.text()));
+                    fields.made("gpus", GpuRequest.NONE, () -> ofText(scalar.plain()));
             case Tree.Entries map -> detailed(fields);
             case Tree.Items items -> {
                 fields.wrong(
@@ -93,7 +93,7 @@ final class ResourceFields {
 
     private static GpuRequest detailed(Fields fields) {
         Fields inner = fields.map("gpus").orElseThrow();
-        String count = inner.text("count").orElse("1");
+        String count = inner.parsed("count", "a text", Optional::of).orElse("1");
         List<String> types = inner.texts("type").orElse(List.of());
         long memory =
                 inner.quantity("memory", "a size such as 40GiB", Quantities::memoryMib).orElse(0);

@@ -31,7 +31,19 @@ public final class YamlWriter {
 
     private static final Optional<String> NO_TAG = Optional.empty();
 
-    private YamlWriter() {}
+    /// The emitter would put a script with a tab or a trailing space on one quoted line. It sees
+    /// these private-use characters instead, unless the document has them itself.
+    private static final String TAB = "\ue000";
+
+    private static final String SPACE = "\ue001";
+
+    private final Emitter out;
+    private final boolean masks;
+
+    private YamlWriter(Emitter out, boolean masks) {
+        this.out = out;
+        this.masks = masks;
+    }
 
     /// {@return the value as YAML, ending with a line break}
     public static String write(Json value) {
@@ -45,40 +57,48 @@ public final class YamlWriter {
         Emitter out = new Emitter(settings, text);
         out.emit(new StreamStartEvent());
         out.emit(new DocumentStartEvent(false, Optional.empty(), Map.of()));
-        value(value, out);
+        String json = JsonWriter.line(value);
+        boolean masks = !json.contains(TAB) && !json.contains(SPACE);
+        new YamlWriter(out, masks).value(value);
         out.emit(new DocumentEndEvent(false));
         out.emit(new StreamEndEvent());
-        return text.toString();
+        return masks ? text.toString().replace(TAB, "\t").replace(SPACE, " ") : text.toString();
     }
 
-    private static void value(Json value, Emitter out) {
+    private void value(Json value) {
         switch (value) {
             case Json.Obj(var members) -> {
                 out.emit(new MappingStartEvent(Optional.empty(), NO_TAG, true, FlowStyle.BLOCK));
                 members.forEach((key, member) -> {
-                    value(Json.of(key), out);
-                    value(member, out);
+                    value(Json.of(key));
+                    value(member);
                 });
                 out.emit(new MappingEndEvent());
             }
             case Json.Arr(var values) -> {
                 out.emit(new SequenceStartEvent(Optional.empty(), NO_TAG, true, FlowStyle.BLOCK));
-                values.forEach(each -> value(each, out));
+                values.forEach(each -> value(each));
                 out.emit(new SequenceEndEvent());
             }
-            case Json.Str(String text) -> scalar(text, style(text), out);
-            default -> scalar(value.absent() ? "null" : value.text(), ScalarStyle.PLAIN, out);
+            case Json.Str(String text) -> scalar(text, style(text));
+            default -> scalar(value.absent() ? "null" : value.text(), ScalarStyle.PLAIN);
         }
     }
 
     private static ScalarStyle style(String text) {
-        if (text.indexOf('\n') > 0 && !text.endsWith("\n\n") && !text.startsWith(" ")) {
+        if (text.indexOf('\n') > 0
+                && !text.endsWith("\n\n")
+                && !Character.isWhitespace(text.charAt(0))) {
             return ScalarStyle.LITERAL;
         }
         return PLAIN.matcher(text).matches() ? ScalarStyle.PLAIN : ScalarStyle.DOUBLE_QUOTED;
     }
 
-    private static void scalar(String text, ScalarStyle style, Emitter out) {
+    private void scalar(String value, ScalarStyle style) {
+        String text =
+                masks && style == ScalarStyle.LITERAL
+                        ? value.replace("\t", TAB).replaceAll(" (?=\n|\\z)", SPACE)
+                        : value;
         out.emit(
                 new ScalarEvent(
                         Optional.empty(), NO_TAG, new ImplicitTuple(true, true), text, style));

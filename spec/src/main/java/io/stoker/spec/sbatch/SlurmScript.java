@@ -175,6 +175,10 @@ public final class SlurmScript {
             throw new Misuse("expected a script, found a file with NUL characters");
         }
         int end = text.indexOf('\n');
+        if (end < 0 && text.indexOf('\r') >= 0) {
+            throw new Misuse(
+                    "line 1: expected lines that end as on Linux, found carriage returns (\\r) alone; `mac2unix` converts the file");
+        }
         if (end > 0 && text.charAt(end - 1) == '\r') {
             throw new Misuse(
                     "line 1: expected lines that end as on Linux, found those of Windows (\\r\\n); `dos2unix` mends them");

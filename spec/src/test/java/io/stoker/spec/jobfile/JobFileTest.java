@@ -177,6 +177,14 @@ class JobFileTest {
     }
 
     @Test
+    void readsNumbersWithAnExponent() {
+        String job = "{run: x, gpus: %s, cpus: %1$s, time: {limit: %s}}";
+
+        assertThat(accepted(job.formatted("5E-01", "8.64e4")))
+                .isEqualTo(accepted(job.formatted("0.5", "1d")));
+    }
+
+    @Test
     void readsBuiltInWorkloads() {
         Workload.Builtin sleep =
                 (Workload.Builtin)

@@ -59,12 +59,23 @@ class JsonTest {
                 "- a",
                 "a\n---\nb",
                 "a\n\tb",
-                "a\u007f"
+                "a\u007f",
+                "a\t\n\tb \n \nc ",
+                "\ta\nb",
+                "\ue000\n\t",
+                "a\t\n\u001b "
             })
     void yamlKeepsEveryText(String text) throws MalformedException {
         Json value = new Json.Obj(Map.of(text, new Json.Arr(List.of(Json.of(text)))));
 
         assertThat(TreeJson.of(Trees.read(YamlWriter.write(value), Format.YAML))).isEqualTo(value);
+    }
+
+    @Test
+    void yamlShowsAScriptLineByLine() {
+        Json job = new Json.Obj(Map.of("run", Json.of("if x; then \n\ty\nfi\n")));
+
+        assertThat(YamlWriter.write(job)).isEqualTo("run: |\n  if x; then \n  \ty\n  fi\n");
     }
 
     @Test

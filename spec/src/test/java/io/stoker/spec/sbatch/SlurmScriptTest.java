@@ -166,6 +166,10 @@ class SlurmScriptTest {
                 .singleElement()
                 .asString()
                 .contains("dos2unix");
+        assertThat(new Scripts().problems("#!/bin/bash\r#SBATCH -N 2\rtrue\r"))
+                .singleElement()
+                .asString()
+                .contains("mac2unix");
         assertThat(new Scripts().problems("#!/bin/bash\n" + "x".repeat(300_000)))
                 .containsExactly(
                         "expected a script of at most 256 KiB, found 292 KiB; keep data in a file of its own");
