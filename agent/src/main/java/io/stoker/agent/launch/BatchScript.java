@@ -19,6 +19,14 @@ public final class BatchScript {
                     "exec 2>/dev/null; trap 'exit 0' TERM; while :; do sleep 3600 & wait $!; done",
                     "stoker-hold");
 
+    /// Shell text that runs before the script and before each task. By `SLURM_TASK_PID` signals
+    /// find them. The submitter's `TMPDIR` may not exist on this node.
+    public static final String PROLOGUE =
+            """
+            SLURM_TASK_PID=$$; export SLURM_TASK_PID
+            [ -d "$TMPDIR" ] || mkdir -- "$TMPDIR" 2>/dev/null || TMPDIR=$STOKER_TMPDIR
+            """;
+
     private BatchScript() {}
 
     /// {@return the program of one worker and its arguments}
@@ -40,5 +48,13 @@ public final class BatchScript {
             return command;
         }
         return argv;
+    }
+
+    /// {@return the command that runs the script's resolved program as the job's first task}
+    public static List<String> asTask(List<String> argv) {
+        List<String> command =
+                new ArrayList<>(List.of("/bin/sh", "-c", PROLOGUE + "exec \"$@\"", "stoker-task"));
+        command.addAll(argv);
+        return command;
     }
 }

@@ -1,14 +1,11 @@
 package io.stoker.agent.launch;
 
-import io.stoker.model.ArrayTask;
-import io.stoker.model.JobSpec;
 import io.stoker.model.Order;
 import io.stoker.model.OutputRules;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
+import java.util.Map;
 
 /// Writes what a worker prints into a file of its user's as well, as it comes.
 ///
@@ -17,26 +14,25 @@ import java.util.regex.Pattern;
 /// ended, whatever signals its group gets. An image may have no `tail` that knows when to end, as
 /// that of busybox; then the log is copied piece by piece.
 public final class OutputFile {
-    private static final Pattern FIELD = Pattern.compile("%(\\d{0,2})([A-Za-z%])");
 
     private static final String TEXT =
             """
-            log=$1 file=$2 first=$3; shift 3
-            case $file in */*) mkdir -p -- "${file%/*}" 2>/dev/null ;; esac
-            if [ "$first" ]; then true > "$file"; else true >> "$file"; fi 2>/dev/null || {
-              echo "stoker: output: '$file' cannot be written; \\`stoker logs\\` has it all" >&2
+            _log=$1 _file=$2 _first=$3; shift 3
+            case $_file in */*) mkdir -p -- "${_file%/*}" 2>/dev/null ;; esac
+            if [ "$_first" ]; then true > "$_file"; else true >> "$_file"; fi 2>/dev/null || {
+              echo "stoker: output: '$_file' cannot be written; \\`stoker logs\\` has it all" >&2
               exec "$@"
             }
             # Before they are there: the program may signal its whole group at once.
             trap '' HUP INT TERM
-            sleep 2147483647 & end=$!
+            sleep 2147483647 & _end=$!
             pieces() {
               at=0 last=
               while [ -z "$last" ]; do
-                kill -0 "$end" 2>/dev/null || last=1
-                size=$(wc -c < "$log")
+                kill -0 "$_end" 2>/dev/null || last=1
+                size=$(wc -c < "$_log")
                 if [ "$size" -gt "$at" ]; then
-                  tail -c "+$((at + 1))" "$log" | head -c "$((size - at))"
+                  tail -c "+$((at + 1))" "$_log" | head -c "$((size - at))"
                   at=$size
                 elif [ -z "$last" ]; then
                   sleep 0.2 2>/dev/null || sleep 1
@@ -45,17 +41,17 @@ public final class OutputFile {
             }
             (
               if tail --pid=1 -c 0 /dev/null 2>/dev/null; then
-                exec tail -s 0.2 -c +1 -F --pid=$end -- "$log" 2>/dev/null >> "$file"
+                exec tail -s 0.2 -c +1 -F --pid=$_end -- "$_log" 2>/dev/null >> "$_file"
               elif command -v tail head wc sleep >/dev/null; then
-                pieces 2>/dev/null >> "$file"
+                pieces 2>/dev/null >> "$_file"
               else
-                echo "stoker: output: '$file' stays empty, because the image lacks tail, head, wc or sleep" >&2
+                echo "stoker: output: '$_file' stays empty, because the image lacks tail, head, wc or sleep" >&2
               fi
-            ) & copy=$!
+            ) & _copy=$!
             trap - HUP INT
             trap : TERM
             "$@"; code=$?
-            kill -KILL $end; wait $copy
+            kill -KILL $_end; wait $_copy
             exit $code
             """;
 
@@ -69,9 +65,7 @@ public final class OutputFile {
             Order.StartWorker order, String node, Path log, List<String> argv) {
         OutputRules rules = order.spec().output();
         int place = order.gang().placeOf(order.allocation().rank());
-        boolean ofEach =
-                FIELD.matcher(rules.file()).results().anyMatch(one -> "nNt".contains(one.group(2)));
-        if (rules.file().isEmpty() || place > 0 && !ofEach) {
+        if (rules.file().isEmpty() || place > 0 && !FilePattern.perWorker(rules.file())) {
             return argv;
         }
         boolean first = order.attempt() <= 1 && !rules.append();
@@ -83,33 +77,16 @@ public final class OutputFile {
         return command;
     }
 
-    /// {@return a file's name with its fields filled in, as Slurm does it}
-    static String name(String pattern, Order.StartWorker order, String node, int place) {
-        JobSpec spec = order.spec();
-        String job = Long.toString(order.jobId());
-        Matcher matcher = FIELD.matcher(pattern);
-        return matcher.replaceAll(field -> {
-            String value =
-                    switch (field.group(2).charAt(0)) {
-                        case 'j', 'J' -> job;
-                        case 'A' ->
-                                spec.task()
-                                        .map(ArrayTask::arrayId)
-                                        .map(Object::toString)
-                                        .orElse(job);
-                        case 'a' ->
-                                spec.task().map(ArrayTask::index).map(Object::toString).orElse("0");
-                        case 'n', 't' -> Integer.toString(place);
-                        case 'N' -> node;
-                        case 'x' -> spec.name();
-                        case 'u' -> spec.user();
-                        case '%' -> "%";
-                        default -> field.group();
-                    };
-            int width = field.group(1).isEmpty() ? 0 : Integer.parseInt(field.group(1));
-            String zeros =
-                    value.matches("\\d+") ? "0".repeat(Math.max(0, width - value.length())) : "";
-            return Matcher.quoteReplacement(zeros + value);
-        });
+    /// {@return whether one file is to hold the output of all workers of a batch job}
+    public static boolean isShared(OutputRules rules) {
+        return !rules.file().isEmpty() && !FilePattern.perWorker(rules.file());
+    }
+
+    private static String name(String pattern, Order.StartWorker order, String node, int place) {
+        Map<String, String> fields = SlurmVariables.identity(order);
+        fields.put("SLURMD_NODENAME", node);
+        fields.put("SLURM_NODEID", Integer.toString(place));
+        fields.put("SLURM_PROCID", Integer.toString(place));
+        return FilePattern.fill(pattern, fields);
     }
 }

@@ -19,59 +19,59 @@ import java.util.stream.Collectors;
 public final class RankStarter {
     private static final String TEXT =
             """
-            pipe=$1; stopped=$2; grace=$3; patient=$4; lines=$5; count=$6; shift 6
-            rm -f "$pipe"
-            mkfifo "$pipe" && exec 7<&0 9<>"$pipe" && rm -f "$pipe" || exit 126
-            defaults=
-            env --default-signal=INT,QUIT true 2>/dev/null && defaults=--default-signal=INT,QUIT
-            told=
-            trap told=1 TERM
-            i=0
-            while [ "$i" -lt "$count" ]; do eval "set$i=\\$1"; shift; i=$((i + 1)); done
+            _pipe=$1; _stopped=$2; _grace=$3; _patient=$4; _lines=$5; _count=$6; shift 6
+            rm -f "$_pipe"
+            mkfifo "$_pipe" && exec 7<&0 9<>"$_pipe" && rm -f "$_pipe" || exit 126
+            _defaults=
+            env --default-signal=INT,QUIT true 2>/dev/null && _defaults=--default-signal=INT,QUIT
+            _told=
+            trap _told=1 TERM
+            _i=0
+            while [ "$_i" -lt "$_count" ]; do eval "_set$_i=\\$1"; shift; _i=$((_i + 1)); done
             case $1 in *=*) set -- /bin/sh -c 'exec "$@"' sh "$@" ;; esac
             set -f
             one() {
               trap : TERM
-              env $defaults ${own#* } "$@" <&7 7<&- 9>&-
-              echo "$? ${own%% *}" >&9
+              env $_defaults ${_own#* } "$@" <&7 7<&- 9>&-
+              echo "$? ${_own%% *}" >&9
             }
-            i=0; printers=
-            while [ "$i" -lt "$count" ]; do
-              eval "own=\\$set$i"
-              case $lines in
-                whole) one "$@" | (trap '' TERM; exec sed -u '' 9>&-) & printers="$printers $!" ;;
+            _i=0; _printers=
+            while [ "$_i" -lt "$_count" ]; do
+              eval "_own=\\$_set$_i"
+              case $_lines in
+                whole) one "$@" | (trap '' TERM; exec sed -u '' 9>&-) & _printers="$_printers $!" ;;
                 labelled)
-                  one "$@" 2>&1 | (trap '' TERM; exec sed -u "s/^/${own%% *}: /" 9>&-) &
-                  printers="$printers $!" ;;
+                  one "$@" 2>&1 | (trap '' TERM; exec sed -u "s/^/${_own%% *}: /" 9>&-) &
+                  _printers="$_printers $!" ;;
                 *) one "$@" & ;;
               esac
-              i=$((i + 1))
+              _i=$((_i + 1))
               exec 7</dev/null
             done
             press() {
               echo "stoker: rank $first ended with code $worst; the other ranks here ($left) end too" >&2
               kill -TERM 0
-              (sleep "$grace"; echo late >&9) &
+              (sleep "$_grace"; echo late >&9) &
             }
-            left=$count; worst=0; first=
+            left=$_count; worst=0; first=
             while [ "$left" -gt 0 ]; do
               read -r code rank <&9 || continue
               case $code in late) break ;; press) press; continue ;; esac
               left=$((left - 1))
               [ -n "$first" ] && continue
               [ "$code" -gt "$worst" ] && worst=$code
-              if [ "$code" -ne 0 ] && [ "$left" -gt 0 ] && [ -n "$grace" ] && [ -z "$told" ] && [ ! -e "$stopped" ]; then
+              if [ "$code" -ne 0 ] && [ "$left" -gt 0 ] && [ -n "$_grace" ] && [ -z "$_told" ] && [ ! -e "$_stopped" ]; then
                 first=$rank
-                case " $patient " in
-                  *" $code "*) (sleep "$grace"; echo press >&9) & ;;
+                case " $_patient " in
+                  *" $code "*) (sleep "$_grace"; echo press >&9) & ;;
                   *) press ;;
                 esac
               fi
             done
-            if [ -n "$printers" ]; then
+            if [ -n "$_printers" ]; then
               # What ranks left running may keep their output open for ever.
-              [ -e "$stopped" ] || (sleep 2; kill -KILL $printers) >/dev/null 2>&1 &
-              wait $printers
+              [ -e "$_stopped" ] || (sleep 2; kill -KILL $_printers) >/dev/null 2>&1 &
+              wait $_printers
             fi
             exit "$worst"
             """;

@@ -3,13 +3,15 @@ package io.stoker.agent.launch;
 import io.stoker.model.HostList;
 import io.stoker.model.JobSpec;
 import io.stoker.model.Order;
+import io.stoker.spec.sbatch.OptionVariables;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 
-/// The variables that Slurm gives a batch script. Programs take one of them as a sign that all are
-/// there, so a worker finds all of them or none.
+/// The variables that Slurm gives a batch script. Those that depend on options of `sbatch` come
+/// with the job ([OptionVariables]); for a job file they follow from its size.
 ///
 /// To Slurm's eyes each worker is a node, so that `SLURM_LOCALID` is an index into the GPUs that a
 /// task sees, even where two workers share a machine.
@@ -46,27 +48,17 @@ public record SlurmVariables(
         ofNode(all, block, rack);
     }
 
-    private void ofJob(Map<String, String> all, String directory) {
+    /// {@return the variables that name a job}
+    static Map<String, String> identity(Order.StartWorker order) {
         JobSpec spec = order.spec();
-        String id = Long.toString(order.jobId());
-        all.put("SLURM_JOB_ID", id);
-        all.put("SLURM_JOBID", id);
-        all.put(
-                "SLURM_JOB_NAME",
-                INTERACTIVE.contains(spec.name()) ? spec.name() + "-job" : spec.name());
-        all.put("SLURM_JOB_PARTITION", spec.queue());
-        all.put("SLURM_JOB_ACCOUNT", spec.queue());
-        all.put("SLURM_JOB_QOS", "normal");
+        Map<String, String> all = new TreeMap<>();
+        all.put("SLURM_JOB_ID", Long.toString(order.jobId()));
+        all.put("SLURM_JOBID", Long.toString(order.jobId()));
+        all.put("SLURM_JOB_NAME", spec.name());
         all.put("SLURM_JOB_USER", spec.user());
-        all.put("SLURM_CLUSTER_NAME", "stoker");
-        all.put("SLURM_SUBMIT_DIR", directory);
-        all.put("SLURM_SUBMIT_HOST", hosts.getFirst());
-        all.put("SLURM_RESTART_COUNT", Integer.toString(Math.max(0, order.attempt() - 1)));
-        all.put("SLURM_JOB_START_TIME", Long.toString(nowMillis / 1_000));
-        long limitMillis = spec.time().limitMillis();
-        // Without a limit Slurm names a time a year ahead.
-        long endAt = nowMillis + (limitMillis > 0 ? limitMillis : 365 * 86_400_000L);
-        all.put("SLURM_JOB_END_TIME", Long.toString(endAt / 1_000));
+        if (order.attempt() > 1) {
+            all.put("SLURM_RESTART_COUNT", Integer.toString(order.attempt() - 1));
+        }
         spec.task()
                 .ifPresent(task -> {
                     all.put("SLURM_ARRAY_JOB_ID", Long.toString(task.arrayId()));
@@ -74,7 +66,35 @@ public record SlurmVariables(
                     all.put("SLURM_ARRAY_TASK_COUNT", Integer.toString(task.count()));
                     all.put("SLURM_ARRAY_TASK_MIN", Integer.toString(task.least()));
                     all.put("SLURM_ARRAY_TASK_MAX", Integer.toString(task.most()));
+                    all.put("SLURM_ARRAY_TASK_STEP", "1");
                 });
+        return all;
+    }
+
+    private boolean fromJobFile() {
+        return !order.spec().environment().containsKey(OptionVariables.SUBMIT_DIR);
+    }
+
+    private void ofJob(Map<String, String> all, String directory) {
+        JobSpec spec = order.spec();
+        all.putAll(identity(order));
+        if (fromJobFile()) {
+            all.putIfAbsent("SLURM_RESTART_COUNT", "0");
+            if (INTERACTIVE.contains(spec.name())) {
+                all.put("SLURM_JOB_NAME", spec.name() + "-job");
+            }
+        }
+        all.put("SLURM_JOB_PARTITION", spec.queue());
+        all.put("SLURM_JOB_ACCOUNT", spec.queue());
+        all.put("SLURM_JOB_QOS", "normal");
+        all.put("SLURM_CLUSTER_NAME", "stoker");
+        all.put("SLURM_SUBMIT_DIR", directory);
+        all.put("SLURM_SUBMIT_HOST", hosts.getFirst());
+        all.put("SLURM_JOB_START_TIME", Long.toString(nowMillis / 1_000));
+        long limitMillis = spec.time().limitMillis();
+        // Without a limit Slurm names a time a year ahead.
+        long endAt = nowMillis + (limitMillis > 0 ? limitMillis : 365 * 86_400_000L);
+        all.put("SLURM_JOB_END_TIME", Long.toString(endAt / 1_000));
     }
 
     private void ofTasks(Map<String, String> all) {
@@ -86,19 +106,25 @@ public record SlurmVariables(
         all.put("SLURM_NODELIST", list);
         all.put("SLURM_JOB_NUM_NODES", nodes);
         all.put("SLURM_NNODES", nodes);
-        all.put("SLURM_NTASKS", tasks);
-        all.put("SLURM_NPROCS", tasks);
-        all.put("SLURM_NTASKS_PER_NODE", Integer.toString(perNode));
+        // Lightning takes SLURM_NTASKS as a sign that its ranks are started for it.
+        if (fromJobFile() || order.spec().launch().ranksPerWorker() > 0) {
+            all.put("SLURM_NTASKS", tasks);
+            all.put("SLURM_NPROCS", tasks);
+        }
         all.put(
                 "SLURM_TASKS_PER_NODE",
                 counts(Collections.nCopies(place.workers(), Integer.toString(perNode))));
         all.put(
                 "SLURM_JOB_CPUS_PER_NODE",
                 counts(Collections.nCopies(place.workers(), Integer.toString(cores))));
-        all.put("SLURM_CPUS_PER_TASK", Integer.toString(Math.max(1, cores / perNode)));
-        all.put("SLURM_GPUS_PER_NODE", Integer.toString(order.allocation().gpuCount()));
+        if (fromJobFile()) {
+            all.put("SLURM_NTASKS_PER_NODE", Integer.toString(perNode));
+            all.put("SLURM_CPUS_PER_TASK", Integer.toString(Math.max(1, cores / perNode)));
+            all.put("SLURM_GPUS_PER_NODE", Integer.toString(order.allocation().gpuCount()));
+        }
         // The script itself is the first task of its node, as under Slurm.
-        for (String first : List.of("SLURM_PROCID", "SLURM_LOCALID", "SLURM_NODEID")) {
+        for (String first :
+                List.of("SLURM_PROCID", "SLURM_LOCALID", "SLURM_NODEID", "SLURM_GTIDS")) {
             all.put(first, "0");
         }
     }
@@ -107,8 +133,10 @@ public record SlurmVariables(
         String host = hosts.get(place.place());
         all.put("SLURMD_NODENAME", host);
         all.put("SLURM_CPUS_ON_NODE", Integer.toString(cores));
-        all.put("SLURM_GPUS_ON_NODE", Integer.toString(order.allocation().gpuCount()));
-        all.put("SLURM_JOB_GPUS", all.getOrDefault("CUDA_VISIBLE_DEVICES", ""));
+        if (fromJobFile() || order.allocation().gpuCount() > 0) {
+            all.put("SLURM_GPUS_ON_NODE", Integer.toString(order.allocation().gpuCount()));
+            all.put("SLURM_JOB_GPUS", all.getOrDefault("CUDA_VISIBLE_DEVICES", ""));
+        }
         String address = host;
         String pattern = "node";
         for (String level : List.of(rack, block)) {

@@ -5,6 +5,7 @@ import io.stoker.model.Order;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 
 /// The variables by which PyTorch finds its gang: those that `init_process_group` reads under
 /// `env://`, and the `PET_*` that are the defaults of `torchrun`'s own options.
@@ -22,6 +23,11 @@ public record TorchVariables(Order.StartWorker order, GangPlace place, int ranks
     /// Once the least workers are there, `torchrun` waits this long for more. Workers of a gang
     /// start together; its own 30 s would pass at every change of the gang.
     private static final int LAST_CALL_SECONDS = 10;
+
+    /// Launchers, and scripts that may hide one.
+    private static final Pattern STARTS_RANKS =
+            Pattern.compile(
+                    "torchrun|torch\\.distributed\\.(run|launch)|accelerate|deepspeed|\\.sh\\b");
 
     /// Adds where the gang meets.
     public void meeting(Map<String, String> variables) {
@@ -84,6 +90,24 @@ public record TorchVariables(Order.StartWorker order, GangPlace place, int ranks
                         .formatted(place.place() == 0 ? "1" : "0", LAST_CALL_SECONDS));
         variables.put("PET_LOCAL_ADDR", nodeAddress);
         put(variables, "PET_MAX_RESTARTS", ELASTIC_RESTARTS);
+        // With a shared store, the first members keep its address and a newcomer waits for ever.
+        variables.put("TORCH_DISABLE_SHARE_RDZV_TCP_STORE", "1");
+    }
+
+    /// Adjusts the variables of a program that may start several ranks by itself.
+    ///
+    /// @param processes ranks that the worker has room for
+    /// @param command the program and its arguments, or the script
+    public void severalRanks(Map<String, String> variables, int processes, String command) {
+        if (STARTS_RANKS.matcher(command).find()) {
+            int cores = order.allocation().cpuMilli() / 1_000 / processes;
+            put(variables, "OMP_NUM_THREADS", Math.max(1, cores));
+        }
+        if (place.workers() == 1 && !order.spec().elastic().active()) {
+            // By these, Lightning and Accelerate believe that their ranks were started for them.
+            variables.remove("LOCAL_RANK");
+            variables.remove("TORCHELASTIC_RUN_ID");
+        }
     }
 
     private String runId() {

@@ -1,12 +1,11 @@
 package io.stoker.agent.os;
 
+import io.stoker.spec.sbatch.SignalNames;
 import java.lang.foreign.FunctionDescriptor;
 import java.lang.foreign.Linker;
 import java.lang.foreign.ValueLayout;
 import java.lang.invoke.MethodHandle;
-import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 
 /// Signals through the C library's `kill`: Java itself can send only TERM and KILL, and to one
 /// process only.
@@ -14,29 +13,6 @@ public final class Signals {
     public static final int KILL = 9;
     public static final int TERM = 15;
     public static final int CONT = 18;
-
-    private static final Map<String, Integer> NUMBERS =
-            new TreeMap<>(
-                    Map.ofEntries(
-                            Map.entry("HUP", 1),
-                            Map.entry("INT", 2),
-                            Map.entry("QUIT", 3),
-                            Map.entry("ILL", 4),
-                            Map.entry("TRAP", 5),
-                            Map.entry("ABRT", 6),
-                            Map.entry("BUS", 7),
-                            Map.entry("FPE", 8),
-                            Map.entry("KILL", KILL),
-                            Map.entry("USR1", 10),
-                            Map.entry("SEGV", 11),
-                            Map.entry("USR2", 12),
-                            Map.entry("PIPE", 13),
-                            Map.entry("ALRM", 14),
-                            Map.entry("TERM", TERM),
-                            Map.entry("CONT", CONT),
-                            Map.entry("XCPU", 24),
-                            Map.entry("XFSZ", 25),
-                            Map.entry("SYS", 31)));
 
     private final MethodHandle kill;
 
@@ -65,16 +41,12 @@ public final class Signals {
 
     /// {@return the number of a signal named with or without `SIG`}
     public static Optional<Integer> number(String name) {
-        return Optional.ofNullable(NUMBERS.get(name.startsWith("SIG") ? name.substring(3) : name));
+        return SignalNames.number(name);
     }
 
     /// {@return the short name of a signal, or its number}
     public static String name(int number) {
-        return NUMBERS.entrySet().stream()
-                .filter(entry -> entry.getValue() == number)
-                .map(Map.Entry::getKey)
-                .findFirst()
-                .orElse(Integer.toString(number));
+        return SignalNames.name(number);
     }
 
     /// 0, 1 and -1 mean "my own group", "init" and "everybody" to the kernel: never let them

@@ -49,6 +49,10 @@ final class Ends {
             return new WorkerExit(128 + Signals.KILL, Cause.USER_ERROR, filledDisk.get());
         }
         Optional<Integer> code = directory.programCode().or(() -> status);
+        // A batch script's code is its own, as under Slurm.
+        if (code.equals(Optional.of(1)) && !Files.isDirectory(directory.asks())) {
+            code = Optional.of(TorchrunExit.in(MemoryWords.tail(directory.log())).orElse(1));
+        }
         if (code.isPresent()) {
             boolean killedInContainer =
                     code.get() == 128 + Signals.KILL

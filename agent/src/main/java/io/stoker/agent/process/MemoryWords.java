@@ -29,15 +29,20 @@ final class MemoryWords {
 
     /// {@return the error by which the end of a log tells of it}
     static Optional<String> in(Path log) {
+        return in(tail(log));
+    }
+
+    /// {@return the end of a log; empty when there is none}
+    static String tail(Path log) {
         try (FileChannel file = FileChannel.open(log, StandardOpenOption.READ)) {
             ByteBuffer bytes = ByteBuffer.allocate(LAST_BYTES);
             long from = Math.max(0, file.size() - LAST_BYTES);
             while (bytes.hasRemaining() && file.read(bytes, from + bytes.position()) > 0) {
                 // Until the buffer is full or the file read.
             }
-            return in(new String(bytes.array(), 0, bytes.position(), StandardCharsets.UTF_8));
+            return new String(bytes.array(), 0, bytes.position(), StandardCharsets.UTF_8);
         } catch (IOException noLog) {
-            return Optional.empty();
+            return "";
         }
     }
 

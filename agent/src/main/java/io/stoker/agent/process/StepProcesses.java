@@ -1,5 +1,6 @@
 package io.stoker.agent.process;
 
+import com.google.protobuf.ByteString;
 import io.stoker.agent.core.WorkerKey;
 import io.stoker.agent.launch.RankStarter;
 import io.stoker.agent.os.ProcessStat;
@@ -8,6 +9,7 @@ import io.stoker.agent.sandbox.Enclosure;
 import io.stoker.agent.sandbox.Program;
 import io.stoker.agent.workdir.WorkerDirectory;
 import io.stoker.model.Cause;
+import io.stoker.protocol.proto.StepSignal;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -38,7 +40,7 @@ public final class StepProcesses {
     /// @param graceMillis time that the others get when a task fails; negative lets them go on
     /// @param lines what becomes of their output
     /// @param devices GPUs that it has to itself while it runs
-    /// @param input what the first task reads, nothing when empty
+    /// @param input bytes for the file [#INPUT] in its folder, which its tasks may read
     /// @param output where its output is appended
     /// @param error where its errors are appended
     public record Part(
@@ -50,7 +52,7 @@ public final class StepProcesses {
             long graceMillis,
             RankStarter.Lines lines,
             List<String> devices,
-            Optional<Path> input,
+            ByteString input,
             Path output,
             Path error) {}
 
@@ -82,6 +84,9 @@ public final class StepProcesses {
 
     /// The part opens its outputs itself: a pipe that nobody reads would hold up the agent.
     private static final String OPEN = "exec >>\"$1\" 2>>\"$2\"; shift 2; exec \"$@\"";
+
+    /// The file in a part's folder that holds what was piped into its `srun`.
+    public static final String INPUT = "input";
 
     private static final String DEVICES = "devices";
 
@@ -137,6 +142,16 @@ public final class StepProcesses {
         }
         WorkerDirectory directory = worker.directory().step(step);
         List<String> argv = new ArrayList<>(part.before());
+        // The wrappers' shell drops bash's exported functions, whose names are not its own.
+        List<String> functions =
+                part.environment().entrySet().stream()
+                        .filter(variable -> variable.getKey().startsWith("BASH_FUNC_"))
+                        .map(variable -> variable.getKey() + "=" + variable.getValue())
+                        .toList();
+        if (!functions.isEmpty()) {
+            argv.add("/usr/bin/env");
+            argv.addAll(functions);
+        }
         try {
             argv.addAll(
                     Program.resolve(
@@ -148,6 +163,7 @@ public final class StepProcesses {
         }
         Files.createDirectories(directory.path());
         Files.write(directory.path().resolve(DEVICES), part.devices());
+        Files.write(directory.path().resolve(INPUT), part.input().toByteArray());
         List<String> command =
                 RankStarter.command(
                         new RankStarter.Manner(
@@ -172,7 +188,7 @@ public final class StepProcesses {
                 new ProcessBuilder(
                                 enclosure.command(directory.path(), worker.cell().joins(), command))
                         .directory(part.directory().toFile())
-                        .redirectInput(part.input().orElse(Path.of("/dev/null")).toFile())
+                        .redirectInput(Path.of("/dev/null").toFile())
                         .redirectErrorStream(true)
                         .redirectOutput(
                                 ProcessBuilder.Redirect.appendTo(
@@ -225,6 +241,36 @@ public final class StepProcesses {
                                 .shim()
                                 .filter(ProcessStat::alive)
                                 .ifPresent(shim -> stops.stopStep(directory, shim, kill)));
+    }
+
+    /// Sends a signal to a part, or to a worker's script or steps.
+    public void signal(WorkerKey key, int step, StepSignal signal) {
+        LiveWorker worker = workers.apply(key).filter(LiveWorker::alive).orElse(null);
+        if (worker == null) {
+            return;
+        }
+        List<ProcessStat> targets =
+                switch (signal.getTarget()) {
+                    case STEP ->
+                            BatchTargets.tasks(
+                                    worker
+                                            .directory()
+                                            .step(step)
+                                            .shim()
+                                            .filter(ProcessStat::alive)
+                                            .stream()
+                                            .toList());
+                    case ALL_STEPS -> BatchTargets.tasks(worker.steps());
+                    case BATCH -> BatchTargets.script(worker);
+                    case FULL -> BatchTargets.everybody(worker);
+                    case UNRECOGNIZED -> List.of();
+                };
+        stops.send(targets, signal.getNumber());
+    }
+
+    /// Notes that `scontrol` is about to requeue a worker's job.
+    public void requeues(WorkerKey key) {
+        workers.apply(key).ifPresent(stops::requeues);
     }
 
     /// {@return GPUs that running steps have to themselves}

@@ -35,6 +35,12 @@ final class StopSignals {
     /// The core sends KILL on time. The stored deadline is for stops that a new agent inherits.
     private static final long DEADLINE_MARGIN_MILLIS = 500;
 
+    /// Time from TERM to KILL after `scontrol requeue`: Slurm's default `KillWait`.
+    private static final long REQUEUE_KILL_MILLIS = 30_000;
+
+    /// Time for the job's own `scontrol requeue` to get its answer before TERM interrupts it.
+    private static final long REQUEUE_TERM_MILLIS = 1_000;
+
     /// A stop in progress.
     private static final class Stop {
         final Set<ProcessStat> seen = ConcurrentHashMap.newKeySet();
@@ -43,13 +49,28 @@ final class StopSignals {
         final Map<ProcessStat, ProcessStat> deferred = new ConcurrentHashMap<>();
 
         volatile long killAt = Long.MAX_VALUE;
+
+        /// When a stop without a notice sends TERM.
+        volatile long termAt = Long.MAX_VALUE;
     }
 
     private final Signals signals;
     private final Map<WorkerDirectory, Stop> stops = new ConcurrentHashMap<>();
+    private final Set<WorkerDirectory> requeued = ConcurrentHashMap.newKeySet();
 
     StopSignals(Signals signals) {
         this.signals = signals;
+    }
+
+    /// Notes that `scontrol` requeues a worker's job. As under Slurm it gets no signal to save
+    /// then: programs call it from their handler of that signal, after they have saved.
+    void requeues(LiveWorker worker) {
+        requeued.add(worker.directory());
+    }
+
+    /// Sends a signal that somebody asked for.
+    void send(List<ProcessStat> processes, int signal) {
+        processes.forEach(process -> signals.toProcess(process.pid(), signal));
     }
 
     /// Tells a worker one stage of its stop.
@@ -73,6 +94,8 @@ final class StopSignals {
             kill(worker, processes);
         } else if (sent.isEmpty() && stage == Stage.TERM) {
             term(worker, processes, stop);
+        } else if (sent.isEmpty() && requeued.contains(worker.directory())) {
+            stop.termAt = now() + Math.min(REQUEUE_TERM_MILLIS, leftMillis);
         } else if (sent.isEmpty()) {
             heard = notice(worker, cause, leftMillis);
         }
@@ -109,6 +132,11 @@ final class StopSignals {
     /// @param all the machine's processes, read only when needed
     void poll(LiveWorker worker, Supplier<List<ProcessStat>> all) {
         Stop stop = stops.get(worker.directory());
+        if (stop != null && now() >= stop.termAt) {
+            stop.termAt = Long.MAX_VALUE;
+            long leftMillis = Math.min(REQUEUE_KILL_MILLIS, stop.killAt - now());
+            tell(worker, Stage.TERM, Cause.REQUEUED, leftMillis);
+        }
         if (stop != null) {
             stop.deferred.forEach((process, launcher) -> {
                 if (!launcher.alive() && stop.deferred.remove(process) != null && process.alive()) {
@@ -141,6 +169,7 @@ final class StopSignals {
     ///
     /// @return the processes that were seen during its stop
     Collection<ProcessStat> forget(LiveWorker worker) {
+        requeued.remove(worker.directory());
         Stop stop = stops.remove(worker.directory());
         return stop == null ? List.of() : stop.seen;
     }
@@ -183,7 +212,8 @@ final class StopSignals {
         return signalRanks(worker);
     }
 
-    /// A batch script that waits for its steps gets no TERM: it goes on, and may save or requeue.
+    /// A batch script that waits for its steps gets TERM only if it has a trap for it. Otherwise it
+    /// goes on, and may save or requeue.
     private void term(LiveWorker worker, WorkerProcesses processes, Stop stop) {
         boolean steps = false;
         for (WorkerDirectory step : worker.directory().steps()) {
@@ -194,7 +224,9 @@ final class StopSignals {
                 termStep(step, shim.get(), own, stop.deferred);
             }
         }
-        if (!steps) {
+        if (steps) {
+            send(BatchTargets.trapping(worker, Signals.TERM), Signals.TERM);
+        } else {
             termAll(worker.shim(), processes, stop.deferred);
         }
     }
@@ -280,9 +312,11 @@ final class StopSignals {
         if (signal.isEmpty()) {
             return true;
         }
-        List<ProcessStat> ranks = WorkerProcesses.of(worker).ranks(signal.get());
-        ranks.forEach(rank -> signals.toProcess(rank.pid(), signal.get()));
-        if (ranks.isEmpty()) {
+        List<ProcessStat> ranks =
+                BatchTargets.ofWarning(worker, signal.get())
+                        .orElseGet(() -> WorkerProcesses.of(worker).ranks(signal.get()));
+        send(ranks, signal.get());
+        if (ranks.isEmpty() && !BatchTargets.onlyHoldsPlace(worker)) {
             worker.directory()
                     .explain(
                             "it was asked to save by %s, and no process of it handles that signal"

@@ -143,6 +143,10 @@ record WorkerLaunch(
                             ? Program.find(program, work, searchPath)
                             : Program.resolve(program, work, searchPath);
         }
+        if (order.spec().launch().launcher() == LaunchRules.Launcher.BATCH
+                && order.gang().placeOf(order.allocation().rank()) == 0) {
+            argv = BatchScript.asTask(argv);
+        }
         SortedMap<Integer, SortedMap<String, String>> ranks = environment.ranks(order);
         if (!ranks.isEmpty()) {
             argv = RankStarter.command(manner(order.spec(), directory), ranks, argv);

@@ -13,6 +13,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /// The processes of one worker as they stood at one moment, and who started whom. Those count too
 /// that left the worker's session, as the ranks of `torchrun` do.
@@ -203,11 +204,37 @@ final class WorkerProcesses {
         return List.copyOf(ranks);
     }
 
+    /// {@return the batch script or the tasks whose shim this is, without what they started}
+    List<ProcessStat> tasks(ProcessStat shim) {
+        List<ProcessStat> tasks = new ArrayList<>();
+        for (ProcessStat child : below(shim)) {
+            String task = ProcessStat.environment(child.pid()).getOrDefault("SLURM_TASK_PID", "");
+            tasks.addAll(task.equals(Long.toString(child.pid())) ? List.of(child) : tasks(child));
+        }
+        return tasks;
+    }
+
+    /// {@return a process and all that it started, but for `srun` and its like}
+    Stream<ProcessStat> tree(ProcessStat process) {
+        Stream<ProcessStat> started =
+                below(process).stream().filter(child -> !isCommand(child)).flatMap(this::tree);
+        return Stream.concat(Stream.of(process), started);
+    }
+
+    /// `srun` passes signals on to tasks that get them anyway.
+    private static boolean isCommand(ProcessStat process) {
+        List<String> words = ProcessStat.arguments(process.pid());
+        return words.size() > 1
+                && words.getFirst().equals("/bin/sh")
+                && words.get(1).matches("(?s).*/slurm/s[a-z]+");
+    }
+
     private void collect(ProcessStat process, int signal, Set<ProcessStat> ranks) {
         boolean handles =
                 !shims.contains(process.pid())
                         && ProcessStat.catches(process.pid(), signal)
                         && wrapperName(process.pid()).isEmpty()
+                        && !isCommand(process)
                         && !launches(process, identity(ProcessStat.environment(process.pid())));
         if (handles) {
             ranks.add(process);

@@ -33,17 +33,21 @@ public record ContainerLaunch(Engine engine, Path images, String searchPath) {
     private static final List<String> OF_THE_NODE =
             List.of("LD_LIBRARY_PATH", "SHELL", "SSL_CERT_DIR", "SSL_CERT_FILE", "CUDA_HOME");
 
-    private static final List<Path> NAMES_OF_HOSTS =
-            List.of(Path.of("/etc/hosts"), Path.of("/etc/resolv.conf"), Path.of("/etc/hostname"));
+    private static final List<Path> NETWORK_FILES =
+            List.of(
+                    Path.of("/etc/hosts"),
+                    Path.of("/etc/resolv.conf"),
+                    Path.of("/etc/hostname"),
+                    Path.of("/etc/nccl.conf"));
 
     /// A container ends with its first process. During a stop this one waits for the others: in the
     /// container's process namespace, `kill -0 -1` succeeds while any of them exists.
     private static final String INIT =
             """
-            stopped=$1 timed_out=$2; shift 2
+            _stopped=$1 _timed_out=$2; shift 2
             trap : TERM
             (exec "$@"); code=$?
-            if [ -e "$stopped" ] || [ -e "$timed_out" ]; then
+            if [ -e "$_stopped" ] || [ -e "$_timed_out" ]; then
               while kill -0 -1; do sleep 0.05 || sleep 1; done 2>/dev/null
             fi
             exit "$code"
@@ -90,7 +94,7 @@ public record ContainerLaunch(Engine engine, Path images, String searchPath) {
         List<Mount> own = new ArrayList<>();
         own.add(new Mount(Path.of("/dev/shm"), Path.of("/dev/shm"), true));
         own.add(new Mount(directory.temporary(), Path.of("/tmp"), true));
-        NAMES_OF_HOSTS.stream().filter(Files::exists).map(Mount::shown).forEach(own::add);
+        NETWORK_FILES.stream().filter(Files::exists).map(Mount::shown).forEach(own::add);
         own.add(Mount.shown(directory.path()));
         directory.openToWorker().stream().map(Mount::shared).forEach(own::add);
         List<Mount> mounts = folders.around(own);

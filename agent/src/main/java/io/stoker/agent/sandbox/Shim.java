@@ -12,7 +12,9 @@ import java.util.List;
 /// worker can no longer start. It joins the worker's control groups, runs the program, writes what
 /// it used into `cpu` and the code into `exit`, and ends whatever the program left behind in the
 /// group, itself included. Signals to the group reach the program; the shim only survives them. The
-/// program's words arrive as arguments: nothing is ever pasted into shell text.
+/// program's words arrive as arguments: nothing is ever pasted into shell text. Variables that it
+/// sets before the program starts begin with `_`, here and in the other wrappers: a shell would
+/// overwrite an exported `dir` or `log` of the job.
 ///
 /// During a stop, other processes may still be saving when the program ends. The shim then writes
 /// `code` instead of `exit` and pauses until [StopSignals] kills it. While it exists, the group id
@@ -20,25 +22,25 @@ import java.util.List;
 public final class Shim {
     private static final String TEXT =
             """
-            dir=$1; most=$2; joins=$3; shift 3
+            _dir=$1; _most=$2; _joins=$3; shift 3
             set -C
-            read -r stat < /proc/self/stat
-            { printf '%s\\n' "$stat" > "$dir/pid"; } 2>/dev/null || exit 125
+            read -r _stat < /proc/self/stat
+            { printf '%s\\n' "$_stat" > "$_dir/pid"; } 2>/dev/null || exit 125
             set +C
-            while [ "$joins" -gt 0 ]; do
+            while [ "$_joins" -gt 0 ]; do
               echo $$ > "$1" || echo "stoker: could not join the control group $1" >&2
-              shift; joins=$((joins - 1))
+              shift; _joins=$((_joins - 1))
             done
-            [ "$most" = 0 ] || ulimit -u "$most" 2>/dev/null || ulimit -p "$most" 2>/dev/null
-            stop=
+            [ "$_most" = 0 ] || ulimit -u "$_most" 2>/dev/null || ulimit -p "$_most" 2>/dev/null
+            _stop=
             trap : HUP INT QUIT USR1 USR2 ALRM
-            trap stop=1 TERM
-            if [ -z "$stop" ]; then "$@"; code=$?; else code=143; fi
-            times > "$dir/cpu"
-            if [ -n "$stop" ] || [ -e "$dir/stopped" ]; then
-              printf '%s\\n' "$code" > "$dir/code" && while :; do kill -STOP $$; done
+            trap _stop=1 TERM
+            if [ -z "$_stop" ]; then "$@"; code=$?; else code=143; fi
+            times > "$_dir/cpu"
+            if [ -n "$_stop" ] || [ -e "$_dir/stopped" ]; then
+              printf '%s\\n' "$code" > "$_dir/code" && while :; do kill -STOP $$; done
             fi
-            printf '%s\\n' "$code" > "$dir/exit"
+            printf '%s\\n' "$code" > "$_dir/exit"
             kill -KILL 0
             """;
 

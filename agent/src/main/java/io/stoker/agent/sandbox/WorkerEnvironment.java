@@ -1,6 +1,7 @@
 package io.stoker.agent.sandbox;
 
 import io.stoker.agent.launch.GangPlace;
+import io.stoker.agent.launch.OutputFile;
 import io.stoker.agent.launch.SlurmVariables;
 import io.stoker.agent.launch.TorchVariables;
 import io.stoker.agent.workdir.NoticeFile;
@@ -74,7 +75,16 @@ public record WorkerEnvironment(
                     "USER");
 
     private static final List<String> PASSED_PREFIXES =
-            List.of("LC_", "NVIDIA_", "NCCL_CONF_FILE", "PYENV_", "CUDA_HOME", "CUDA_PATH");
+            List.of(
+                    "LC_",
+                    "NVIDIA_",
+                    "NCCL_",
+                    "GLOO_",
+                    "UCX_",
+                    "FI_",
+                    "PYENV_",
+                    "CUDA_HOME",
+                    "CUDA_PATH");
 
     /// Where programs are that everybody has.
     static final String DEFAULT_PATH =
@@ -193,6 +203,10 @@ public record WorkerEnvironment(
                 torch.common(variables);
                 variables.putAll(torch.ofRank(0));
                 torch.torchrun(variables, each, address);
+                if (each > 1) {
+                    torch.severalRanks(
+                            variables, each, String.join(" ", argv(order.spec().workload())));
+                }
             }
             case RANKS -> {
                 TorchVariables torch = torch(order, place, each);
@@ -224,6 +238,9 @@ public record WorkerEnvironment(
         new SlurmVariables(order, place, hosts, cores, nowMillis)
                 .put(variables, starts, block, rack);
         variables.put("STOKER_ASKS", directory.asks().toString());
+        if (OutputFile.isShared(order.spec().output())) {
+            variables.put("STOKER_RELAY_STEPS", "1");
+        }
         long graceSeconds = (order.spec().stop().graceMillis() + 999) / 1_000;
         variables.put("STOKER_STOP_GRACE_SECONDS", Long.toString(graceSeconds));
     }

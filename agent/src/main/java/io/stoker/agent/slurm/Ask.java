@@ -120,7 +120,7 @@ record Ask(Path folder, List<String> words, SortedMap<String, String> environmen
 
     /// {@return what the command itself may read}
     Path input() {
-        return Path.of("/proc", Long.toString(pid()), "fd", "0");
+        return Path.of("/proc", Long.toString(pid()), "fd", "9");
     }
 
     /// {@return whether what the command prints goes into this file}
@@ -140,6 +140,21 @@ record Ask(Path folder, List<String> words, SortedMap<String, String> environmen
     /// {@return the pipe whose end is the command's own error output}
     Path errors() {
         return folder.resolve("err");
+    }
+
+    /// {@return the names of the signals that the command has got for its tasks, in order}
+    List<String> signals() throws IOException {
+        Path file = folder.resolve("signals");
+        return Files.isRegularFile(file) ? Files.readAllLines(file) : List.of();
+    }
+
+    /// Has the command copy its standard input, once: `stream` or `spool`.
+    void feed(String how) throws IOException {
+        Path fed = folder.resolve("fed");
+        if (!Files.exists(fed)) {
+            Files.createFile(fed);
+            say(how + "\n");
+        }
     }
 
     /// {@return whether somebody interrupted the command}

@@ -15,6 +15,10 @@ import java.util.List;
 ///
 /// What the tasks of an `srun` print comes through two pipes and is written by the command itself:
 /// only it shares its place in a file with the script around it.
+///
+/// Its standard input stays open as descriptor 9. On `stream` it copies that into the pipe `in`; on
+/// `spool` it first collects the beginning in `input`, as [StepInput] needs it. Signals for the
+/// tasks are noted in `signals`.
 final class CommandShim {
 
     static final List<String> NAMES =
@@ -35,24 +39,35 @@ final class CommandShim {
             mkdir "$ask.new" && mkfifo "$ask.new/answer" || exit 1
             exec 3<>"$ask.new/answer"
             printf '%s\\0' "$name" "$@" > "$ask.new/words"
-            cat /proc/self/environ > "$ask.new/environment"
+            cat /proc/$$/environ > "$ask.new/environment"
             pwd > "$ask.new/directory"
             : > "$ask.new/output"
             : > "$ask.new/errors"
             exec 4<"$ask.new/output" 5<"$ask.new/errors"
             if [ "$name" = srun ]; then
               mkfifo "$ask.new/out" "$ask.new/err" || exit 1
+              trap '' USR1 USR2 ALRM
               # Opened for both directions first, because one alone would wait for the other.
               exec 9<>"$ask.new/out" 6>"$ask.new/out" 7<"$ask.new/out" 9>&-
               cat <&7 3>&- 4<&- 5<&- 6>&- 7<&- & out=$!
               exec 9<>"$ask.new/err" 8>"$ask.new/err" 7<"$ask.new/err" 9>&-
               cat <&7 >&2 3>&- 4<&- 5<&- 6>&- 7<&- 8>&- & err=$!
               exec 7<&-
+              for signal in USR1 USR2 ALRM; do trap "echo $signal >> \\"\\$ask/signals\\"" $signal; done
+              if [ -e /proc/$$/fd/0 ] && [ ! -c /proc/$$/fd/0 ]; then mkfifo "$ask.new/in" || exit 1; fi
             fi
-            trap ': > "$ask/cancel"' HUP INT TERM
+            [ -e /proc/$$/fd/0 ] || exec </dev/null
+            exec 9<&0
+            feed=
+            spool() { head -c SPOOL_BYTES > "$ask/input"; : > "$ask/spooled"; exec cat "$ask/input" -; }
+            trap ': > "$ask/cancel"' HUP INT QUIT TERM
             mv "$ask.new" "$ask" || exit 1
             while :; do
               read -r word code <&3 || continue
+              case $word in
+                stream) (exec >/dev/null 2>&1 3>&- 4<&- 5<&- 6>&- 8>&-; exec cat <&9 > "$ask/in") & feed=$! ;;
+                spool) (exec >/dev/null 2>&1 3>&- 4<&- 5<&- 6>&- 8>&-; spool <&9 | cat > "$ask/in") & feed=$! ;;
+              esac
               rm -f "$ask/shown"
               if [ "$word" = end ] && [ "$name" = srun ]; then
                 # What has been written is shown; a process that left its step may keep its output open.
@@ -65,9 +80,12 @@ final class CommandShim {
               cat <&5 >&2
               [ "$word" = end ] && break
             done
+            # Opening the pipe releases a copier that still waits for a reader.
+            [ -z "$feed" ] || { : <>"$ask/in"; kill "$feed"; } 2>/dev/null
             rm -rf "$ask"
             exit "$code"
-            """;
+            """
+                    .replace("SPOOL_BYTES", Integer.toString(StepInput.MAX_BYTES + 1));
 
     private CommandShim() {}
 

@@ -8,6 +8,8 @@ import io.stoker.protocol.proto.GangWord;
 import io.stoker.protocol.proto.SlurmAnswer;
 import io.stoker.protocol.proto.SlurmAsk;
 import io.stoker.protocol.proto.StepStanding;
+import io.stoker.protocol.proto.StepStart;
+import io.stoker.spec.sbatch.SrunOptions;
 import java.io.IOException;
 import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryStream;
@@ -169,37 +171,63 @@ public final class SlurmDesk implements AutoCloseable {
         }
         try {
             if (name.equals("srun")) {
-                runs.put(asked, step(asked.script(), ask, job.get()));
+                step(asked.script(), ask, job.get()).ifPresent(run -> runs.put(asked, run));
             } else {
                 controller.take(asked.script(), ask, job.get());
             }
-        } catch (Misuse misuse) {
+        } catch (Misuse | io.stoker.spec.sbatch.Misuse misuse) {
             ask.end(1, "", "%s: error: %s%n".formatted(name, misuse.getMessage()));
         }
     }
 
+    /// {@return the step of an `srun`; empty when the command was answered, or must be looked at
+    /// again}
+    ///
     /// @param job variables that the script was started with
-    private StepRun step(WorkerKey script, Ask ask, Map<String, String> job)
-            throws IOException, Misuse {
+    private Optional<StepRun> step(WorkerKey script, Ask ask, Map<String, String> job)
+            throws IOException, Misuse, io.stoker.spec.sbatch.Misuse {
+        SrunOptions line =
+                SrunOptions.parse(
+                        ask.words().subList(1, ask.words().size()),
+                        job.containsKey(SrunOptions.LENIENT));
+        if (line.has("version", "help", "usage")) {
+            ask.end(0, line.about(), "");
+            return Optional.empty();
+        }
         if (script.rank() != 0) {
             throw new Misuse(
                     "steps are started from the node of the batch script, not from others");
         }
         List<String> hosts = HostList.names(job.getOrDefault("SLURM_JOB_NODELIST", ""));
-        SrunRequest request =
-                SrunRequest.parse(
-                        ask.words().subList(1, ask.words().size()),
-                        hosts,
-                        Integer.parseInt(job.getOrDefault("SLURM_NTASKS_PER_NODE", "1")),
-                        ask.environment().getOrDefault("SLURM_KILL_BAD_EXIT", "0").equals("1"));
+        int perNode =
+                Integer.parseInt(job.getOrDefault("SLURM_TASKS_PER_NODE", "1").split("\\D")[0]);
+        SrunRequest request = SrunRequest.of(line, hosts, perNode, ask.environment());
+        Optional<StepStart> input = StepInput.of(ask, request);
+        if (input.isEmpty()) {
+            return Optional.empty();
+        }
+        boolean resumed = Files.exists(ask.folder().resolve("step"));
         int number = number(ask);
         long graceMillis =
                 1_000 * Long.parseLong(job.getOrDefault("STOKER_STOP_GRACE_SECONDS", "5"));
-        // Where the command prints into the job's log, each worker keeps its own.
-        boolean relayed = !ask.printsInto(workers.steps().log(script).orElseThrow());
-        StepPlan plan = StepPlan.of(ask, request, number, hosts, graceMillis, relayed);
-        return new StepRun(
-                ask, script, number, plan, host, key -> workers.asking().containsKey(key), gang);
+        // Where the command prints into the job's log, each worker keeps its own, unless the job's
+        // output file is to hold everything.
+        boolean relayed =
+                job.containsKey("STOKER_RELAY_STEPS")
+                        || !ask.printsInto(workers.steps().log(script).orElseThrow());
+        StepPlan plan = StepPlan.of(ask, request, number, hosts, graceMillis, relayed, input.get());
+        if (request.files().truncate() && !resumed) {
+            plan.truncateFiles(Path.of("/proc", Long.toString(ask.pid()), "root"));
+        }
+        return Optional.of(
+                new StepRun(
+                        ask,
+                        script,
+                        number,
+                        plan,
+                        host,
+                        key -> workers.asking().containsKey(key),
+                        gang));
     }
 
     /// {@return the number of the step that an `srun` starts: the same when an agent after this one
@@ -235,6 +263,11 @@ public final class SlurmDesk implements AutoCloseable {
 
     /// Takes what the agent of another worker of a gang says.
     public void heard(GangWord word) {
+        if (word.hasRequeues()) {
+            // At once: the order to stop comes next.
+            workers.steps()
+                    .requeues(new WorkerKey(word.getJobId(), word.getEpoch(), word.getToRank()));
+        }
         later(() -> take(word));
     }
 
@@ -261,6 +294,8 @@ public final class SlurmDesk implements AutoCloseable {
                             word.getStep(),
                             host.look(mine, word.getStep(), word.getLook()));
             case STOP -> host.stop(mine, word.getStep(), word.getStop().getKill());
+            case SIGNAL -> host.signal(mine, word.getStep(), word.getSignal());
+            case REQUEUES -> {}
             case STANDING -> {
                 for (StepRun run : new ArrayList<>(runs.values())) {
                     if (run.is(mine, word.getStep())) {

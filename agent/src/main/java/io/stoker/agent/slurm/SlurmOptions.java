@@ -8,8 +8,6 @@ import java.util.Map;
 public final class SlurmOptions {
     private static final Map<String, List<CommandLine.Option>> KNOWN =
             Map.of(
-                    "srun",
-                    SrunRequest.KNOWN,
                     "squeue",
                     CommandLine.known(
                             """

@@ -1,101 +1,161 @@
 package io.stoker.agent.slurm;
 
-import io.stoker.agent.slurm.CommandLine.Misuse;
 import io.stoker.model.HostList;
 import io.stoker.model.LaunchRules;
+import io.stoker.spec.sbatch.Misuse;
+import io.stoker.spec.sbatch.SrunOptions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /// What an `srun` asks for: which program, how many tasks of it, and on which workers.
 ///
 /// @param argv the program and its arguments
 /// @param tasks numbers of the tasks on each worker that has any, by the worker's place in the gang
-/// @param gpusPerTask GPUs that each task has to itself, 0 when the tasks of a worker share them
-/// @param gpusPerWorker GPUs that the step has to itself on each worker, 0 when it shares them with
-///   other steps
+/// @param gpus the GPUs that it takes
 /// @param cpusPerTask cores for each task, 0 when not said
+/// @param tasksPerNode as `--ntasks-per-node` says, 0 when not said
 /// @param endsTogether whether all tasks end when one fails
 /// @param label whether each line of output begins with its task's number
 /// @param unbuffered whether tasks write parts of lines
 /// @param export what of the script's variables tasks get
 /// @param directory where they start, when it is not where the script is
-/// @param output file for output, with Slurm's patterns; empty for the command's own output
-/// @param error file for errors, likewise
+/// @param files what they read and where they print
+/// @param limitMillis how long the step may run, 0 for as long as its job
 record SrunRequest(
         List<String> argv,
         Map<Integer, List<Integer>> tasks,
-        int gpusPerTask,
-        int gpusPerWorker,
+        Gpus gpus,
         int cpusPerTask,
+        int tasksPerNode,
         boolean endsTogether,
         boolean label,
         boolean unbuffered,
         String export,
         Optional<String> directory,
-        String output,
-        String error) {
+        Streams files,
+        long limitMillis) {
 
-    /// Options with a meaning here.
-    private static final String USED =
-            """
-            n:ntasks= N:nodes= :ntasks-per-node= c:cpus-per-task= :gpus-per-task= G:gpus=
-            :gpus-per-node= :gres= w:nodelist= x:exclude= r:relative= l:label u:unbuffered K:kill-on-bad-exit?
-            :export= D:chdir= o:output= e:error= m:distribution=
-            """;
-
-    /// Options that ask for what holds anyway, or for what a step cannot have beyond its job.
-    private static final String WITHOUT_EFFECT =
-            """
-            J:job-name= t:time= :mem= :mem-per-cpu= :mem-per-gpu= :mpi= :cpu-bind= :mem-bind=
-            :gpu-bind= p:partition= A:account= q:qos= :comment= :hint= :ntasks-per-core=
-            :ntasks-per-socket= :threads-per-core= :cores-per-socket= :sockets-per-node=
-            B:extra-node-info= :gres-flags= :network= :propagate= W:wait= :open-mode= C:constraint=
-            L:licenses= :reservation= :exclusive? :exact :overlap Q:quiet v:verbose
-            O:overcommit s:oversubscribe k:no-kill X:disable-status E:preserve-env :slurmd-debug=
-            :cpu-freq= :resv-ports? :mincpus= :tmp= :gpu-freq= :priority= :nice? :use-min-nodes
-            """;
-
-    /// All options.
-    static final List<CommandLine.Option> KNOWN = CommandLine.known(USED + WITHOUT_EFFECT);
-
-    /// Parses an `srun`.
+    /// The GPUs of a step.
     ///
-    /// @param words its arguments
+    /// @param perTask how many it takes for each task, 0 when not said
+    /// @param perWorker how many it takes on each worker; 0 when it shares all with other steps
+    /// @param binding which of them a task sees: see [GpuBinding]
+    /// @param overlap whether other steps may use them at the same time
+    record Gpus(int perTask, int perWorker, String binding, boolean overlap) {}
+
+    /// Values of `--input`, `--output` and `--error`; empty for the command's own streams.
+    ///
+    /// @param truncate whether the files are emptied first
+    record Streams(String input, String output, String error, boolean truncate) {}
+
+    /// Options that `srun` inherits from variables, which `sbatch` or the script has set.
+    private static final Map<String, String> INHERITED =
+            Map.of(
+                    "SLURM_KILL_BAD_EXIT", "kill-on-bad-exit",
+                    "SLURM_GPU_BIND", "gpu-bind",
+                    "SLURM_DISTRIBUTION", "distribution",
+                    "SLURM_EXPORT_ENV", "export",
+                    "SRUN_CPUS_PER_TASK", "cpus-per-task");
+
+    /// Works out an `srun`.
+    ///
     /// @param hosts name of each worker's node, in the order of the gang
     /// @param perNode tasks on each worker, where the command does not say
-    /// @param endsTogether what `--kill-on-bad-exit` is when it is not given
-    static SrunRequest parse(
-            List<String> words, List<String> hosts, int perNode, boolean endsTogether)
+    /// @param script what the script exports
+    static SrunRequest of(
+            SrunOptions given, List<String> hosts, int perNode, Map<String, String> script)
             throws Misuse {
-        CommandLine line = CommandLine.parse(words, KNOWN);
-        if (line.rest().isEmpty()) {
+        SrunOptions line = inherit(given, script);
+        if (line.argv().isEmpty()) {
             throw new Misuse("No command given to execute.");
         }
+        String job = script.getOrDefault("SLURM_JOB_ID", "");
+        if (!line.text("jobid").orElse(job).equals(job)) {
+            throw new Misuse(
+                    "--jobid: expected this job's number %s, found '%s'; steps start only in their own job"
+                            .formatted(job, line.text("jobid").orElse("")));
+        }
         List<Integer> workers = workers(line, hosts);
-        List<Integer> counts = counts(line, workers.size(), perNode);
+        int gpusPerWorker = gpusPerWorker(line, workers.size());
+        int tasksPerGpu = line.whole("ntasks-per-gpu", 1).orElse(0);
+        int gpus =
+                gpusPerWorker > 0
+                        ? gpusPerWorker
+                        : count("gpus", script.getOrDefault("SLURM_GPUS_ON_NODE", "0"));
+        int usual =
+                given.has("ntasks-per-gpu") && gpus > 0
+                        ? Math.clamp((long) tasksPerGpu * gpus, 1, Integer.MAX_VALUE)
+                        : perNode;
+        List<Integer> counts = counts(line, workers.size(), usual);
         boolean cyclic = line.text("distribution").orElse("").startsWith("cyclic");
         List<List<Integer>> numbers = numbers(counts, cyclic);
         Map<Integer, List<Integer>> tasks = new TreeMap<>();
         for (int i = 0; i < counts.size(); i++) {
             tasks.put(workers.get(i), numbers.get(i));
         }
-        String kill = line.text("kill-on-bad-exit").orElse(endsTogether ? "1" : "0");
+        int gpusPerTask = count("gpus-per-task", line.text("gpus-per-task").orElse("0"));
         return new SrunRequest(
-                line.rest(),
+                line.argv(),
                 tasks,
-                line.whole("gpus-per-task", 0).orElse(0),
-                gpusPerWorker(line, counts.size()),
+                new Gpus(
+                        gpusPerTask,
+                        gpusPerWorker,
+                        binding(line, gpusPerTask, tasksPerGpu),
+                        line.has("overlap")),
                 line.whole("cpus-per-task", 1).orElse(0),
-                !kill.equals("0"),
+                line.whole("ntasks-per-node", 1).orElse(0),
+                !line.text("kill-on-bad-exit").orElse("0").equals("0"),
                 line.has("label"),
                 line.has("unbuffered"),
                 line.text("export").orElse("ALL"),
                 line.text("chdir"),
-                line.text("output").orElse(""),
-                line.text("error").orElse(""));
+                new Streams(
+                        line.text("input").orElse(""),
+                        line.text("output").orElse(""),
+                        line.text("error").orElse(""),
+                        line.text("open-mode").orElse("").matches("[tT].*")),
+                1_000 * line.limitSeconds());
+    }
+
+    private static SrunOptions inherit(SrunOptions line, Map<String, String> script) {
+        Map<String, String> inherited = new TreeMap<>(INHERITED);
+        if (!line.has("gpus", "gpus-per-node", "gres", "gpus-per-task", "ntasks-per-gpu")) {
+            inherited.put("SLURM_GPUS_PER_TASK", "gpus-per-task");
+            inherited.put("SLURM_NTASKS_PER_GPU", "ntasks-per-gpu");
+        }
+        if (!line.has(
+                "nodes", "nodelist", "exclude", "relative", "ntasks-per-node", "ntasks-per-gpu")) {
+            inherited.put("SLURM_NTASKS", "ntasks");
+        }
+        Map<String, String> options = new TreeMap<>(line.options());
+        inherited.forEach((variable, option) -> {
+            String value = script.getOrDefault(variable, "");
+            if (!value.isEmpty()) {
+                options.putIfAbsent(option, value);
+            }
+        });
+        return new SrunOptions(options, line.argv());
+    }
+
+    private static String binding(SrunOptions line, int gpusPerTask, int tasksPerGpu)
+            throws Misuse {
+        if (Stream.of("gres", "gpus", "gpus-per-node")
+                .anyMatch(name -> line.text(name).orElse("").matches("(?i)none|(.*:)?0"))) {
+            return "mask_gpu:0";
+        }
+        String asked = GpuBinding.parse(line.text("gpu-bind").orElse(""));
+        // Which GPU is closest is not known here; it must not undo a binding by number.
+        if (!asked.isEmpty() && !asked.equals("closest")) {
+            return asked;
+        }
+        if (gpusPerTask > 0) {
+            return "per_task:" + gpusPerTask;
+        }
+        return tasksPerGpu > 0 ? "single:" + tasksPerGpu : "";
     }
 
     /// {@return numbers of the tasks on each worker: a block of them, or one in each round}
@@ -117,7 +177,7 @@ record SrunRequest(
     }
 
     /// {@return the places of the workers that the step may use}
-    private static List<Integer> workers(CommandLine line, List<String> hosts) throws Misuse {
+    private static List<Integer> workers(SrunOptions line, List<String> hosts) throws Misuse {
         List<Integer> allowed = new ArrayList<>();
         List<String> out = names(line, "exclude");
         int skipped = line.whole("relative", 0).orElse(0);
@@ -153,7 +213,7 @@ record SrunRequest(
         return named.subList(0, Math.min(wanted, named.size())).stream().sorted().toList();
     }
 
-    private static Optional<Integer> nodes(CommandLine line) throws Misuse {
+    private static Optional<Integer> nodes(SrunOptions line) throws Misuse {
         Optional<String> text = line.text("nodes");
         if (text.isEmpty()) {
             return Optional.empty();
@@ -164,7 +224,7 @@ record SrunRequest(
         return Optional.of(Integer.parseInt(text.get().split("-")[0]));
     }
 
-    private static List<String> names(CommandLine line, String option) throws Misuse {
+    private static List<String> names(SrunOptions line, String option) throws Misuse {
         try {
             return HostList.names(line.text(option).orElse(""));
         } catch (IllegalArgumentException malformed) {
@@ -173,7 +233,7 @@ record SrunRequest(
     }
 
     /// {@return tasks on each worker: as many on each, or one more on the first ones}
-    private static List<Integer> counts(CommandLine line, int workers, int perNode) throws Misuse {
+    private static List<Integer> counts(SrunOptions line, int workers, int perNode) throws Misuse {
         int each = line.whole("ntasks-per-node", 1).orElse(perNode);
         Optional<Integer> all = line.whole("ntasks", 1);
         int most = LaunchRules.MAX_RANKS;
@@ -193,7 +253,7 @@ record SrunRequest(
 
     /// {@return GPUs that the step has to itself on each worker, as `--gpus-per-node`, `--gres` or
     /// `--gpus` says; 0 when it shares the worker's with everybody}
-    private static int gpusPerWorker(CommandLine line, int workers) throws Misuse {
+    private static int gpusPerWorker(SrunOptions line, int workers) throws Misuse {
         for (String name : List.of("gpus-per-node", "gres", "gpus")) {
             Optional<String> text = line.text(name);
             if (text.isPresent()) {
@@ -204,11 +264,14 @@ record SrunRequest(
         return 0;
     }
 
-    /// {@return the number in `4`, `h100:4` or `gpu:h100:4`}
+    /// {@return the number in `4`, `h100:4` or `gpu:h100:4`; 1 for `gpu` and `gpu:h100`}
     private static int count(String option, String gpus) throws Misuse {
         String number = gpus.substring(gpus.lastIndexOf(':') + 1);
-        if (number.equals("none")) {
+        if (number.equalsIgnoreCase("none")) {
             return 0;
+        }
+        if (gpus.matches("gpu(:[A-Za-z][^:,]*)?")) {
+            return 1;
         }
         if (!number.matches("\\d{1,4}")) {
             throw new Misuse(
@@ -220,9 +283,9 @@ record SrunRequest(
 
     /// {@return GPUs that the step has to itself on a worker, 0 when it shares them}
     int gpusOn(int worker) {
-        return gpusPerTask > 0
-                ? gpusPerTask * tasks.getOrDefault(worker, List.of()).size()
-                : gpusPerWorker;
+        return gpus.perTask() > 0
+                ? gpus.perTask() * tasks.getOrDefault(worker, List.of()).size()
+                : gpus.perWorker();
     }
 
     /// {@return how many tasks the step has}

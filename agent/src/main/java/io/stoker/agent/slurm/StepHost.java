@@ -2,12 +2,14 @@ package io.stoker.agent.slurm;
 
 import com.google.protobuf.ByteString;
 import io.stoker.agent.core.WorkerKey;
+import io.stoker.agent.launch.BatchScript;
 import io.stoker.agent.launch.RankStarter.Lines;
 import io.stoker.agent.process.StepProcesses;
 import io.stoker.agent.process.StepProcesses.NotStarted;
 import io.stoker.agent.process.StepProcesses.Part;
 import io.stoker.protocol.proto.StepLook;
 import io.stoker.protocol.proto.StepPrinted;
+import io.stoker.protocol.proto.StepSignal;
 import io.stoker.protocol.proto.StepStanding;
 import io.stoker.protocol.proto.StepStart;
 import java.io.IOException;
@@ -31,14 +33,15 @@ final class StepHost {
             List.of(
                     "/bin/sh",
                     "-c",
-                    """
-                    SLURM_TASK_PID=$$; export SLURM_TASK_PID
-                    output=$STOKER_OUTPUT; error=$STOKER_ERROR; unset STOKER_OUTPUT STOKER_ERROR
-                    [ -z "$output" ] || exec >>"$output" 2>&1
-                    [ -z "$error" ] || exec 2>>"$error"
-                    exec "$@"
-                    """,
-                    "sh");
+                    BatchScript.PROLOGUE
+                            + """
+                            [ -z "$STOKER_OUTPUT" ] || exec >>"$(printf %b "$STOKER_OUTPUT")" 2>&1
+                            [ -z "$STOKER_ERROR" ] || exec 2>>"$(printf %b "$STOKER_ERROR")"
+                            [ -z "$STOKER_INPUT" ] || exec <"$(printf %b "$STOKER_INPUT")"
+                            unset STOKER_INPUT STOKER_OUTPUT STOKER_ERROR
+                            exec "$@"
+                            """,
+                    "srun");
 
     /// Where a part prints whose output is fetched, below its folder.
     private static final String OUTPUT = "output";
@@ -83,7 +86,9 @@ final class StepHost {
                     "the step asks for %d GPUs on a worker that has %d"
                             .formatted(order.getGpus(), devices.size()));
         }
-        devices.removeAll(processes.devicesInUse(key));
+        if (!order.getOverlap()) {
+            devices.removeAll(processes.devicesInUse(key));
+        }
         if (order.getGpus() > devices.size()) {
             return standing(StepStanding.State.WAITING);
         }
@@ -121,28 +126,17 @@ final class StepHost {
                 new ArrayList<>(order.getArgvList()),
                 variables,
                 there ? asked : processes.workingDirectory(key).orElseThrow(),
-                StepVariables.ofTasks(order, variables),
+                StepVariables.ofTasks(order, variables, folder.resolve(StepProcesses.INPUT)),
                 order.getGoOn() ? -1 : order.getGraceMillis(),
                 order.getLabel()
                         ? Lines.LABELLED
                         : order.getTasksCount() > 1 && !order.getUnbuffered()
                                 ? Lines.WHOLE
                                 : Lines.DIRECT,
-                taken,
-                caller.filter(ask -> order.getTasks(0) == 0)
-                        .map(Ask::input)
-                        .filter(StepHost::opens),
+                order.getOverlap() ? List.of() : taken,
+                order.getInputData(),
                 caller.map(Ask::output).orElse(relayed ? folder.resolve(OUTPUT) : log),
                 caller.map(Ask::errors).orElse(relayed ? folder.resolve(ERRORS) : log));
-    }
-
-    /// A socket cannot be opened again by its name.
-    private static boolean opens(Path stream) {
-        try {
-            return !Files.readSymbolicLink(stream).toString().startsWith("socket:");
-        } catch (IOException closed) {
-            return false;
-        }
     }
 
     /// {@return how a part stands}
@@ -186,6 +180,10 @@ final class StepHost {
         } catch (NoSuchFileException nothingYet) {
             return ByteString.EMPTY;
         }
+    }
+
+    void signal(WorkerKey key, int step, StepSignal signal) {
+        processes.signal(key, step, signal);
     }
 
     void stop(WorkerKey key, int step, boolean kill) {

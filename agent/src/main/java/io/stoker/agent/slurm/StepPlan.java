@@ -1,6 +1,11 @@
 package io.stoker.agent.slurm;
 
+import io.stoker.agent.launch.FilePattern;
 import io.stoker.protocol.proto.StepStart;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
@@ -12,45 +17,76 @@ import java.util.TreeMap;
 /// @param hosts name of each worker's node, by its rank
 /// @param endsTogether whether all tasks end when one fails
 /// @param graceMillis time between TERM and KILL
+/// @param limitMillis how long the step may run, 0 for no limit of its own
 record StepPlan(
         SortedMap<Integer, StepStart> parts,
         List<String> hosts,
         boolean endsTogether,
-        long graceMillis) {
+        long graceMillis,
+        long limitMillis) {
 
     /// @param number the step's number in the job
     /// @param relayed whether the command prints what its tasks on other nodes do
+    /// @param input what its tasks read, as the fields of a part
     static StepPlan of(
             Ask ask,
             SrunRequest request,
             int number,
             List<String> hosts,
             long grace,
-            boolean relayed) {
+            boolean relayed,
+            StepStart input) {
         SortedMap<Integer, StepStart> parts = new TreeMap<>();
         for (int worker : request.tasks().keySet()) {
             StepStart.Builder part =
-                    StepStart.newBuilder()
+                    input.toBuilder()
                             .addAllArgv(request.argv())
                             .setDirectory(
                                     ask.directory()
                                             .resolve(request.directory().orElse(""))
                                             .toString())
                             .addAllTasks(request.tasks().getOrDefault(worker, List.of()))
-                            .setGpusPerTask(request.gpusPerTask())
+                            .setGpusPerTask(request.gpus().perTask())
+                            .setGpuBind(request.gpus().binding())
+                            .setOverlap(request.gpus().overlap())
                             .setGpus(request.gpusOn(worker))
                             .setGoOn(!request.endsTogether())
                             .setGraceMillis(grace)
                             .setLabel(request.label())
                             .setUnbuffered(request.unbuffered())
                             .setRelayed(relayed)
-                            .setOutput(request.output())
-                            .setError(request.error());
+                            .setOutput(request.files().output())
+                            .setError(request.files().error());
             Map<String, String> sent =
                     StepVariables.sent(request, number, ask.environment(), hosts, worker);
             sent.forEach((name, value) -> part.addEnvironment(name + "=" + value));
             parts.put(worker, part.build());
         }
-        return new StepPlan(parts, hosts, request.endsTogether(), grace);
+        return new StepPlan(parts, hosts, request.endsTogether(), grace, request.limitMillis());
+    }
+
+    /// Empties the files that the tasks will append to. One place does it for all, before any task
+    /// starts, because several tasks may share a file.
+    ///
+    /// @param root the file system as the script sees it
+    void truncateFiles(Path root) throws IOException {
+        for (Map.Entry<Integer, StepStart> entry : parts.entrySet()) {
+            StepStart part = entry.getValue();
+            Map<String, String> variables = StepVariables.received(part);
+            variables.put("SLURMD_NODENAME", hosts.get(entry.getKey()));
+            for (int task : part.getTasksList()) {
+                variables.put("SLURM_PROCID", Integer.toString(task));
+                for (String pattern : List.of(part.getOutput(), part.getError())) {
+                    Path file =
+                            Path.of(part.getDirectory())
+                                    .resolve(FilePattern.fill(pattern, variables));
+                    Path seen = Path.of(root + file.toString());
+                    if (Files.isRegularFile(seen, LinkOption.NOFOLLOW_LINKS)
+                            && Files.isWritable(seen)) {
+                        Files.write(seen, new byte[0]);
+                    }
+                }
+            }
+        }
     }
 }

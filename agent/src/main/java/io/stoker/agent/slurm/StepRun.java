@@ -1,10 +1,12 @@
 package io.stoker.agent.slurm;
 
 import io.stoker.agent.core.WorkerKey;
+import io.stoker.agent.os.Signals;
 import io.stoker.model.HostList;
 import io.stoker.protocol.proto.GangWord;
 import io.stoker.protocol.proto.StepLook;
 import io.stoker.protocol.proto.StepPrinted;
+import io.stoker.protocol.proto.StepSignal;
 import io.stoker.protocol.proto.StepStanding;
 import io.stoker.protocol.proto.StepStart;
 import io.stoker.protocol.proto.StepStop;
@@ -59,6 +61,7 @@ final class StepRun {
     private final int step;
     private final boolean endsTogether;
     private final long graceMillis;
+    private final long limitMillis;
     private final Map<Integer, Part> parts = new TreeMap<>();
     private final StepHost host;
     private final Predicate<WorkerKey> here;
@@ -67,6 +70,8 @@ final class StepRun {
     private boolean told;
     private long killAt = Long.MAX_VALUE;
     private int firstBad;
+    private int forwarded;
+    private long runsSince = Long.MAX_VALUE;
 
     /// @param ask the `srun`
     /// @param script the worker that it came from
@@ -87,6 +92,8 @@ final class StepRun {
         this.step = step;
         this.endsTogether = plan.endsTogether();
         this.graceMillis = plan.graceMillis();
+        this.limitMillis = plan.limitMillis();
+        this.forwarded = ask.noted("forwarded").stream().findFirst().orElse(0L).intValue();
         this.host = host;
         this.here = here;
         this.gang = gang;
@@ -117,6 +124,14 @@ final class StepRun {
         if ((gone || ask.cancelled()) && killAt == Long.MAX_VALUE) {
             stop(now);
         }
+        if (parts.values().stream().allMatch(part -> part.runs || part.ended)) {
+            runsSince = Math.min(runsSince, now);
+            forwardSignals();
+            if (limitMillis > 0 && now - runsSince >= limitMillis && killAt == Long.MAX_VALUE) {
+                ask.show("", "srun: error: step %d CANCELLED DUE TO TIME LIMIT%n".formatted(step));
+                stop(now);
+            }
+        }
         for (Map.Entry<Integer, Part> entry : parts.entrySet()) {
             if (!entry.getValue().ended) {
                 press(now, entry.getKey(), entry.getValue());
@@ -129,6 +144,23 @@ final class StepRun {
         int worst = parts.values().stream().mapToInt(part -> part.code).max().orElse(0);
         ask.end(endsTogether && firstBad != 0 ? firstBad : worst, "", "");
         return true;
+    }
+
+    /// Passes each signal that the command has got on to its tasks, once.
+    private void forwardSignals() throws IOException {
+        List<String> names = ask.signals();
+        while (forwarded < names.size()) {
+            int number = Signals.number(names.get(forwarded++)).orElse(0);
+            ask.note("forwarded", List.of((long) forwarded));
+            StepSignal signal = StepSignal.newBuilder().setNumber(number).build();
+            for (int rank : parts.keySet()) {
+                if (here.test(worker(rank))) {
+                    host.signal(worker(rank), step, signal);
+                } else {
+                    gang.accept(word(rank).setSignal(signal).build());
+                }
+            }
+        }
     }
 
     private void press(long now, int rank, Part part) throws IOException {

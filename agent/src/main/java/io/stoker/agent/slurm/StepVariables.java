@@ -1,13 +1,18 @@
 package io.stoker.agent.slurm;
 
+import io.stoker.agent.launch.FilePattern;
+import io.stoker.agent.launch.RankStarter;
 import io.stoker.agent.launch.SlurmVariables;
 import io.stoker.model.HostList;
 import io.stoker.protocol.proto.StepStart;
+import io.stoker.spec.sbatch.ExportList;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
@@ -15,6 +20,10 @@ import java.util.stream.Collectors;
 /// The variables that a step's tasks find: what the script exports, what Slurm tells of the step,
 /// and what PyTorch reads, unless the script says that itself.
 final class StepVariables {
+
+    /// What tasks get from their worker when the script does not export it.
+    private static final Set<String> ESSENTIAL =
+            Set.of("PATH", "HOME", "USER", "LOGNAME", "LANG", "TMPDIR", "CUDA_DEVICE_ORDER");
 
     private StepVariables() {}
 
@@ -48,7 +57,14 @@ final class StepVariables {
         all.put("SLURM_NNODES", nodes);
         all.put("SLURM_NTASKS", tasks);
         all.put("SLURM_NPROCS", tasks);
-        all.put("SLURM_NTASKS_PER_NODE", Integer.toString(most));
+        if (step.tasksPerNode() > 0 || all.containsKey("SLURM_NTASKS_PER_NODE")) {
+            all.put("SLURM_NTASKS_PER_NODE", Integer.toString(most));
+        }
+        if (step.gpus().perTask() > 0) {
+            all.put("SLURM_GPUS_PER_TASK", Integer.toString(step.gpus().perTask()));
+        }
+        all.put("SLURM_LAUNCH_NODE_IPADDR", hosts.getFirst());
+        all.put("SLURM_SRUN_COMM_HOST", hosts.getFirst());
         all.put("SLURM_TASKS_PER_NODE", perNode);
         all.put("SLURM_NODEID", Integer.toString(places.indexOf(worker)));
         all.put(
@@ -63,22 +79,23 @@ final class StepVariables {
         return all;
     }
 
-    /// {@return what `--export` lets through: `ALL`, `NONE`, names, and `NAME=VALUE`, with commas
-    /// between; Slurm's own variables always}
+    /// {@return what `--export` lets through; Slurm's own variables always}
     private static SortedMap<String, String> exported(String export, Map<String, String> script) {
+        ExportList asked = ExportList.of(export, script);
+        SortedMap<String, String> all = new TreeMap<>(script);
+        all.keySet()
+                .removeIf(name ->
+                        !asked.all() && !name.startsWith("SLURM_") && !name.startsWith("MASTER_"));
+        all.putAll(asked.named());
+        return all;
+    }
+
+    /// {@return the variables that were sent with a part}
+    static SortedMap<String, String> received(StepStart part) {
         SortedMap<String, String> all = new TreeMap<>();
-        List<String> words = Arrays.asList(export.split(","));
-        script.forEach((name, value) -> {
-            boolean always = name.startsWith("SLURM_") || name.startsWith("MASTER_");
-            if (always || words.contains("ALL") || words.contains(name)) {
-                all.put(name, value);
-            }
-        });
-        for (String word : words) {
-            int equals = word.indexOf('=');
-            if (equals > 0) {
-                all.put(word.substring(0, equals), word.substring(equals + 1));
-            }
+        for (String variable : part.getEnvironmentList()) {
+            int equals = variable.indexOf('=');
+            all.put(variable.substring(0, equals), variable.substring(equals + 1));
         }
         return all;
     }
@@ -89,21 +106,23 @@ final class StepVariables {
     /// @param devices GPUs that the step sees; empty for all of the worker's
     static SortedMap<String, String> onWorker(
             StepStart part, Map<String, String> own, Optional<List<String>> devices, String tools) {
-        SortedMap<String, String> all = new TreeMap<>();
-        for (String variable : part.getEnvironmentList()) {
-            int equals = variable.indexOf('=');
-            if (!ofWorker(variable.substring(0, equals))) {
-                all.put(variable.substring(0, equals), variable.substring(equals + 1));
-            }
-        }
+        SortedMap<String, String> all = received(part);
+        // The script's own temporary folder is on its node; one that it chose is for the tasks too.
+        all.remove("TMPDIR", all.getOrDefault("STOKER_TMPDIR", ""));
         own.forEach((name, value) -> {
             if (ofWorker(name)) {
                 all.put(name, value);
-            } else {
+            } else if (ESSENTIAL.contains(name)) {
                 all.putIfAbsent(name, value);
             }
         });
-        devices.ifPresent(some -> all.put("CUDA_VISIBLE_DEVICES", String.join(",", some)));
+        devices.ifPresent(some -> {
+            all.put("CUDA_VISIBLE_DEVICES", String.join(",", some));
+            all.put("SLURM_GPUS_ON_NODE", Integer.toString(some.size()));
+        });
+        if (!all.getOrDefault("CUDA_VISIBLE_DEVICES", "").isEmpty()) {
+            all.put("SLURM_STEP_GPUS", all.getOrDefault("CUDA_VISIBLE_DEVICES", ""));
+        }
         all.putIfAbsent("LOCAL_WORLD_SIZE", Integer.toString(part.getTasksCount()));
         String path = all.getOrDefault("PATH", "");
         if (!List.of(path.split(":")).contains(tools)) {
@@ -116,37 +135,47 @@ final class StepVariables {
         return name.startsWith("STOKER_")
                 || name.startsWith("CUDA_MPS_")
                 || name.equals("CUDA_VISIBLE_DEVICES")
-                || name.equals("CUDA_DEVICE_ORDER")
-                || name.equals("TMPDIR")
                 || SlurmVariables.OF_NODE.contains(name);
     }
 
     /// {@return what tells the tasks of a part from each other, by their numbers}
     ///
     /// @param all the part's variables
+    /// @param data the file that holds the part's input, where it came with the part
     static SortedMap<Integer, SortedMap<String, String>> ofTasks(
-            StepStart part, Map<String, String> all) {
+            StepStart part, Map<String, String> all, Path data) {
         SortedMap<Integer, SortedMap<String, String>> tasks = new TreeMap<>();
         List<String> devices = list(all.getOrDefault("CUDA_VISIBLE_DEVICES", ""));
-        int each = part.getGpusPerTask();
+        // An agent of 0.1.0 sends the number alone.
+        boolean counted = part.getGpuBind().isEmpty() && part.getGpusPerTask() > 0;
+        String binding = counted ? "per_task:" + part.getGpusPerTask() : part.getGpuBind();
         for (int i = 0; i < part.getTasksCount(); i++) {
             SortedMap<String, String> own = new TreeMap<>();
             String number = Integer.toString(part.getTasks(i));
             own.put("SLURM_PROCID", number);
             own.put("SLURM_LOCALID", Integer.toString(i));
-            if (each > 0) {
-                own.put(
-                        "CUDA_VISIBLE_DEVICES",
-                        String.join(",", devices.subList(i * each, (i + 1) * each)));
+            List<String> seen = GpuBinding.devices(binding, i, devices);
+            boolean bound = !seen.equals(devices);
+            if (bound) {
+                own.put("CUDA_VISIBLE_DEVICES", String.join(",", seen));
             }
             if (!all.containsKey("RANK")) {
                 own.put("RANK", number);
             }
             if (!all.containsKey("LOCAL_RANK")) {
-                own.put("LOCAL_RANK", Integer.toString(each > 0 ? 0 : i));
+                own.put("LOCAL_RANK", Integer.toString(bound && !seen.isEmpty() ? 0 : i));
             }
-            file(part.getOutput(), all, own, number).ifPresent(f -> own.put("STOKER_OUTPUT", f));
-            file(part.getError(), all, own, number).ifPresent(f -> own.put("STOKER_ERROR", f));
+            Map<String, String> fields = new TreeMap<>(all);
+            fields.putAll(own);
+            if (!part.hasInputTask() || part.getInputTask() == part.getTasks(i)) {
+                own.put(
+                        "STOKER_INPUT",
+                        part.hasInputData()
+                                ? escaped(data.toString())
+                                : file(part.getInputFile(), fields));
+            }
+            own.put("STOKER_OUTPUT", file(part.getOutput(), fields));
+            own.put("STOKER_ERROR", file(part.getError(), fields));
             tasks.put(part.getTasks(i), own);
         }
         return tasks;
@@ -156,37 +185,23 @@ final class StepVariables {
         return new ArrayList<>(text.isEmpty() ? List.of() : List.of(text.split(",")));
     }
 
-    /// {@return a file name with Slurm's patterns filled in: `%j` job, `%s` step, `%t` task, `%n`
-    /// node's number in the step, `%N` node, `%x` the job's name}
-    private static Optional<String> file(
-            String pattern, Map<String, String> all, Map<String, String> own, String task) {
-        if (pattern.isEmpty() || pattern.equals("none")) {
-            return pattern.isEmpty() ? Optional.empty() : Optional.of("/dev/null");
+    /// {@return the file that an option names, escaped; empty for the command's own stream}
+    private static String file(String pattern, Map<String, String> fields) {
+        if (pattern.equalsIgnoreCase("none")) {
+            return "/dev/null";
         }
-        String job = all.getOrDefault("SLURM_JOB_ID", "");
-        String step = all.getOrDefault("SLURM_STEP_ID", "");
-        StringBuilder name = new StringBuilder();
-        for (int i = 0; i < pattern.length(); i++) {
-            char c = pattern.charAt(i);
-            if (c != '%' || i + 1 == pattern.length()) {
-                name.append(c);
-                continue;
-            }
-            char what = pattern.charAt(++i);
-            name.append(
-                    switch (what) {
-                        case '%' -> "%";
-                        case 'j', 'A' -> job;
-                        case 'J' -> job + "." + step;
-                        case 's' -> step;
-                        case 't' -> task;
-                        case 'n' -> all.getOrDefault("SLURM_NODEID", "");
-                        case 'N' -> all.getOrDefault("SLURMD_NODENAME", "");
-                        case 'x' -> all.getOrDefault("SLURM_JOB_NAME", "");
-                        case 'u' -> all.getOrDefault("USER", "");
-                        default -> "%" + what;
-                    });
+        return pattern.equalsIgnoreCase("all") ? "" : escaped(FilePattern.fill(pattern, fields));
+    }
+
+    /// {@return a name as `printf %b` reads it, without the white space that [RankStarter] refuses}
+    private static String escaped(String name) {
+        StringBuilder text = new StringBuilder();
+        for (byte one : name.getBytes(StandardCharsets.UTF_8)) {
+            text.append(
+                    one > ' ' && one != '\\'
+                            ? Character.toString(one)
+                            : "\\0%03o".formatted(one & 0xff));
         }
-        return Optional.of(name.toString());
+        return text.toString();
     }
 }

@@ -96,9 +96,23 @@ class TorchVariablesTest {
                 .containsEntry("PET_RDZV_BACKEND", "c10d")
                 .containsEntry("PET_RDZV_ENDPOINT", "10.0.0.1:20007")
                 .containsEntry("PET_RDZV_ID", "12.2")
+                .containsEntry("TORCH_DISABLE_SHARE_RDZV_TCP_STORE", "1")
                 .doesNotContainKey("PET_NODE_RANK");
         assertThat(first.get("PET_RDZV_CONF")).contains("is_host=1");
         assertThat(last.get("PET_RDZV_CONF")).contains("is_host=0");
         assertThat(last).containsEntry("PET_LOCAL_ADDR", "10.0.0.2");
+    }
+
+    @Test
+    void theRanksOfALauncherShareTheCores() {
+        TorchVariables torch = of(THREE, 1, 1, true);
+        Map<String, String> variables = common(torch);
+
+        torch.severalRanks(variables, 2, "python train.py");
+        assertThat(variables).containsEntry("OMP_NUM_THREADS", "8");
+        torch.severalRanks(variables, 2, "torchrun train.py");
+        assertThat(variables)
+                .containsEntry("OMP_NUM_THREADS", "4")
+                .containsKey("TORCHELASTIC_RUN_ID");
     }
 }

@@ -3,8 +3,10 @@ package io.stoker.agent.slurm;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.stoker.agent.slurm.CommandLine.Misuse;
+import io.stoker.spec.sbatch.Misuse;
+import io.stoker.spec.sbatch.SrunOptions;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -14,7 +16,11 @@ class SrunRequestTest {
     private static final List<String> HOSTS = List.of("n1", "n2", "n3", "n4");
 
     private static SrunRequest parse(String line) throws Misuse {
-        return SrunRequest.parse(List.of(line.split(" ")), HOSTS, 2, false);
+        return parse(line, Map.of("SLURM_JOB_ID", "7", "SLURM_GPUS_ON_NODE", "4"));
+    }
+
+    private static SrunRequest parse(String line, Map<String, String> script) throws Misuse {
+        return SrunRequest.of(SrunOptions.parse(List.of(line.split(" ")), false), HOSTS, 2, script);
     }
 
     @ParameterizedTest
@@ -33,6 +39,9 @@ class SrunRequestTest {
                 "-r 2 -n 2 hostname                | {2=[0], 3=[1]}",
                 "-x n1 -N1 -n1 hostname            | {1=[0]}",
                 "-N2 -m cyclic hostname            | {0=[0, 2], 1=[1, 3]}",
+                "-N1 --tasks-per-node=3 hostname   | {0=[0, 1, 2]}",
+                "-N1 --ntasks-per-gpu=1 hostname   | {0=[0, 1, 2, 3]}",
+                "-n4 --jobid 7 --lab -n1 hostname  | {0=[0]}",
                 "-lN1 hostname -n 5                | {0=[0, 1]}",
             })
     void putsTasksWhereSlurmWould(String line, String tasks) throws Misuse {
@@ -55,13 +64,43 @@ class SrunRequestTest {
                 "--gres=gpu:h100:2 x         | 0 | 2",
                 "-n1 --gpus=1 x              | 0 | 1",
                 "-G 8 x                      | 0 | 2",
+                "--gres=gpu x                | 0 | 1",
+                "--gpus-per-task=a100:2 x    | 2 | 4",
                 "x                           | 0 | 0",
             })
     void knowsWhichGpusBelongToTheStepAlone(String line, int perTask, int onFirst) throws Misuse {
         SrunRequest request = parse(line.strip());
 
-        assertThat(request.gpusPerTask()).isEqualTo(perTask);
+        assertThat(request.gpus().perTask()).isEqualTo(perTask);
         assertThat(request.gpusOn(0)).isEqualTo(onFirst);
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "x                              | [4] [5]",
+                "--gpu-bind=none x              | [4, 5, 6, 7] [4, 5, 6, 7]",
+                "--gpu-bind=closest x           | [4] [5]",
+                "--gres=gpu:4 x                 | [4, 5, 6, 7] [4, 5, 6, 7]",
+                "--gres=none x                  | [] []",
+                "--gpus-per-task=2 x            | [4, 5] [6, 7]",
+                "--ntasks-per-gpu=2 x           | [4] [4]",
+                "--gpu-bind=verbose,single:1 x  | [4] [5]",
+                "--gpu-bind=map_gpu:3,1 x       | [7] [5]",
+                "--gpu-bind=mask_gpu:0x5*2,1 x  | [4, 6] [4, 6]",
+            })
+    void bindsTasksAsTheJobSaysUnlessTheStepSaysOtherwise(String line, String seen) throws Misuse {
+        String binding = parse(line.strip(), Map.of("SLURM_GPUS_PER_TASK", "1")).gpus().binding();
+        List<String> all = List.of("4", "5", "6", "7");
+
+        assertThat(GpuBinding.devices(binding, 0, all) + " " + GpuBinding.devices(binding, 1, all))
+                .isEqualTo(seen);
+    }
+
+    @Test
+    void startsAsManyTasksAsTheJobAskedFor() throws Misuse {
+        assertThat(parse("x", Map.of("SLURM_NTASKS", "5")).taskCount()).isEqualTo(5);
     }
 
     @Test
@@ -70,7 +109,7 @@ class SrunRequestTest {
         assertThat(parse("-K x").endsTogether()).isTrue();
         assertThat(parse("--kill-on-bad-exit=1 x").endsTogether()).isTrue();
         assertThat(parse("-K0 x").endsTogether()).isFalse();
-        assertThat(SrunRequest.parse(List.of("x"), HOSTS, 1, true).endsTogether()).isTrue();
+        assertThat(parse("x", Map.of("SLURM_KILL_BAD_EXIT", "1")).endsTogether()).isTrue();
     }
 
     @ParameterizedTest
@@ -82,11 +121,16 @@ class SrunRequestTest {
                 "-x n[1-4] x      | Only allocated 0 nodes asked for 1",
                 "-n 9999999 x     | expected at most 1024 tasks on each node",
                 "-w n9 x          | n9 is no node of this job; its nodes are n[1-4]",
-                "--pty bash       | unrecognized option '--pty'",
-                "-Z x             | invalid option -- 'Z'",
+                "--pty bash       | --pty: not supported",
+                "-Z x             | unrecognized option '-Z'",
+                "--nta=2 x        | did you mean --ntasks or --ntasks-per-node",
+                "--mpi=pmix x     | --mpi=pmix: not supported; tasks get no PMI",
+                "--jobid=8 x      | --jobid: expected this job's number 7, found '8'",
+                "--gpu-bind=odd x | --gpu-bind: expected none, closest",
+                "-t soon x        | --time: expected minutes",
                 "-n many x        | --ntasks: expected a whole number from 1 up, found 'many'",
-                "--ntasks         | option '--ntasks' requires an argument",
-                "--label=1 x      | option '--label' doesn't allow a value",
+                "--ntasks         | --ntasks: expected a value",
+                "--label=1 x      | --label: expected no value",
                 "--gpus=all x     | --gpus: expected a number of GPUs such as 4 or gpu:4",
             })
     void saysWhatItCannotDo(String line, String message) {

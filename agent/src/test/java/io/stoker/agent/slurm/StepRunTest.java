@@ -67,7 +67,8 @@ class StepRunTest {
                                     new TreeMap<>(Map.of(1, StepStart.getDefaultInstance())),
                                     List.of("n1", "n2"),
                                     true,
-                                    GRACE_MILLIS),
+                                    GRACE_MILLIS,
+                                    0),
                             new StepHost(workers.steps(), directories.tools()),
                             _ -> false,
                             said::add);

@@ -92,6 +92,16 @@ public final class GuardedController implements Controller {
         return all.readLines(question);
     }
 
+    /// Whoever may cancel a job may signal it.
+    @Override
+    public boolean tell(long jobId, Notice notice) {
+        Identity who = caller.identity();
+        if (!who.equals(Identity.ANYBODY)) {
+            rules.check(who, new Command.CancelJob(all.now(), jobId, who.user(), "signal"));
+        }
+        return all.tell(jobId, notice);
+    }
+
     private void requireReader(long jobId) {
         Identity who = caller.identity();
         JobImage job =

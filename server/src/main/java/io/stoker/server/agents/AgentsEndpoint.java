@@ -24,10 +24,12 @@ import io.stoker.protocol.proto.Pair;
 import io.stoker.protocol.proto.Sealed;
 import io.stoker.protocol.proto.SlurmAnswer;
 import io.stoker.protocol.proto.SlurmAsk;
+import io.stoker.protocol.proto.StepSignal;
 import io.stoker.protocol.proto.ToAgent;
 import io.stoker.raft.api.JournalMember;
 import io.stoker.raft.api.JournalStatus;
 import io.stoker.server.port.Controller;
+import io.stoker.server.port.JobSignals;
 import io.stoker.server.port.LeadListener;
 import io.stoker.server.port.LeaderLookout;
 import io.stoker.server.port.NodeLogs;
@@ -55,7 +57,7 @@ import org.jspecify.annotations.Nullable;
 /// The fleet of real agents: one gRPC stream each. What agents say becomes inputs and commands;
 /// orders go out on the stream of the node they are for.
 public final class AgentsEndpoint extends AgentsGrpc.AgentsImplBase
-        implements Fleet, NodeLogs, LeadListener {
+        implements Fleet, NodeLogs, JobSignals, LeadListener {
 
     private static final long LOOK_NANOS = 1_000_000_000;
     private static final Pattern PORT = Pattern.compile("\\d{1,5}");
@@ -304,6 +306,10 @@ public final class AgentsEndpoint extends AgentsGrpc.AgentsImplBase
         if (!there) {
             return;
         }
+        // The agent sends only what the script changed, so that no resolved secret leaves the node.
+        SortedMap<String, String> environment = new TreeMap<>(job.get().spec().environment());
+        environment.putAll(map(ask.getEnvironmentList()));
+        environment.put("SLURM_JOB_ID", Long.toString(ask.getJobId()));
         var question =
                 new ScriptCommands.Question(
                         job.get().spec().user(),
@@ -311,7 +317,7 @@ public final class AgentsEndpoint extends AgentsGrpc.AgentsImplBase
                         map(ask.getOptionsList()),
                         ask.getWordsList(),
                         ask.hasScript() ? Optional.of(ask.getScript()) : Optional.empty(),
-                        map(ask.getEnvironmentList()),
+                        environment,
                         ask.getDirectory(),
                         ask.getKey(),
                         ask.getSubmitted() > 0
@@ -357,6 +363,36 @@ public final class AgentsEndpoint extends AgentsGrpc.AgentsImplBase
         if (session != null) {
             session.send(ToAgent.newBuilder().setGangWord(word).build());
         }
+    }
+
+    @Override
+    public boolean tell(long jobId, JobSignals.Notice notice) {
+        List<AttemptImage> attempts =
+                shell.views().job(jobId).map(JobImage::attempts).orElse(List.of());
+        if (attempts.isEmpty()) {
+            return false;
+        }
+        AttemptImage attempt = attempts.getLast();
+        GangWord.Builder word = GangWord.newBuilder().setJobId(jobId).setEpoch(attempt.epoch());
+        switch (notice) {
+            case JobSignals.Requeue() -> word.setRequeues(true);
+            case JobSignals.Signal(int number, JobSignals.Target target, int step) ->
+                    word.setStep(step)
+                            .setSignal(
+                                    StepSignal.newBuilder()
+                                            .setNumber(number)
+                                            .setTarget(StepSignal.Target.valueOf(target.name())));
+        }
+        boolean all = true;
+        for (int rank = 0; rank < attempt.workers().size(); rank++) {
+            AgentSession session = sessions.get(nodeOf(attempt, rank));
+            if (session == null) {
+                all = false;
+            } else {
+                session.send(ToAgent.newBuilder().setGangWord(word.setToRank(rank)).build());
+            }
+        }
+        return all;
     }
 
     /// {@return the node that a rank holds a place on, -1 for none}

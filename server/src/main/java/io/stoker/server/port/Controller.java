@@ -9,7 +9,7 @@ import java.util.function.LongFunction;
 
 /// What the faces (HTTP, metrics, dashboard) may do with a running controller: ask, and look. Safe
 /// to call from any thread.
-public interface Controller {
+public interface Controller extends JobSignals {
 
     /// Wishes something.
     ///

@@ -18,6 +18,7 @@ import io.stoker.model.StateImage;
 import io.stoker.raft.api.JournalException;
 import io.stoker.scheduler.explain.PlanNotes;
 import io.stoker.server.port.Controller;
+import io.stoker.server.port.JobSignals;
 import io.stoker.server.port.JournalPort;
 import io.stoker.server.port.LeadListener;
 import io.stoker.server.port.LeaderLookout;
@@ -274,6 +275,12 @@ public final class LiveShell implements Controller, FleetInbox, AutoCloseable {
     @Override
     public CompletableFuture<WorkerLines> readLines(WorkerLines.Question question) {
         return logsOf(question.nodeId()).lines(question);
+    }
+
+    @Override
+    public boolean tell(long jobId, JobSignals.Notice notice) {
+        return fleets.stream()
+                .anyMatch(fleet -> fleet instanceof JobSignals nodes && nodes.tell(jobId, notice));
     }
 
     private NodeLogs logsOf(int nodeId) {

@@ -47,9 +47,14 @@ final class GangSize {
         }
         JobTree job = all.job();
         job.put(origin("nodes", "ntasks", "gpus"), JobTree.number(nodes), "workers");
-        if (ranks > 1) {
+        if (ranks > 1 || tasks + tasksPerNode + tasksPerGpu > 0) {
             String by = origin("ntasks-per-node", "ntasks", "ntasks-per-gpu", "gpus-per-task");
             job.put(by, JobTree.number(ranks), "ranksPerWorker");
+        }
+        if (tasks % nodes != 0) {
+            // The agent would count as many on each node.
+            job.put("", JobTree.text(Long.toString(tasks)), "env", "SLURM_NTASKS");
+            job.put("", JobTree.text(Long.toString(tasks)), "env", "SLURM_NPROCS");
         }
         long count = each.map(AskedGpus::count).orElse(0L);
         if (count > 0) {
@@ -136,7 +141,8 @@ final class GangSize {
     private long ranks(long nodes, long gpusOfNode) {
         if (tasks > 0) {
             if (tasks % nodes != 0) {
-                all.approximated("ntasks", "`ranksPerWorker`: as many on each node, rounded up");
+                all.approximated(
+                        "ntasks", "`ranksPerWorker`: room for as many on each node, rounded up");
             }
             return upTo(tasks, nodes);
         }

@@ -55,6 +55,23 @@ final class JobTree {
         leaves.put(keys, new Leaf(value, origin));
     }
 
+    /// {@return whether a value stands at or below a path}
+    boolean has(String... path) {
+        return leaves.keySet().stream().anyMatch(keys -> begins(keys, List.of(path)));
+    }
+
+    /// Makes the value of a top key a map that can take more entries.
+    ///
+    /// @param shortFor the entry that a plain value stands for
+    void expand(String key, String shortFor) {
+        Leaf leaf = leaves.get(List.of(key));
+        if (leaf != null && leaf.value() instanceof Tree.Entries map) {
+            map.values().forEach(entry -> put(leaf.origin(), entry.value(), key, entry.key()));
+        } else if (leaf != null) {
+            put(leaf.origin(), leaf.value(), key, shortFor);
+        }
+    }
+
     private static boolean begins(List<String> path, List<String> with) {
         return path.size() >= with.size() && path.subList(0, with.size()).equals(with);
     }

@@ -5,7 +5,8 @@ package io.stoker.spec.sbatch;
 public final class Misuse extends Exception {
     private static final long serialVersionUID = 1;
 
-    Misuse(String message) {
+    /// @param message what is wrong
+    public Misuse(String message) {
         super(message);
     }
 

@@ -7,16 +7,28 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// Reads words as `sbatch` does: `-n4`, `-n 4`, `--ntasks=4`, `--ntasks 4`, letters together
-/// (`-HW`), and long names cut short where they stay clear.
+/// Reads words as `sbatch` and `srun` do: `-n4`, `-n 4`, `--ntasks=4`, `--ntasks 4`, letters
+/// together (`-HW`), and long names cut short where they stay clear.
 final class OptionWords {
+
+    /// Other names that Slurm takes, or took.
+    private static final Map<String, String> ALIASES =
+            Map.of(
+                    "tasks-per-node", "ntasks-per-node",
+                    "cpu_bind", "cpu-bind",
+                    "mem_bind", "mem-bind",
+                    "workdir", "chdir",
+                    "preserve-slurm-env", "preserve-env");
+
+    private final List<SbatchOption> known;
     private final List<Word> words;
     private final boolean directive;
     private final List<GivenOption> given = new ArrayList<>();
     private final List<Unknown> unknown = new ArrayList<>();
     private int next;
 
-    private OptionWords(List<Word> words, boolean directive) {
+    private OptionWords(List<SbatchOption> known, List<Word> words, boolean directive) {
+        this.known = known;
         this.words = words;
         this.directive = directive;
     }
@@ -40,7 +52,12 @@ final class OptionWords {
     /// @param directive whether they are all options: then what follows an unknown one is its value
     /// @throws Misuse when a value is missing, or there where none may be
     static Read read(List<Word> words, boolean directive) throws Misuse {
-        OptionWords reader = new OptionWords(words, directive);
+        return read(SbatchOptions.all(), words, directive);
+    }
+
+    /// {@return the same for a command with other options}
+    static Read read(List<SbatchOption> known, List<Word> words, boolean directive) throws Misuse {
+        OptionWords reader = new OptionWords(known, words, directive);
         while (reader.next < words.size()) {
             Word word = words.get(reader.next);
             if (word.text().equals("--")) {
@@ -63,13 +80,17 @@ final class OptionWords {
     private void longName(Word word) throws Misuse {
         int equals = word.text().indexOf('=');
         String name = word.text().substring(2, equals < 0 ? word.text().length() : equals);
-        Optional<SbatchOption> option = named(name);
+        List<SbatchOption> meant = named(name);
+        Optional<SbatchOption> option = meant.stream().findFirst().filter(_ -> meant.size() == 1);
         if (option.isEmpty()) {
-            List<String> names = SbatchOptions.all().stream().map(SbatchOption::name).toList();
-            String hint =
-                    Suggestions.nearest(name, names)
-                            .map(near -> "; did you mean --" + near + "?")
-                            .orElse("");
+            List<String> names = known.stream().map(SbatchOption::name).toList();
+            Optional<String> near =
+                    meant.isEmpty()
+                            ? Suggestions.nearest(name, names)
+                            : meant.stream()
+                                    .map(SbatchOption::name)
+                                    .reduce((a, b) -> a + " or --" + b);
+            String hint = near.map(one -> "; did you mean --" + one + "?").orElse("");
             unknown.add(new Unknown(word, hint));
             boolean value = next < words.size() && !words.get(next).text().startsWith("-");
             next += directive && equals < 0 && value ? 1 : 0;
@@ -85,14 +106,18 @@ final class OptionWords {
         }
     }
 
-    private static Optional<SbatchOption> named(String name) {
-        List<SbatchOption> begin =
-                SbatchOptions.all().stream()
-                        .filter(option -> option.name().startsWith(name))
-                        .toList();
-        return begin.stream()
-                .filter(option -> option.name().equals(name) || begin.size() == 1)
-                .findFirst();
+    /// {@return the option of this name, or else all whose names begin so}
+    private List<SbatchOption> named(String given) {
+        String name = ALIASES.getOrDefault(given, given);
+        List<SbatchOption> exact = known.stream().filter(one -> one.name().equals(name)).toList();
+        if (!exact.isEmpty() || name.isEmpty()) {
+            return exact;
+        }
+        List<SbatchOption> longer =
+                known.stream().filter(one -> one.name().startsWith(name)).toList();
+        return longer.isEmpty() && "tasks-per-node".startsWith(name)
+                ? named("ntasks-per-node")
+                : longer;
     }
 
     private void letters(Word word) throws Misuse {
@@ -100,7 +125,7 @@ final class OptionWords {
         for (int i = 1; i < text.length(); i++) {
             char letter = text.charAt(i);
             Optional<SbatchOption> option =
-                    SbatchOptions.all().stream().filter(one -> one.letter() == letter).findFirst();
+                    known.stream().filter(one -> one.letter() == letter).findFirst();
             if (option.isEmpty()) {
                 unknown.add(new Unknown(new Word("-" + letter, word.origin()), ""));
                 return;

@@ -1,8 +1,8 @@
 package io.stoker.spec.sbatch;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
@@ -21,20 +21,33 @@ import java.util.stream.Stream;
 ///   `BASH_ENV` names the file that defines them
 record PassedOn(SortedMap<String, String> variables, List<String> secrets, List<String> functions) {
 
-    private static final Set<String> WORDS = Set.of("ALL", "NONE", "NIL");
     private static final Pattern FUNCTION = Pattern.compile("BASH_FUNC_(.+)(%%|\\(\\))");
     private static final Pattern NAME = Pattern.compile("[A-Za-z_][A-Za-z0-9_]*");
     private static final Pattern SECRET =
+            Pattern.compile("(?i).*(SECRET|PASSWORD|PASSWD|PASSPHRASE|CREDENTIAL).*");
+    private static final Pattern KEY =
+            Pattern.compile("(?i)(.*_)?(TOKEN|API_?KEY|ACCESS_KEY|PRIVATE_KEY)S?(_.*)?");
+
+    /// Tokens of language models are no keys: `EOS_TOKEN`, `MAX_TOKENS=4096`.
+    private static final Pattern TEXT_TOKEN =
             Pattern.compile(
-                    "(?i).*(SECRET|PASSWORD|PASSWD|PASSPHRASE|CREDENTIAL).*"
-                            + "|(.*_)?(TOKEN|API_?KEY|ACCESS_KEY|PRIVATE_KEY)S?(_.*)?");
+                    "(?i)(.*_)?(BOS|EOS|EOT|PAD|UNK|SEP|CLS|MASK|STOP|SPECIAL)_TOKENS?(_.*)?");
+
+    private static final Pattern SETTING =
+            Pattern.compile("(?i)\\d{1,15}(\\.\\d{1,6})?(e\\d{1,2}|[kmbt])?|true|false|");
 
     /// Names, and beginnings of names, of what belongs to a place.
     private static final Pattern PLACE =
             Pattern.compile(
-                    "_|PWD|OLDPWD|SHLVL|HOSTNAME|TERM|COLUMNS|LINES|TMPDIR|DISPLAY|WAYLAND_DISPLAY|XAUTHORITY|STY|INVOCATION_ID"
-                            + "|(SSH_|TMUX|XDG_|DBUS_|SUDO_|STOKER_|SLURM|PET_|TORCHELASTIC_|NVIDIA_VISIBLE_).*"
-                            + "|CUDA_VISIBLE_DEVICES|MASTER_ADDR|MASTER_PORT|(LOCAL_|GROUP_|ROLE_)?(RANK|WORLD_SIZE)");
+                    "_|PWD|OLDPWD|SHLVL|HOSTNAME|TERM|COLUMNS|LINES|DISPLAY|WAYLAND_DISPLAY|XAUTHORITY|STY|INVOCATION_ID"
+                            + "|XDG_(RUNTIME_DIR|SEAT|VTNR)|CUDA_VISIBLE_DEVICES|SLURM_(JOBID|NNODES|PROCID|LOCALID)"
+                            + "|(SSH_|TMUX|XDG_SESSION_|DBUS_|SUDO_|STOKER_|NVIDIA_VISIBLE_|SLURMD_).*"
+                            + "|SLURM_(JOB_|NODE|TASKS_PER_|STEP|ARRAY_|SUBMIT_).*");
+
+    /// What describes an enclosing job. Outside of a job, these are the submitter's own settings.
+    private static final Pattern OF_JOB =
+            Pattern.compile(
+                    "(SLURM|PET_|TORCHELASTIC_).*|TMPDIR|MASTER_ADDR|MASTER_PORT|(LOCAL_|GROUP_|ROLE_)?(RANK|WORLD_SIZE)");
 
     /// {@return what `--export` lets through}
     ///
@@ -42,36 +55,42 @@ record PassedOn(SortedMap<String, String> variables, List<String> secrets, List<
     /// @param environment of the submitter
     static PassedOn of(String export, Map<String, String> environment) {
         SortedMap<String, String> variables = new TreeMap<>();
-        List<String> words = List.of(export.split(","));
-        List<String> secrets = List.of();
+        ExportList asked = ExportList.of(export, environment);
+        List<String> secrets = new ArrayList<>();
         List<String> functions = List.of();
-        if (words.contains("ALL")) {
+        if (asked.all()) {
             if (!environment.containsKey("BASH_ENV")) {
                 functions = environment.keySet().stream().flatMap(PassedOn::function).toList();
             }
-            environment.forEach((name, value) -> {
-                if (NAME.matcher(name).matches() && !PLACE.matcher(name).matches()) {
-                    variables.put(name, value);
-                }
-            });
-            secrets =
-                    variables.keySet().stream()
-                            .filter(one -> SECRET.matcher(one).matches())
-                            .toList();
-            variables.keySet().removeAll(secrets);
+            boolean inJob =
+                    environment.containsKey("SLURM_JOB_ID")
+                            || environment.containsKey("STOKER_JOB_ID");
+            new TreeMap<>(environment)
+                    .forEach((name, value) -> {
+                        boolean stays =
+                                PLACE.matcher(name).matches()
+                                        || inJob && OF_JOB.matcher(name).matches();
+                        if (stays
+                                || !NAME.matcher(name).matches()
+                                || asked.named().containsKey(name)) {
+                            return;
+                        }
+                        if (isSecret(name, value)) {
+                            secrets.add(name);
+                        } else {
+                            variables.put(name, value);
+                        }
+                    });
         }
-        for (String word : words) {
-            int equals = word.indexOf('=');
-            String name = equals < 0 ? word : word.substring(0, equals);
-            if (equals > 0) {
-                variables.put(name, word.substring(equals + 1));
-            } else if (!WORDS.contains(word) && environment.containsKey(name)) {
-                variables.put(name, environment.getOrDefault(name, ""));
-            }
-        }
-        List<String> named = List.copyOf(variables.keySet());
-        secrets = secrets.stream().filter(one -> !named.contains(one)).toList();
+        variables.putAll(asked.named());
         return new PassedOn(variables, secrets, functions);
+    }
+
+    private static boolean isSecret(String name, String value) {
+        return SECRET.matcher(name).matches()
+                || KEY.matcher(name).matches()
+                        && !TEXT_TOKEN.matcher(name).matches()
+                        && !SETTING.matcher(value).matches();
     }
 
     /// {@return the name of the function that `BASH_FUNC_module%%` holds}

@@ -1,10 +1,9 @@
 package io.stoker.spec.sbatch;
 
 import io.stoker.spec.sbatch.SbatchOption.Value;
-import java.util.LinkedHashMap;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 
 /// All options of `sbatch`, and what becomes of each. The manual's table is made from this one.
 public final class SbatchOptions {
@@ -14,7 +13,7 @@ public final class SbatchOptions {
     private static final String TABLE =
             """
             J job-name=            JOB_NAME         mapped       `name`; without it the script's file name
-            p partition=           PARTITION        mapped       `queue`
+            p partition=           PARTITION        mapped       `queue`; the first of a list
             N nodes=               -                mapped       `workers`; the least of a range
             n ntasks=              -                mapped       `ranksPerWorker`, and `workers` where nodes are not given
             - ntasks-per-node=     -                mapped       `ranksPerWorker`
@@ -24,7 +23,7 @@ public final class SbatchOptions {
             - mincpus=             -                mapped       `cpus`, at least so many
             G gpus=                GPUS             mapped       `gpus`, divided by the nodes
             - gpus-per-node=       GPUS_PER_NODE    mapped       `gpus`
-            - gpus-per-task=       GPUS_PER_TASK    mapped       `gpus`, times the tasks of a node
+            - gpus-per-task=       GPUS_PER_TASK    mapped       `gpus`, times the tasks of a node; `srun` gives each task its own
             - gres=                GRES             mapped       `gpus`, for `gpu` and `mps`; other resources are refused
             - mem=                 MEM_PER_NODE     mapped       `memory`
             - mem-per-cpu=         MEM_PER_CPU      mapped       `memory`, times the cores of a node
@@ -39,7 +38,7 @@ public final class SbatchOptions {
             - reservation=         RESERVATION      mapped       `reservation`
             - segment=             -                mapped       `topology.segment`
             - requeue              REQUEUE          mapped       what happens anyway: a lost node or a preemption starts the job again
-            - signal=              SIGNAL           mapped       `checkpoint.signal` and `checkpoint.lead`
+            - signal=              SIGNAL           mapped       `checkpoint.signal` and `checkpoint.lead`: for the tasks of steps, or with `B:` for the script alone
             - no-requeue           NO_REQUEUE       mapped       `retries.rules` and `preemption.preemptible`: neither a lost node nor another job starts it again
             D chdir=               -                mapped       `workdir`; without it the directory of the submission
             - wrap=                -                mapped       `run`
@@ -52,7 +51,7 @@ public final class SbatchOptions {
             - parsable             -                mapped       prints the id alone
             - test-only            -                mapped       says when the job would start, and submits nothing
             Q quiet                -                mapped       prints nothing but errors
-            - exclusive?           EXCLUSIVE        approximated `topology.exclusive: node`; the job gets what it asks for, not all of the node
+            - exclusive?           EXCLUSIVE        approximated `topology.exclusive: node`; the job gets what it asks for, not all of the node, so a script that uses GPUs must say how many
             - switches=            REQ_SWITCH       approximated `topology.preferred: rack`
             - contiguous           -                approximated `topology.preferred: rack`
             - nice?                -                approximated `priority`: 500 less the adjustment
@@ -72,10 +71,10 @@ public final class SbatchOptions {
             B extra-node-info=     -                ignored      cores are counted, not where they sit
             - hint=                HINT             ignored      tasks are not bound to cores
             - mem-bind=            MEM_BIND         ignored      tasks are not bound to memory
-            - gpu-bind=            GPU_BIND         ignored      `srun` takes it
+            - gpu-bind=            GPU_BIND         mapped       `SLURM_GPU_BIND`, which `srun` follows
             - tres-bind=           TRES_BIND        ignored      tasks are not bound to devices
             - gres-flags=          GRES_FLAGS       ignored      tasks are not bound to devices
-            m distribution=        DISTRIBUTION     ignored      `srun` takes it
+            m distribution=        DISTRIBUTION     mapped       `SLURM_DISTRIBUTION`, which `srun` follows
             - cpu-freq=            CPU_FREQ_REQ     ignored      the node's own setting stays
             - gpu-freq=            GPU_FREQ         ignored      the node's own setting stays
             - power=               POWER            ignored      power budgets are the cluster's
@@ -101,6 +100,9 @@ public final class SbatchOptions {
             - time-min=            -                ignored      a limit is never shortened
             - use-min-nodes        USE_MIN_NODES    ignored      the least number of nodes is taken anyway
             - extra=               -                ignored      only people read it
+            - oom-kill-step?       -                ignored      the kernel chooses what it kills
+            - resv-ports?          -                ignored      `MASTER_PORT` is free for the job
+            - stepmgr              -                ignored      the script's node manages its steps anyway
             v verbose              DEBUG            ignored      `stoker submit --explain` tells more
             C constraint=          CONSTRAINT       refused      nodes have no features; name a GPU type (`--gpus-per-node=h100:8`) or a `--reservation`
             w nodelist=            -                refused      nodes are not chosen by name; reserve them and name the `--reservation`
@@ -124,13 +126,14 @@ public final class SbatchOptions {
             - gid=                 -                refused      a job runs for who submits it
             """;
 
-    private static final Map<String, SbatchOption> ALL = read();
+    private static final List<SbatchOption> ALL = read(TABLE);
 
     private SbatchOptions() {}
 
-    private static Map<String, SbatchOption> read() {
-        Map<String, SbatchOption> all = new LinkedHashMap<>();
-        TABLE.lines()
+    /// {@return the options of a table with the columns of [#TABLE]}
+    static List<SbatchOption> read(String table) {
+        List<SbatchOption> all = new ArrayList<>();
+        table.lines()
                 .forEach(line -> {
                     String[] columns = line.split(" +", 5);
                     String word = columns[1];
@@ -142,15 +145,13 @@ public final class SbatchOptions {
                     char letter = columns[0].equals("-") ? ' ' : columns[0].charAt(0);
                     String variable = columns[2].equals("-") ? "" : "SBATCH_" + columns[2];
                     Fate fate = Fate.valueOf(columns[3].toUpperCase(Locale.ROOT));
-                    all.put(
-                            name,
-                            new SbatchOption(name, letter, value, variable, fate, columns[4]));
+                    all.add(new SbatchOption(name, letter, value, variable, fate, columns[4]));
                 });
-        return all;
+        return List.copyOf(all);
     }
 
     /// {@return all options, those that mean something first}
     public static List<SbatchOption> all() {
-        return List.copyOf(ALL.values());
+        return ALL;
     }
 }

@@ -5,7 +5,6 @@ import io.stoker.spec.document.Tree;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -26,21 +25,25 @@ record ScriptRules(Translation all, long now, ZoneId zone) {
 
     private static final int USUAL_NICE = 100;
     private static final Pattern SIGNAL =
-            Pattern.compile("(?:[RB]+:)?([A-Za-z0-9]+)(?:@(\\d{1,5}))?");
+            Pattern.compile("(?:[RBrb]+:)?([A-Za-z0-9]+)(?:@(\\d{1,5}))?");
     private static final Pattern SWITCHES = Pattern.compile("(\\d{1,4})(?:@(.+))?");
 
-    /// Signals by their number on Linux, as scripts give them.
-    private static final Map<String, String> SIGNALS =
-            Map.of("1", "HUP", "2", "INT", "3", "QUIT", "10", "USR1", "12", "USR2", "15", "TERM");
-
     void put() {
-        all.same("partition", "queue");
+        all.option("partition").ifPresent(this::partition);
         all.option("hold").ifPresent(hold -> all.put(hold, JobTree.truth(true), "held"));
         priority();
         all.same("array", "array");
         dependencies();
         times();
         all.same("reservation", "reservation");
+    }
+
+    private void partition(GivenOption option) {
+        String first = option.value().split(",", 2)[0];
+        all.put(option, JobTree.text(first), "queue");
+        if (!first.equals(option.value())) {
+            all.warn("partition", "a job waits in one queue: " + first);
+        }
     }
 
     private void priority() {
@@ -149,6 +152,17 @@ record ScriptRules(Translation all, long now, ZoneId zone) {
         all.option("no-requeue").ifPresent(this::never);
     }
 
+    /// No exit code of a script means anything special, unless a `#STOKER` line has said so.
+    void putExitCodes() {
+        JobTree job = all.job();
+        job.expand("retries", "max");
+        if (!job.has("retries", "exitCodes")) {
+            for (String list : List.of("requeue", "hold", "fail")) {
+                job.put("", JobTree.texts(List.of()), "retries", "exitCodes", list);
+            }
+        }
+    }
+
     /// Neither a lost node nor a preemption starts it again.
     private void never(GivenOption option) {
         Tree places = JobTree.texts(List.of("node", "gpu", "network"));
@@ -160,9 +174,9 @@ record ScriptRules(Translation all, long now, ZoneId zone) {
 
     private void signal(GivenOption option) {
         Matcher matcher = SIGNAL.matcher(option.value());
-        String name = matcher.matches() ? matcher.group(1).toUpperCase(Locale.ROOT) : "";
-        String known =
-                SIGNALS.getOrDefault(name, name.startsWith("SIG") ? name.substring(3) : name);
+        Optional<Integer> number =
+                matcher.matches() ? SignalNames.number(matcher.group(1)) : Optional.empty();
+        String known = number.map(SignalNames::name).orElse("");
         if (known.isEmpty() || known.matches("\\d.*")) {
             all.wrong(option, "a signal and perhaps seconds before the end, such as USR1@120");
             return;
@@ -173,11 +187,6 @@ record ScriptRules(Translation all, long now, ZoneId zone) {
         }
         all.put(option, JobTree.text(known), "checkpoint", "signal");
         all.put(option, JobTree.text(SlurmTimes.span(lead)), "checkpoint", "lead");
-        if (option.value().startsWith("B:")) {
-            all.approximated(
-                    "signal",
-                    "`checkpoint.signal`: programs of steps that handle it get it as well");
-        }
     }
 
     void putLabels() {

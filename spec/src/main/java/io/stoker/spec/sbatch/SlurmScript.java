@@ -13,7 +13,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /// Reads a script that was written for `sbatch`, with its options, as a job file.
 ///
@@ -35,6 +39,9 @@ public final class SlurmScript {
                     "ranksPerWorker",
                     "faultTolerance",
                     "retries");
+
+    private static final Pattern USES_GPUS =
+            Pattern.compile("(?i)gpu|cuda|nccl|nvidia|torch|deepspeed|accelerate|jax|train");
 
     private final Submission submission;
     private String text;
@@ -80,17 +87,26 @@ public final class SlurmScript {
     /// @param notes what became of each option
     public record Job(Tree.Entries file, List<Note> notes, Manner manner) implements Result {
 
-        /// {@return how many options are not done as they were asked; empty when all are}
+        /// {@return how many options are not done as they were asked, and a line for each warning;
+        /// empty when all are}
         ///
         /// @param name of the script's file
         public Optional<String> differences(String name) {
             long near = count(Fate.APPROXIMATED);
             long ignored = count(Fate.IGNORED);
+            String warnings =
+                    notes.stream()
+                            .filter(Note::warns)
+                            .map(note ->
+                                    "\n  %s: %s: %s"
+                                            .formatted(note.origin(), note.what(), note.becomes()))
+                            .collect(Collectors.joining());
             return near + ignored == 0
                     ? Optional.empty()
                     : Optional.of(
                             "%d options approximated, %d ignored: `stoker submit --explain %s` lists them"
-                                    .formatted(near, ignored, name));
+                                            .formatted(near, ignored, name)
+                                    + warnings);
         }
 
         private long count(Fate fate) {
@@ -142,6 +158,7 @@ public final class SlurmScript {
             for (Word word : head.stoker()) {
                 stoker(word);
             }
+            new ScriptRules(all, submission.now(), submission.zone()).putExitCodes();
         } catch (Misuse misuse) {
             problems.add(misuse.words());
         }
@@ -210,6 +227,7 @@ public final class SlurmScript {
         if (wrap.isPresent() && !submission.text().isEmpty()) {
             all.problem(wrap.get(), "expected no script beside it, found one");
         }
+        more.addAll(head.unread());
         for (int line : head.late()) {
             String why = "it stands behind the first command, where it is a comment";
             more.add(new Note(Fate.IGNORED, "line " + line, "#SBATCH", why));
@@ -249,10 +267,47 @@ public final class SlurmScript {
                                 JobTree.text(below(submission.directory(), option.value())),
                                 "workdir"));
         environment();
+        exclusive();
+        steps();
         job.put("", JobTree.text("batch"), "launcher");
         job.put("", JobTree.text(text), "run");
         if (!submission.arguments().isEmpty()) {
             job.put("", JobTree.texts(submission.arguments()), "args");
+        }
+    }
+
+    /// Slurm gives an exclusive job all GPUs of its nodes; here a job is placed by their number.
+    private void exclusive() {
+        Optional<GivenOption> option =
+                all.option("exclusive").filter(one -> !one.value().matches("user|mcs"));
+        boolean counted =
+                Stream.of("gpus", "gpus-per-node", "gpus-per-task", "gres").anyMatch(all::has);
+        if (option.isEmpty() || counted || text.contains("#STOKER") && text.contains("gpus=")) {
+            return;
+        }
+        String remedy = "add --gpus-per-node=N (0 for none) and --cpus-per-task";
+        if (USES_GPUS.matcher(text).find() && !submission.lenient()) {
+            all.problem(
+                    option.get(),
+                    "expected a number of GPUs beside it, since a job gets only what it asks for; "
+                            + remedy);
+        }
+        all.warn(
+                "exclusive", "the job gets no GPUs and only the cores that it asks for; " + remedy);
+    }
+
+    private void steps() {
+        for (Note note : SrunLines.check(text)) {
+            boolean refused = note.fate() == Fate.REFUSED;
+            if (refused && !submission.lenient()) {
+                problems.add(
+                        "%s: %s: not supported; %s"
+                                .formatted(note.origin(), note.what(), note.becomes()));
+            }
+            if (refused) {
+                all.job().put("", JobTree.text("1"), "env", SrunOptions.LENIENT);
+            }
+            more.add(note);
         }
     }
 
@@ -280,8 +335,13 @@ public final class SlurmScript {
 
     private void environment() {
         PassedOn passed = PassedOn.of(all.text("export").orElse("ALL"), submission.environment());
-        passed.variables()
-                .forEach((name, value) -> all.job().put("", JobTree.text(value), "env", name));
+        Map<String, String> variables = new TreeMap<>(passed.variables());
+        variables.putAll(OptionVariables.of(all, submission.directory()));
+        variables.forEach((name, value) -> {
+            if (!all.job().has("env", name)) {
+                all.job().put("", JobTree.text(value), "env", name);
+            }
+        });
         if (!passed.secrets().isEmpty()) {
             String names = String.join(",", passed.secrets());
             stays(
@@ -295,7 +355,7 @@ public final class SlurmScript {
 
     private void stays(List<String> names, String why) {
         String all = String.join(", ", names);
-        more.add(new Note(Fate.APPROXIMATED, "environment", all, "not passed on: " + why));
+        more.add(Note.warning("environment", all, "not passed on: " + why));
     }
 
     /// Sets a key of the job file, as `time.limit=2h` or `topology={required: rack}` says.

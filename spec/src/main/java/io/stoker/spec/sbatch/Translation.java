@@ -116,6 +116,13 @@ final class Translation {
                                         becomes)));
     }
 
+    /// Says the same, and has it printed at the submission.
+    void warn(String name, String becomes) {
+        option(name)
+                .ifPresent(option ->
+                        notes.put(name, Note.warning(option.origin(), option.text(), becomes)));
+    }
+
     /// {@return what became of each option, in the order they were given}
     ///
     /// @param lenient whether what would be refused is left out

@@ -140,7 +140,7 @@ class OptionsTest {
                 .containsEntry("retries.max", "0")
                 .containsEntry("preemption.preemptible", "false");
         assertThat(new Scripts().file(Scripts.with("--no-requeue --requeue")))
-                .containsEntry("retries", "0")
+                .containsEntry("retries.max", "0")
                 .doesNotContainKey("preemption.preemptible");
     }
 
@@ -180,7 +180,8 @@ class OptionsTest {
                                 : "");
         String beside =
                 switch (option.name()) {
-                    case "mem-per-gpu", "cpus-per-gpu", "ntasks-per-gpu" -> "--gpus-per-node=2 ";
+                    case "mem-per-gpu", "cpus-per-gpu", "ntasks-per-gpu", "exclusive" ->
+                            "--gpus-per-node=2 ";
                     case "open-mode" -> "--output=a ";
                     default -> "";
                 };

@@ -36,7 +36,15 @@ class SlurmScriptTest {
                                 Map.entry("memory", "1024GiB"),
                                 Map.entry("time.limit", "3d"),
                                 Map.entry("topology.required", "block"),
-                                Map.entry("retries", "5"),
+                                Map.entry("retries.max", "5"),
+                                Map.entry("retries.exitCodes.requeue", ""),
+                                Map.entry("retries.exitCodes.hold", ""),
+                                Map.entry("retries.exitCodes.fail", ""),
+                                Map.entry("env.SLURM_CPUS_PER_TASK", "12"),
+                                Map.entry("env.SLURM_GPUS_PER_NODE", "8"),
+                                Map.entry("env.SLURM_MEM_PER_NODE", "1048576"),
+                                Map.entry("env.SLURM_NTASKS_PER_NODE", "8"),
+                                Map.entry("env.SLURM_SUBMIT_DIR", "/home/ana"),
                                 Map.entry("launcher", "batch"),
                                 Map.entry("workdir", "/home/ana"),
                                 Map.entry("run", script),
@@ -64,7 +72,7 @@ class SlurmScriptTest {
         assertThat(job.notes())
                 .filteredOn(note -> note.fate() == Fate.IGNORED)
                 .extracting(Note::origin)
-                .containsExactly("line 7");
+                .containsExactly("line 3", "line 7");
     }
 
     @Test
@@ -210,7 +218,8 @@ class SlurmScriptTest {
                 .containsEntry("env.HF_TOKEN", "hf_abc")
                 .doesNotContainKey("env.CONDA_PREFIX");
         assertThat(ana.file(Scripts.with("--export=NONE")).keySet())
-                .noneMatch(key -> key.startsWith("env"));
+                .filteredOn(key -> key.startsWith("env"))
+                .containsExactly("env.SLURM_SUBMIT_DIR");
     }
 
     @Test

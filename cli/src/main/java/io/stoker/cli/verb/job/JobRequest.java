@@ -117,7 +117,19 @@ public record JobRequest(String body, String origin, Optional<SlurmScript.Job> s
     /// {@return the job of a batch script, with the flags applied}
     static JobRequest ofScript(
             SlurmScript.Job script, String name, Arguments arguments, Session session) {
-        Json job = merged(TreeJson.of(script.file()).fields(), flags(arguments, session));
+        Map<String, Json> file = TreeJson.of(script.file()).fields();
+        Map<String, Json> flags = flags(arguments, session);
+        // The flag is a number, and must leave what the script's exit codes mean.
+        flags.computeIfPresent(
+                "retries",
+                (key, max) -> {
+                    Map<String, Json> retries =
+                            new LinkedHashMap<>(file.getOrDefault(key, Json.NULL).fields());
+                    retries.keySet().removeAll(List.of("maxRetries", "maxRestarts"));
+                    retries.put("max", max);
+                    return new Json.Obj(retries);
+                });
+        Json job = merged(file, flags);
         return new JobRequest(JsonWriter.line(job), name, Optional.of(script));
     }
 

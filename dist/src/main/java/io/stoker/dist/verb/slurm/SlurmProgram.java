@@ -26,6 +26,7 @@ import io.stoker.spec.sbatch.Misuse;
 import io.stoker.spec.sbatch.SbatchOption;
 import io.stoker.spec.sbatch.SbatchOptions;
 import io.stoker.spec.sbatch.SlurmScript;
+import io.stoker.spec.sbatch.SrunOptions;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -39,7 +40,15 @@ final class SlurmProgram {
 
     /// Options that mean the step and not its job: the `srun` inside the job minds them.
     private static final Set<String> OF_STEP =
-            Set.of("output", "error", "export", "chdir", "open-mode", "distribution", "wait");
+            Set.of(
+                    "input",
+                    "output",
+                    "error",
+                    "export",
+                    "chdir",
+                    "open-mode",
+                    "distribution",
+                    "wait");
 
     private final Arguments arguments;
     private final Session session;
@@ -136,9 +145,18 @@ final class SlurmProgram {
     }
 
     /// Outside a job, `srun` is a batch job of one step: what it asks for is the job's size too.
-    private int srun(List<String> words) throws CommandLine.Misuse, IOException {
-        CommandLine line = SlurmOptions.parse("srun", words);
-        if (line.rest().isEmpty()) {
+    private int srun(List<String> words) throws Misuse, IOException {
+        SrunOptions line = SrunOptions.parse(words, false);
+        if (line.has("help", "usage")) {
+            session.out().print(line.about());
+            return ExitCode.OK;
+        }
+        if (line.has("jobid")) {
+            return refused(
+                    "srun",
+                    "--jobid: not supported outside of that job; steps start from its script");
+        }
+        if (line.argv().isEmpty()) {
             return refused("srun", "No command given to execute.");
         }
         List<String> options = new ArrayList<>();
@@ -148,7 +166,7 @@ final class SlurmProgram {
                 options.add("--" + known.name() + (value.isEmpty() ? "" : "=" + value));
             }
         }
-        Path program = Path.of(line.rest().getFirst()).getFileName();
+        Path program = Path.of(line.argv().getFirst()).getFileName();
         String text = "#!/bin/sh\nexec srun " + ShellText.line(words) + "\n";
         SlurmScript.Job script =
                 new SubmittedFile(program == null ? "srun" : program.toString(), text)

@@ -1,0 +1,104 @@
+package io.stoker.spec.sbatch;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/// Finds the `srun` options in a script's text that would fail once the job runs, so that the job
+/// does not wait in its queue for that. The shell's language is not interpreted: what a variable
+/// holds is seen only where it is written out.
+final class SrunLines {
+    private static final Pattern SRUN = Pattern.compile("(?<![\\w.$-])srun\\s");
+    private static final Pattern TEXT_ONLY = Pattern.compile("\\s*(#|(echo|printf)\\s[^|;&]*$)");
+    private static final Pattern COMMENT = Pattern.compile("\\s#.*");
+    private static final Pattern QUOTED = Pattern.compile("\"[^\"]*\"|'[^']*'|\\$\\([^()]*\\)");
+    private static final Pattern ELSEWHERE =
+            Pattern.compile("--container-image\\b|--mpi[= ]pmi\\w*");
+
+    private SrunLines() {}
+
+    /// {@return a [Fate#REFUSED] note for the first option of each line that is certain to fail,
+    /// and a warning for each that may}
+    static List<Note> check(String script) {
+        List<Note> notes = new ArrayList<>();
+        List<String> lines = script.lines().toList();
+        boolean hasSteps = SRUN.matcher(script).find();
+        int next = 0;
+        while (hasSteps && next < lines.size()) {
+            String origin = "line " + (next + 1);
+            StringBuilder line = new StringBuilder(lines.get(next++));
+            if (TEXT_ONLY.matcher(line).lookingAt()) {
+                continue;
+            }
+            while (!line.isEmpty()
+                    && line.charAt(line.length() - 1) == '\\'
+                    && next < lines.size()) {
+                line.setLength(line.length() - 1);
+                line.append(lines.get(next++));
+            }
+            check(COMMENT.matcher(line).replaceFirst(""), origin).ifPresent(notes::add);
+        }
+        return notes;
+    }
+
+    private static Optional<Note> check(String line, String origin) {
+        Matcher srun = SRUN.matcher(line);
+        // A line may hold very many words; each start of a step is read up to its program only.
+        for (int steps = 0; steps < 16 && srun.find(); steps++) {
+            Optional<Note> note = options(line.substring(srun.end()), origin);
+            if (note.isPresent()) {
+                return note;
+            }
+        }
+        return ELSEWHERE
+                .matcher(line)
+                .results()
+                .findFirst()
+                .map(found ->
+                        Note.warning(
+                                origin, found.group(), "`srun` will refuse it, if it gets there"));
+    }
+
+    private static Optional<Note> options(String text, String origin) {
+        try {
+            // Quotes may close on another line, or have opened before `srun`.
+            String plain =
+                    QUOTED.matcher(text)
+                            .replaceAll(
+                                    found -> found.group().matches("(?s).*\\s.*") ? "\\$x" : "$0");
+            List<Word> words = Word.cut(plain.replaceAll("[\"']", ""), origin);
+            while (!words.isEmpty()) {
+                OptionWords.Read read = SrunOptions.read(words);
+                for (GivenOption given : read.given()) {
+                    boolean computed =
+                            given.option().name().equals("mpi") && given.value().contains("$");
+                    Optional<String> why = SrunOptions.refusal(given).filter(_ -> !computed);
+                    if (why.isPresent()) {
+                        return Optional.of(
+                                new Note(Fate.REFUSED, origin, "srun " + given.text(), why.get()));
+                    }
+                }
+                for (OptionWords.Unknown unknown : read.unknown()) {
+                    if (!unknown.word().text().contains("$")) {
+                        return Optional.of(
+                                Note.warning(
+                                        origin,
+                                        "srun " + unknown.word().text(),
+                                        "`srun` will refuse it as unknown" + unknown.hint()));
+                    }
+                }
+                List<Word> rest = read.rest();
+                // A variable may hold more options.
+                boolean more =
+                        !rest.isEmpty()
+                                && rest.getFirst().text().matches("(?i)\\$.*(srun|slurm).*");
+                words = more ? rest.subList(1, rest.size()) : List.of();
+            }
+        } catch (Misuse unreadable) {
+            return Optional.empty(); // The shell may make sense of it.
+        }
+        return Optional.empty();
+    }
+}

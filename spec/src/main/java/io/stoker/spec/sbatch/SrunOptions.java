@@ -1,0 +1,182 @@
+package io.stoker.spec.sbatch;
+
+import io.stoker.spec.sbatch.SbatchOption.Value;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+
+/// The options of one `srun`.
+///
+/// @param options values by long name; of a repeated option, the last one
+/// @param argv the program and its arguments
+public record SrunOptions(Map<String, String> options, List<String> argv) {
+
+    /// Set in a job that was submitted leniently: its steps leave out what would be refused.
+    public static final String LENIENT = "STOKER_SRUN_LENIENT";
+
+    private static final String NO_IMAGES =
+            "steps run outside of containers; start the container in the script, or write a job file with `image`";
+
+    /// Options with a meaning here, as letter, colon and name; `=` needs a value, `?` may have one.
+    private static final String USED =
+            """
+            n:ntasks= N:nodes= :ntasks-per-node= :ntasks-per-gpu= c:cpus-per-task= :gpus-per-task=
+            G:gpus= :gpus-per-node= :gres= :gpu-bind= :overlap w:nodelist= x:exclude= r:relative=
+            l:label u:unbuffered K:kill-on-bad-exit? :export= D:chdir= i:input= o:output= e:error=
+            :open-mode= m:distribution= t:time= :jobid= :mpi= V:version h:help :usage
+            """;
+
+    /// Options that ask for what holds anyway, or that only count when a job is made.
+    private static final String WITHOUT_EFFECT =
+            """
+            J:job-name= :mem= :mem-per-cpu= :mem-per-gpu= :cpu-bind= :mem-bind= :accel-bind=
+            :tres-bind= :cpus-per-gpu= p:partition= A:account= q:qos= :comment= :hint=
+            :ntasks-per-core= :ntasks-per-socket= :threads-per-core= :cores-per-socket=
+            :sockets-per-node= B:extra-node-info= :gres-flags= :network= :propagate? W:wait=
+            C:constraint= L:licenses= :reservation= :exclusive? :exact :whole Q:quiet v:verbose
+            O:overcommit s:oversubscribe k:no-kill? X:disable-status E:preserve-env :slurmd-debug=
+            :cpu-freq= :resv-ports? :mincpus= :tmp= :gpu-freq= :priority= :nice? :use-min-nodes
+            :signal= :acctg-freq= b:begin= :deadline= d:dependency= H:hold I:immediate? :mail-type=
+            :mail-user= :msg-timeout= :profile= :quit-on-interrupt :spread-job :switches=
+            :contiguous S:core-spec= :thread-spec= T:threads= :time-min= :wckey= :prefer= :segment=
+            :oom-kill-step? :wait-for-children :mcs-label= :extra= :power= :reboot :delay-boot=
+            """;
+
+    /// Options that cannot be honoured, by the remedy.
+    private static final Map<String, String> REFUSED =
+            Map.of(
+                    """
+                    :container= :container-image= :container-mounts= :container-name=
+                    :container-workdir= :container-env= :container-save= :container-mount-home
+                    :no-container-mount-home :container-remap-root :no-container-remap-root
+                    :container-entrypoint :no-container-entrypoint :container-writable
+                    :container-readonly :environment=
+                    """,
+                    NO_IMAGES,
+                    ":pty?",
+                    "tasks have no terminal",
+                    ":multi-prog",
+                    "choose the program by `$SLURM_PROCID` in a script",
+                    ":het-group= :pack-group=",
+                    "jobs of unlike parts are `roles` in a job file",
+                    ":prolog= :epilog= :task-prolog= :task-epilog=",
+                    "run it in the script or in the task",
+                    ":bcast? :send-libs? :compress?",
+                    "put the program on a file system that the nodes share",
+                    ":gpus-per-socket= :tres-per-task=",
+                    "say `--cpus-per-task` and `--gpus-per-task`",
+                    "F:nodefile=",
+                    "say `--nodelist`",
+                    ":test-only",
+                    "`stoker estimate` says when a job would start");
+
+    private static final List<SbatchOption> KNOWN = known();
+
+    private static List<SbatchOption> known() {
+        List<SbatchOption> all = new ArrayList<>();
+        add(all, USED, Fate.MAPPED, "");
+        add(all, WITHOUT_EFFECT, Fate.IGNORED, "");
+        new TreeMap<>(REFUSED).forEach((names, why) -> add(all, names, Fate.REFUSED, why));
+        return List.copyOf(all);
+    }
+
+    private static void add(List<SbatchOption> all, String names, Fate fate, String why) {
+        for (String one : names.strip().split("\\s+")) {
+            Value value =
+                    one.endsWith("=")
+                            ? Value.NEEDED
+                            : one.endsWith("?") ? Value.POSSIBLE : Value.NONE;
+            String name = one.substring(one.indexOf(':') + 1).replaceAll("[=?]", "");
+            char letter = one.startsWith(":") ? ' ' : one.charAt(0);
+            all.add(new SbatchOption(name, letter, value, "", fate, why));
+        }
+    }
+
+    /// {@return the options of a command line}
+    ///
+    /// @param lenient whether options that cannot be honoured are left out
+    /// @throws Misuse for an unknown or refused option
+    public static SrunOptions parse(List<String> words, boolean lenient) throws Misuse {
+        OptionWords.Read read = read(Word.of(words, "command line"));
+        if (!read.unknown().isEmpty()) {
+            OptionWords.Unknown unknown = read.unknown().getFirst();
+            throw new Misuse(
+                    "unrecognized option '%s'%s".formatted(unknown.word().text(), unknown.hint()));
+        }
+        Map<String, String> options = new LinkedHashMap<>();
+        for (GivenOption given : read.given()) {
+            Optional<String> refusal = refusal(given);
+            if (refusal.isEmpty()) {
+                options.put(given.option().name(), given.value());
+            } else if (!lenient) {
+                throw new Misuse(given.text() + ": not supported; " + refusal.get());
+            }
+        }
+        return new SrunOptions(options, read.rest().stream().map(Word::text).toList());
+    }
+
+    static OptionWords.Read read(List<Word> words) throws Misuse {
+        return OptionWords.read(KNOWN, words, false);
+    }
+
+    /// {@return why an option cannot be honoured, and what to do; empty when it can}
+    static Optional<String> refusal(GivenOption given) {
+        if (given.option().name().equals("mpi") && !given.value().equals("none")) {
+            return Optional.of(
+                    "tasks get no PMI, so an MPI program would not find its peers; use `mpirun`, or leave it out for PyTorch and NCCL, which need none");
+        }
+        return Optional.of(given.option())
+                .filter(option -> option.fate() == Fate.REFUSED)
+                .map(SbatchOption::becomes);
+    }
+
+    /// {@return what `--version` or `--help` prints}
+    public String about() {
+        if (has("version")) {
+            return "srun of Stoker\n";
+        }
+        return KNOWN.stream()
+                .filter(one -> one.fate() == Fate.MAPPED)
+                .map(one -> "  " + one.usage() + "\n")
+                .collect(
+                        Collectors.joining(
+                                "", "Usage: srun [OPTION...] PROGRAM [ARGUMENT...]\n", ""));
+    }
+
+    /// {@return an option's value, empty when it was not given}
+    public Optional<String> text(String name) {
+        return Optional.ofNullable(options.get(name));
+    }
+
+    /// {@return whether any of these options was given}
+    public boolean has(String... names) {
+        return Arrays.stream(names).anyMatch(options::containsKey);
+    }
+
+    /// {@return an option's value as a whole number; empty when it was not given}
+    public Optional<Integer> whole(String name, int minimum) throws Misuse {
+        Optional<String> text = text(name);
+        if (text.isPresent()
+                && (!text.get().matches("\\d{1,7}") || Integer.parseInt(text.get()) < minimum)) {
+            throw new Misuse(
+                    "--%s: expected a whole number from %d up, found '%s'"
+                            .formatted(name, minimum, text.get()));
+        }
+        return text.map(Integer::valueOf);
+    }
+
+    /// {@return the step's time limit in seconds, 0 for none}
+    public long limitSeconds() throws Misuse {
+        String text = text("time").orElse("0");
+        return SlurmTimes.seconds(text)
+                .orElseThrow(() ->
+                        new Misuse(
+                                "--time: expected %s, found '%s'"
+                                        .formatted(SlurmTimes.SPAN, text)));
+    }
+}
