@@ -5,11 +5,14 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
 
 /// The options of a Slurm command as its user wrote them, in the manner of `getopt`: `-n4`, `-n 4`,
 /// `--ntasks=4`, `--ntasks 4`. The first word that is no option begins the rest.
 ///
-/// @param options values by long name; of an option that is repeated, the last one
+/// Long options may be shortened while they stay unambiguous.
+///
+/// @param options values by long name; of a repeated option the last one, or all for a list
 /// @param rest the words after the options
 public record CommandLine(Map<String, String> options, List<String> rest) {
 
@@ -17,6 +20,8 @@ public record CommandLine(Map<String, String> options, List<String> rest) {
     enum Value {
         NONE,
         NEEDED,
+        /// Needed, and repeating the option adds to it.
+        LIST,
         /// Only behind an equals sign, or joined to the short letter.
         POSSIBLE
     }
@@ -37,13 +42,16 @@ public record CommandLine(Map<String, String> options, List<String> rest) {
     }
 
     /// {@return options in the short form `n:ntasks= l:label :exact K:kill-on-bad-exit?`: letter,
-    /// colon, name, and `=` for a value, `?` for a possible one}
+    /// colon, name, and `=` for a value, `+` for a list, `?` for a possible one}
     static List<Option> known(String text) {
         List<Option> options = new ArrayList<>();
         for (String one : text.strip().split("\\s+")) {
             int colon = one.indexOf(':');
             char last = one.charAt(one.length() - 1);
-            Value value = last == '=' ? Value.NEEDED : last == '?' ? Value.POSSIBLE : Value.NONE;
+            Value value =
+                    last == '='
+                            ? Value.NEEDED
+                            : last == '+' ? Value.LIST : last == '?' ? Value.POSSIBLE : Value.NONE;
             int end = value == Value.NONE ? one.length() : one.length() - 1;
             options.add(
                     new Option(
@@ -55,6 +63,12 @@ public record CommandLine(Map<String, String> options, List<String> rest) {
     }
 
     static CommandLine parse(List<String> words, List<Option> known) throws Misuse {
+        return parse(words, known, false);
+    }
+
+    /// @param late whether options may follow other words, as everywhere but before a program
+    static CommandLine parse(List<String> words, List<Option> known, boolean late) throws Misuse {
+        List<String> rest = new ArrayList<>();
         Map<String, String> options = new LinkedHashMap<>();
         int i = 0;
         while (i < words.size()) {
@@ -64,7 +78,12 @@ public record CommandLine(Map<String, String> options, List<String> rest) {
                 break;
             }
             if (word.length() < 2 || word.charAt(0) != '-') {
-                break;
+                if (!late) {
+                    break;
+                }
+                rest.add(word);
+                i++;
+                continue;
             }
             i++;
             if (word.startsWith("--")) {
@@ -73,7 +92,8 @@ public record CommandLine(Map<String, String> options, List<String> rest) {
                 i += takeLetters(word, i, words, known, options);
             }
         }
-        return new CommandLine(options, words.subList(i, words.size()));
+        rest.addAll(words.subList(i, words.size()));
+        return new CommandLine(options, rest);
     }
 
     /// {@return how many further words the option took}
@@ -82,19 +102,42 @@ public record CommandLine(Map<String, String> options, List<String> rest) {
             throws Misuse {
         int equals = word.indexOf('=');
         String name = equals < 0 ? word.substring(2) : word.substring(2, equals);
-        Option option =
-                known.stream()
-                        .filter(one -> one.name().equals(name))
-                        .findFirst()
-                        .orElseThrow(() -> new Misuse("unrecognized option '--" + name + "'"));
+        Option option = named(name, known);
         if (equals >= 0) {
             if (option.value() == Value.NONE) {
                 throw new Misuse("option '--%s' doesn't allow a value".formatted(name));
             }
-            all.put(name, word.substring(equals + 1));
+            put(all, option, word.substring(equals + 1));
             return 0;
         }
         return takeValue(option, next, words, all);
+    }
+
+    private static Option named(String name, List<Option> known) throws Misuse {
+        List<Option> fitting =
+                known.stream().filter(one -> one.name().equals(name)).limit(1).toList();
+        if (fitting.isEmpty() && !name.isEmpty()) {
+            fitting = known.stream().filter(one -> one.name().startsWith(name)).toList();
+        }
+        if (fitting.size() == 1) {
+            return fitting.getFirst();
+        }
+        throw new Misuse(
+                fitting.isEmpty()
+                        ? "unrecognized option '--" + name + "'"
+                        : "option '--%s' is ambiguous; possibilities: %s"
+                                .formatted(
+                                        name,
+                                        fitting.stream()
+                                                .map(one -> "'--" + one.name() + "'")
+                                                .collect(Collectors.joining(" "))));
+    }
+
+    private static void put(Map<String, String> all, Option option, String value) {
+        all.merge(
+                option.name(),
+                value,
+                (old, added) -> option.value() == Value.LIST ? old + "," + added : added);
     }
 
     private static int takeLetters(
@@ -109,7 +152,7 @@ public record CommandLine(Map<String, String> options, List<String> rest) {
                             .orElseThrow(() -> new Misuse("invalid option -- '" + letter + "'"));
             boolean joined = at + 1 < word.length();
             if (option.value() != Value.NONE && joined) {
-                all.put(option.name(), word.substring(at + 1));
+                put(all, option, word.substring(at + 1));
                 return 0;
             }
             int taken = takeValue(option, next, words, all);
@@ -122,14 +165,14 @@ public record CommandLine(Map<String, String> options, List<String> rest) {
 
     private static int takeValue(
             Option option, int next, List<String> words, Map<String, String> all) throws Misuse {
-        if (option.value() != Value.NEEDED) {
+        if (option.value() != Value.NEEDED && option.value() != Value.LIST) {
             all.put(option.name(), "");
             return 0;
         }
         if (next >= words.size()) {
             throw new Misuse("option '--%s' requires an argument".formatted(option.name()));
         }
-        all.put(option.name(), words.get(next));
+        put(all, option, words.get(next));
         return 1;
     }
 

@@ -74,10 +74,7 @@ public final class Bodies {
 
     /// {@return the way from a task_id to the job's number}
     public static Function<String, OptionalLong> jobNamed(Views views) {
-        return taskId ->
-                views.jobByExternalId(taskId)
-                        .map(job -> OptionalLong.of(job.id()))
-                        .orElseGet(OptionalLong::empty);
+        return views::jobNamed;
     }
 
     /// {@return what `reader` makes of the body's fields; an absent body counts as `{}`}

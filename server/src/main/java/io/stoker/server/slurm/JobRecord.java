@@ -1,8 +1,9 @@
 package io.stoker.server.slurm;
 
-import io.stoker.model.HostList;
 import io.stoker.model.JobImage;
+import io.stoker.model.JobSpec;
 import io.stoker.server.view.Views;
+import java.util.ArrayList;
 import java.util.List;
 
 /// `scontrol show job`: one job as `Name=value` pairs.
@@ -10,49 +11,85 @@ import java.util.List;
 /// @param now epoch milliseconds
 record JobRecord(Views views, long now) {
 
-    String text(JobImage job, boolean oneLine) {
-        String nodes = SlurmWords.nodes(job, views);
-        int workers = job.spec().workers();
-        int cores = SlurmWords.cores(job);
-        int tasks = workers * job.spec().launch().ranks(job.spec().worker().gpus().count());
-        List<String> lines =
+    List<String> lines(JobImage job) {
+        JobSpec spec = job.spec();
+        String array =
+                SlurmWords.indices(job)
+                        .map(indices ->
+                                "ArrayJobId=%d ArrayTaskId=%s "
+                                        .formatted(SlurmWords.arrayId(job), indices))
+                        .orElse("");
+        List<String> lines = new ArrayList<>();
+        lines.add("JobId=%d %sJobName=%s".formatted(job.id(), array, spec.name()));
+        lines.add("UserId=" + spec.user());
+        lines.add(
+                "Priority=%d Nice=%d Account=%s QOS=%s"
+                        .formatted(
+                                spec.priority(),
+                                JobSpec.NORMAL_PRIORITY - spec.priority(),
+                                SlurmWords.account(job),
+                                SlurmWords.qos(job)));
+        lines.add(
+                "JobState=%s Reason=%s Dependency=%s"
+                        .formatted(
+                                SlurmWords.ending(job),
+                                SlurmWords.reason(job, views),
+                                SlurmWords.dependency(job)));
+        lines.add(
+                "Requeue=%d Restarts=%d BatchFlag=1 ExitCode=%d:0"
+                        .formatted(
+                                SlurmWords.requeues(job) ? 1 : 0, job.requeues(), job.exitCode()));
+        lines.addAll(times(job));
+        lines.addAll(resources(job));
+        spec.reservation().ifPresent(name -> lines.add("Reservation=" + name));
+        lines.add("Command=" + SlurmWords.command(job));
+        lines.add("WorkDir=" + spec.workingDirectory().orElse("(null)"));
+        if (spec.labels().containsKey("comment")) {
+            lines.add("Comment=" + SlurmWords.label(job, "comment"));
+        }
+        lines.addAll(
                 List.of(
-                        "JobId=%d JobName=%s".formatted(job.id(), job.spec().name()),
-                        "UserId=%s Account=%s QOS=normal"
-                                .formatted(job.spec().user(), job.spec().queue()),
-                        "Priority=%d".formatted(job.spec().priority()),
-                        "JobState=%s Reason=%s Dependency=%s"
-                                .formatted(
-                                        SlurmWords.word(job.state()),
-                                        SlurmWords.reason(job, views),
-                                        job.spec().dependencies().conditions().isEmpty()
-                                                ? "(null)"
-                                                : job.spec().dependencies().text()),
-                        "Requeue=%d Restarts=%d BatchFlag=1 ExitCode=%d:0"
-                                .formatted(
-                                        job.spec().retries().maxRetries() > 0 ? 1 : 0,
-                                        job.requeues(),
-                                        job.exitCode()),
-                        "RunTime=%s TimeLimit=%s"
-                                .formatted(
-                                        SlurmWords.span(SlurmWords.ranMillis(job, now)),
-                                        SlurmWords.limit(job)),
-                        "SubmitTime=%s StartTime=%s EndTime=%s"
-                                .formatted(
-                                        SlurmWords.time(job.submittedAt()),
-                                        SlurmWords.time(job.firstStartedAt()),
-                                        SlurmWords.time(job.finishedAt())),
-                        "Partition=%s NodeList=%s"
-                                .formatted(job.spec().queue(), nodes.isEmpty() ? "(null)" : nodes),
-                        "BatchHost=%s"
-                                .formatted(
-                                        nodes.isEmpty()
-                                                ? "(null)"
-                                                : HostList.names(nodes).getFirst()),
-                        "NumNodes=%d NumCPUs=%d NumTasks=%d CPUs/Task=%d"
-                                .formatted(workers, cores, tasks, Math.max(1, cores / tasks)),
-                        "TresPerNode=gres:gpu:%d".formatted(job.spec().worker().gpus().count()),
-                        "WorkDir=%s".formatted(job.spec().workingDirectory().orElse("(null)")));
-        return oneLine ? String.join(" ", lines) + "\n" : String.join("\n   ", lines) + "\n\n";
+                        "StdErr=" + SlurmWords.output(job),
+                        "StdIn=/dev/null",
+                        "StdOut=" + SlurmWords.output(job)));
+        return lines;
+    }
+
+    private List<String> times(JobImage job) {
+        long deadline = job.spec().time().deadlineAt();
+        return List.of(
+                "RunTime=%s TimeLimit=%s"
+                        .formatted(
+                                SlurmWords.clock(SlurmWords.ranMillis(job, now)),
+                                SlurmWords.clockLimit(job)),
+                "SubmitTime=%s EligibleTime=%s"
+                        .formatted(
+                                SlurmWords.time(job.submittedAt()),
+                                SlurmWords.time(SlurmWords.eligibleAt(job))),
+                "StartTime=%s EndTime=%s Deadline=%s"
+                        .formatted(
+                                SlurmWords.time(SlurmWords.startAt(job, views)),
+                                SlurmWords.time(SlurmWords.endAt(job, views)),
+                                deadline == 0 ? "N/A" : SlurmWords.time(deadline)));
+    }
+
+    private List<String> resources(JobImage job) {
+        String nodes = SlurmWords.nodes(job, views);
+        return List.of(
+                "Partition=" + job.spec().queue(),
+                // Scripts grep for " NodeList=" and cut at the equals sign, so it has a line of its
+                // own.
+                "NodeList=" + (nodes.isEmpty() ? "(null)" : nodes),
+                "BatchHost=" + SlurmWords.batchHost(job, views).orElse("(null)"),
+                "NumNodes=%d NumCPUs=%d NumTasks=%d CPUs/Task=%d"
+                        .formatted(
+                                job.spec().workers(),
+                                SlurmWords.cores(job),
+                                SlurmWords.tasks(job),
+                                SlurmWords.coresPerTask(job)),
+                "ReqTRES=" + SlurmWords.resources(job),
+                "AllocTRES=" + (nodes.isEmpty() ? "(null)" : SlurmWords.resources(job)),
+                "MinMemoryNode=" + SlurmWords.memory(job.spec().worker().memoryMib()),
+                "TresPerNode=" + SlurmWords.gres(job));
     }
 }

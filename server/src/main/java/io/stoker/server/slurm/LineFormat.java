@@ -1,94 +1,181 @@
 package io.stoker.server.slurm;
 
+import io.stoker.spec.document.Suggestions;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
-import java.util.Optional;
-import java.util.function.BiFunction;
-import java.util.function.Function;
+import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
-/// How a line of `squeue` or `sinfo` looks: `%.8j` is a field cut to 8 characters that stands
-/// right, `%8j` one that stands left, `%#P` as wide as its widest value, `%j` as it is.
-final class LineFormat {
-    private static final Pattern FIELD = Pattern.compile("%([.#]?)(\\d{0,4})([a-zA-Z%])");
+/// The lines of `squeue` and `sinfo`. In `--format`, `%.8j` is 8 wide and right-aligned, `%8j`
+/// left-aligned, `%#P` as wide as its widest value, and `%j` unpadded. `--Format` says `name:.8`,
+/// with 20 by default.
+final class LineFormat<T> {
+    private static final Pattern LETTER = Pattern.compile("%([.#]?)(\\d{0,4})([a-zA-Z%])");
+    private static final Pattern NAMED = Pattern.compile("([\\w/-]+)(?::(\\.?)(\\d{0,4})(.*))?");
+    private static final int NAMED_WIDTH = 20;
+    private static final int WIDEST = -1;
 
-    private record Field(String before, boolean right, int width, boolean fitting, char letter) {}
+    private record Column<T>(
+            String before, Field<T> field, boolean right, int width, String after) {}
 
-    private final List<Field> fields = new ArrayList<>();
-    private final String end;
+    private final List<Column<T>> columns = new ArrayList<>();
 
-    private LineFormat(String format) {
-        Matcher matcher = FIELD.matcher(format);
-        int from = 0;
-        while (matcher.find()) {
-            String before = format.substring(from, matcher.start());
-            from = matcher.end();
-            String width = matcher.group(2);
-            fields.add(
-                    new Field(
-                            before,
-                            matcher.group(1).equals("."),
-                            width.isEmpty() ? 0 : Integer.parseInt(width),
-                            matcher.group(1).equals("#"),
-                            matcher.group(3).charAt(0)));
+    /// @param usual the `--format` that holds when the options give none
+    /// @throws IllegalArgumentException for a field that does not exist
+    LineFormat(List<Field<T>> known, Map<String, String> options, String usual) {
+        String format = options.getOrDefault("format", usual);
+        if (options.containsKey("Format") && !options.containsKey("format")) {
+            for (String word : options.get("Format").split(",")) {
+                addNamed(known, word);
+            }
+        } else if (format.equals("%all")) {
+            known.forEach(field ->
+                    columns.add(new Column<>(columns.isEmpty() ? "" : "|", field, false, 0, "")));
+        } else {
+            addLetters(known, format);
         }
-        this.end = format.substring(from);
     }
 
-    static LineFormat of(String format) {
-        return new LineFormat(format);
+    private void addLetters(List<Field<T>> known, String format) {
+        Matcher found = LETTER.matcher(format);
+        int from = 0;
+        while (found.find()) {
+            Field<T> field =
+                    found.group(3).equals("%") ? text("%") : byLetter(known, found.group(3));
+            int width = found.group(2).isEmpty() ? 0 : Integer.parseInt(found.group(2));
+            columns.add(
+                    new Column<>(
+                            format.substring(from, found.start()),
+                            field,
+                            found.group(1).equals("."),
+                            found.group(1).equals("#") ? WIDEST : width,
+                            ""));
+            from = found.end();
+        }
+        columns.add(new Column<>(format.substring(from), text(""), false, 0, ""));
     }
 
-    /// {@return the letters of its fields, in order}
-    List<Character> letters() {
-        return fields.stream().map(Field::letter).toList();
+    private void addNamed(List<Field<T>> known, String word) {
+        Matcher found = NAMED.matcher(word.stripLeading());
+        if (!found.matches()) {
+            throw new IllegalArgumentException(
+                    "--Format: expected NAME or NAME:WIDTH, found " + word);
+        }
+        int width =
+                found.group(3) == null
+                        ? NAMED_WIDTH
+                        : found.group(3).isEmpty() ? 0 : Integer.parseInt(found.group(3));
+        columns.add(
+                new Column<>(
+                        "",
+                        byName(known, found.group(1)),
+                        ".".equals(found.group(2)),
+                        width,
+                        found.group(4) == null ? "" : found.group(4)));
     }
 
-    /// {@return a line for each row}
-    ///
-    /// @param title names a field, for a line above the others
-    /// @param value gives a row's value of a field
-    <T> String text(
-            Optional<Function<Character, String>> title,
-            List<T> rows,
-            BiFunction<T, Character, String> value) {
+    private static <T> Field<T> text(String text) {
+        return new Field<>("", "", text, _ -> text);
+    }
+
+    private static <T> Field<T> byLetter(List<Field<T>> known, String letter) {
+        return known.stream()
+                .filter(field -> field.letters().contains(letter))
+                .findFirst()
+                .orElseThrow(() ->
+                        new IllegalArgumentException(
+                                "Invalid format specification: %s; the letters are %s"
+                                        .formatted(
+                                                letter,
+                                                known.stream()
+                                                        .map(Field::letters)
+                                                        .collect(Collectors.joining()))));
+    }
+
+    private static <T> Field<T> byName(List<Field<T>> known, String name) {
+        List<String> all = new ArrayList<>();
+        for (Field<T> field : known) {
+            for (String own : field.names().split(" ")) {
+                if (own.equalsIgnoreCase(name)) {
+                    return field;
+                }
+                all.add(own);
+            }
+        }
+        throw new IllegalArgumentException(
+                "Invalid format specification: " + name + Suggestions.hint(name, all));
+    }
+
+    /// {@return the order that `--sort` names: letters or names, each with `-` for descending}
+    static <T> Comparator<T> order(List<Field<T>> known, String sort) {
+        Comparator<T> order = (_, _) -> 0;
+        for (String word : sort.split(",")) {
+            String key = word.replaceFirst("^[-+#]+", "");
+            if (!key.isEmpty()) {
+                Field<T> field = key.length() == 1 ? byLetter(known, key) : byName(known, key);
+                Comparator<T> one = Comparator.comparing(row -> sortKey(field.value().apply(row)));
+                order = order.thenComparing(word.startsWith("-") ? one.reversed() : one);
+            }
+        }
+        return order;
+    }
+
+    // Numbers compare by value, and a duration with more parts is the longer one.
+    private static String sortKey(String value) {
+        String parts = value.matches("[\\d:-]+") ? String.valueOf(value.split("[:-]").length) : "";
+        return (value.matches("\\d+_.*") ? "1" : parts)
+                + Pattern.compile("\\d{1,18}")
+                        .matcher(value)
+                        .replaceAll(number ->
+                                "0".repeat(18 - number.group().length()) + number.group());
+    }
+
+    List<Field<T>> fields() {
+        return columns.stream().map(Column::field).toList();
+    }
+
+    String text(boolean header, List<T> rows) {
         List<List<String>> lines = new ArrayList<>();
-        title.ifPresent(name -> lines.add(letters().stream().map(name).toList()));
-        for (T row : rows) {
-            lines.add(letters().stream().map(letter -> value.apply(row, letter)).toList());
+        if (header) {
+            lines.add(fields().stream().map(Field::title).toList());
+        }
+        List<Field<T>> fields = fields();
+        rows.forEach(row ->
+                lines.add(
+                        fields.stream()
+                                .map(field -> SlurmWords.printable(field.value().apply(row)))
+                                .toList()));
+        int[] widths = new int[columns.size()];
+        for (int i = 0; i < widths.length; i++) {
+            int at = i;
+            widths[i] =
+                    columns.get(i).width() == WIDEST
+                            ? lines.stream().mapToInt(line -> line.get(at).length()).max().orElse(0)
+                            : columns.get(i).width();
         }
         StringBuilder text = new StringBuilder();
-        int[] widths = widths(lines);
         for (List<String> line : lines) {
             StringBuilder one = new StringBuilder();
-            for (int i = 0; i < fields.size(); i++) {
-                one.append(fields.get(i).before())
-                        .append(cell(fields.get(i), widths[i], line.get(i)));
+            for (int i = 0; i < widths.length; i++) {
+                Column<T> column = columns.get(i);
+                one.append(column.before())
+                        .append(cell(line.get(i), widths[i], column.right()))
+                        .append(column.after());
             }
-            text.append(one.append(end).toString().stripTrailing()).append('\n');
+            text.append(one.toString().stripTrailing()).append('\n');
         }
         return text.toString();
     }
 
-    private int[] widths(List<List<String>> lines) {
-        int[] widths = new int[fields.size()];
-        for (int i = 0; i < widths.length; i++) {
-            widths[i] = fields.get(i).width();
-            for (List<String> line : lines) {
-                boolean fits = fields.get(i).fitting();
-                widths[i] = fits ? Math.max(widths[i], line.get(i).length()) : widths[i];
-            }
-        }
-        return widths;
-    }
-
-    private static String cell(Field field, int width, String text) {
+    private static String cell(String text, int width, boolean right) {
         if (width == 0) {
             return text;
         }
         String cut = text.length() > width ? text.substring(0, width) : text;
         String pad = " ".repeat(width - cut.length());
-        return field.right() ? pad + cut : cut + pad;
+        return right ? pad + cut : cut + pad;
     }
 }

@@ -3,6 +3,7 @@ package io.stoker.server.slurm;
 import io.stoker.model.HostList;
 import io.stoker.model.JobSpec;
 import io.stoker.model.NodeImage;
+import io.stoker.model.NodeState;
 import io.stoker.model.QueueSpec;
 import io.stoker.model.Realm;
 import io.stoker.server.slurm.NodeWords.Use;
@@ -27,7 +28,107 @@ record NodeLines(Views views) {
     private static final String REASONS = "%20E %9u %19H %N";
 
     /// Fields that tell about all nodes of a line; the others are alike in a line.
-    private static final String TOGETHER = "DNnFAC";
+    private static final String TOGETHER = "DNFAC";
+
+    private static final List<Field<Line>> FIELDS =
+            List.of(
+                    new Field<>(
+                            "P",
+                            "Partition",
+                            "PARTITION",
+                            line ->
+                                    line.queue()
+                                            + (line.queue().equals(JobSpec.DEFAULT_QUEUE)
+                                                    ? "*"
+                                                    : "")),
+                    new Field<>("R", "PartitionName", "PARTITION", Line::queue),
+                    new Field<>("a", "Available", "AVAIL", _ -> "up"),
+                    new Field<>("l", "Time", "TIMELIMIT", _ -> "infinite"),
+                    new Field<>("L", "DefaultTime", "DEFAULTTIME", _ -> "n/a"),
+                    new Field<>("D", "Nodes", "NODES", line -> "" + line.nodes().size()),
+                    new Field<>(
+                            "t",
+                            "StateCompact",
+                            "STATE",
+                            line ->
+                                    NodeWords.use(line.first()).letters
+                                            + NodeWords.mark(line.first())),
+                    new Field<>(
+                            "T",
+                            "StateLong StateComplete",
+                            "STATE",
+                            line ->
+                                    NodeWords.use(line.first()).word
+                                            + NodeWords.mark(line.first())),
+                    new Field<>(
+                            "N",
+                            "NodeList",
+                            "NODELIST",
+                            line ->
+                                    HostList.of(
+                                            line.nodes().stream()
+                                                    .map(one -> one.spec().name())
+                                                    .toList())),
+                    new Field<>("n", "NodeHost", "HOSTNAMES", line -> line.first().spec().name()),
+                    new Field<>(
+                            "o", "NodeAddr", "NODE_ADDR", line -> line.first().spec().address()),
+                    new Field<>(
+                            "F",
+                            "NodeAIOT",
+                            "NODES(A/I/O/T)",
+                            line ->
+                                    "%d/%d/%d/%d"
+                                            .formatted(
+                                                    busy(line),
+                                                    idle(line),
+                                                    other(line),
+                                                    line.nodes().size())),
+                    new Field<>("A", "NodeAI", "NODES(A/I)", line -> busy(line) + "/" + idle(line)),
+                    new Field<>("C", "CPUsState", "CPUS(A/I/O/T)", NodeLines::cores),
+                    new Field<>("c", "CPUs", "CPUS", line -> "" + NodeWords.cores(line.first())),
+                    new Field<>(
+                            "m", "Memory", "MEMORY", line -> "" + line.first().spec().memoryMib()),
+                    new Field<>(
+                            "", "AllocMem", "ALLOCMEM", line -> "" + line.first().heldMemoryMib()),
+                    new Field<>(
+                            "e",
+                            "FreeMem",
+                            "FREE_MEM",
+                            line ->
+                                    ""
+                                            + (line.first().spec().memoryMib()
+                                                    - line.first().heldMemoryMib())),
+                    new Field<>(
+                            "d", "Disk", "TMP_DISK", line -> "" + line.first().spec().scratchMib()),
+                    new Field<>("G", "Gres", "GRES", line -> NodeWords.gres(line.first())),
+                    new Field<>(
+                            "",
+                            "GresUsed",
+                            "GRES_USED",
+                            line -> "gpu:" + NodeWords.heldGpus(line.first())),
+                    new Field<>("E", "Reason", "REASON", line -> NodeWords.reason(line.first())),
+                    new Field<>("uU", "User UserLong", "USER", _ -> "Unknown"),
+                    new Field<>(
+                            "H",
+                            "TimeStamp",
+                            "TIMESTAMP",
+                            line -> SlurmWords.time(line.first().stateSince())),
+                    new Field<>("f", "Features", "AVAIL_FEATURES", _ -> "(null)"),
+                    new Field<>("b", "features_act", "ACTIVE_FEATURES", _ -> "(null)"),
+                    new Field<>("O", "CPUsLoad", "CPU_LOAD", _ -> "N/A"),
+                    new Field<>("w", "Weight", "WEIGHT", _ -> "1"),
+                    new Field<>("g", "Groups", "GROUPS", _ -> "all"),
+                    new Field<>("s", "Size", "JOB_SIZE", _ -> "1-infinite"),
+                    new Field<>("h", "OverSubscribe", "OVERSUBS", _ -> "NO"),
+                    new Field<>(
+                            "z",
+                            "SocketCoreThread",
+                            "S:C:T",
+                            line -> "1:" + NodeWords.cores(line.first()) + ":1"),
+                    new Field<>("X", "Sockets", "SOCKETS", _ -> "1"),
+                    new Field<>("Y", "Cores", "CORES", line -> "" + NodeWords.cores(line.first())),
+                    new Field<>("Z", "Threads", "THREADS", _ -> "1"),
+                    new Field<>("V", "Cluster", "CLUSTER", _ -> "stoker"));
 
     /// Nodes that one line is about.
     private record Line(String queue, List<NodeImage> nodes) {
@@ -59,7 +160,7 @@ record NodeLines(Views views) {
                                 : options.containsKey("summarize")
                                         ? SUMMARY
                                         : options.containsKey("long") ? LONG : USUAL;
-        LineFormat format = LineFormat.of(options.getOrDefault("format", usual));
+        LineFormat<Line> format = new LineFormat<>(FIELDS, options, usual);
         List<Line> lines = new ArrayList<>();
         List<NodeImage> nodes = nodes(options, reasons);
         Optional<List<String>> wanted = words(options, "partition");
@@ -71,10 +172,8 @@ record NodeLines(Views views) {
                 break;
             }
         }
-        return format.text(
-                options.containsKey("noheader") ? Optional.empty() : Optional.of(NodeLines::title),
-                lines,
-                NodeLines::value);
+        lines.sort(LineFormat.order(FIELDS, options.getOrDefault("sort", byNode ? "N" : "")));
+        return format.text(!options.containsKey("noheader"), lines);
     }
 
     private List<NodeImage> nodes(Map<String, String> options, boolean reasons) {
@@ -83,10 +182,14 @@ record NodeLines(Views views) {
         return views.nodes().stream()
                 .filter(node -> node.spec().realm() == Realm.REAL)
                 .filter(node -> names.isEmpty() || names.contains(node.spec().name()))
+                .filter(node -> !options.containsKey("dead") || node.state() != NodeState.UP)
+                .filter(node -> !options.containsKey("responding") || node.state() == NodeState.UP)
                 .filter(node -> !reasons || !NodeWords.reason(node).equals("none"))
                 .filter(node -> {
                     Use use = NodeWords.use(node);
                     return states.isEmpty()
+                            || states.get().contains("all")
+                            || states.get().contains("drain") && node.drained()
                             || states.get().contains(use.letters)
                             || states.get().contains(use.word);
                 })
@@ -100,72 +203,18 @@ record NodeLines(Views views) {
 
     /// Nodes that look alike in all fields are one line.
     private static List<Line> lines(
-            String queue, List<NodeImage> nodes, LineFormat format, boolean byNode) {
+            String queue, List<NodeImage> nodes, LineFormat<Line> format, boolean byNode) {
         Map<String, List<NodeImage>> alike = new LinkedHashMap<>();
         for (NodeImage node : nodes) {
             Line alone = new Line(queue, List.of(node));
             StringBuilder key = new StringBuilder(byNode ? node.spec().name() : "");
-            for (char letter : format.letters()) {
-                key.append('\n').append(TOGETHER.indexOf(letter) < 0 ? value(alone, letter) : "");
+            for (Field<Line> field : format.fields()) {
+                boolean sums = !field.letters().isEmpty() && TOGETHER.contains(field.letters());
+                key.append('\n').append(sums ? "" : field.value().apply(alone));
             }
             alike.computeIfAbsent(key.toString(), _ -> new ArrayList<>()).add(node);
         }
         return alike.values().stream().map(some -> new Line(queue, some)).toList();
-    }
-
-    private static String title(char letter) {
-        return switch (letter) {
-            case 'P', 'R' -> "PARTITION";
-            case 'a' -> "AVAIL";
-            case 'l' -> "TIMELIMIT";
-            case 'D' -> "NODES";
-            case 't', 'T' -> "STATE";
-            case 'N' -> "NODELIST";
-            case 'n' -> "HOSTNAMES";
-            case 'F' -> "NODES(A/I/O/T)";
-            case 'A' -> "NODES(A/I)";
-            case 'C' -> "CPUS(A/I/O/T)";
-            case 'c' -> "CPUS";
-            case 'm' -> "MEMORY";
-            case 'G' -> "GRES";
-            case 'E' -> "REASON";
-            case 'u' -> "USER";
-            case 'H' -> "TIMESTAMP";
-            case 'f' -> "AVAIL_FEATURES";
-            case '%' -> "%";
-            default -> "?";
-        };
-    }
-
-    private static String value(Line line, char letter) {
-        NodeImage node = line.first();
-        Use use = NodeWords.use(node);
-        String star = line.queue().equals(JobSpec.DEFAULT_QUEUE) ? "*" : "";
-        return switch (letter) {
-            case 'P' -> line.queue() + star;
-            case 'R' -> line.queue();
-            case 'a' -> "up";
-            case 'l' -> "infinite";
-            case 'D' -> Integer.toString(line.nodes().size());
-            case 't' -> use.letters + NodeWords.mark(node);
-            case 'T' -> use.word + NodeWords.mark(node);
-            case 'N', 'n' ->
-                    HostList.of(line.nodes().stream().map(one -> one.spec().name()).toList());
-            case 'F' ->
-                    "%d/%d/%d/%d"
-                            .formatted(busy(line), idle(line), other(line), line.nodes().size());
-            case 'A' -> busy(line) + "/" + idle(line);
-            case 'C' -> cores(line);
-            case 'c' -> Integer.toString(NodeWords.cores(node));
-            case 'm' -> Long.toString(node.spec().memoryMib());
-            case 'G' -> NodeWords.gres(node);
-            case 'E' -> NodeWords.reason(node);
-            case 'u' -> "Unknown";
-            case 'H' -> SlurmWords.time(node.stateSince());
-            case 'f' -> "(null)";
-            case '%' -> "%";
-            default -> "?";
-        };
     }
 
     private static int busy(Line line) {

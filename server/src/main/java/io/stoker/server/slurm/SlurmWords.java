@@ -1,19 +1,27 @@
 package io.stoker.server.slurm;
 
+import io.stoker.model.ArrayRules;
 import io.stoker.model.ArrayTask;
 import io.stoker.model.AttemptImage;
 import io.stoker.model.Cause;
+import io.stoker.model.FailureRules;
 import io.stoker.model.HostList;
 import io.stoker.model.JobImage;
+import io.stoker.model.JobSpec;
 import io.stoker.model.JobState;
+import io.stoker.model.Workload;
 import io.stoker.server.view.Views;
 import java.time.Instant;
 import java.time.LocalDateTime;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
 import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 
 /// Jobs in the words that Slurm's commands print.
 final class SlurmWords {
@@ -26,7 +34,7 @@ final class SlurmWords {
             ArrayTask task = job.spec().task().get();
             return task.arrayId() + "_" + task.index();
         }
-        return job.id() + job.spec().array().map(array -> "_[" + array.text() + "]").orElse("");
+        return job.id() + indices(job).map(text -> "_[" + text + "]").orElse("");
     }
 
     /// {@return whether it stands for itself: an array does until all its tasks have started}
@@ -38,13 +46,18 @@ final class SlurmWords {
     }
 
     /// {@return the state in Slurm's letters}
-    static String letters(JobState state) {
-        return switch (state) {
+    static String letters(JobImage job) {
+        return switch (state(job)) {
             case PENDING -> "PD";
             case SCHEDULED -> "CF";
             case RUNNING -> "R";
             case COMPLETED -> "CD";
-            case FAILED, REJECTED -> "F";
+            case FAILED, REJECTED ->
+                    switch (ending(job)) {
+                        case "OUT_OF_MEMORY" -> "OOM";
+                        case "NODE_FAIL" -> "NF";
+                        default -> "F";
+                    };
             case CANCELLED -> "CA";
             case TIMED_OUT -> "TO";
             case DEADLINE_MISSED -> "DL";
@@ -52,7 +65,7 @@ final class SlurmWords {
     }
 
     /// {@return the state in Slurm's word}
-    static String word(JobState state) {
+    private static String word(JobState state) {
         return switch (state) {
             case PENDING -> "PENDING";
             case SCHEDULED -> "CONFIGURING";
@@ -72,7 +85,7 @@ final class SlurmWords {
         return switch (cause) {
             case OUT_OF_MEMORY -> "OUT_OF_MEMORY";
             case NODE, GPU, NETWORK -> "NODE_FAIL";
-            default -> word(job.state());
+            default -> word(state(job));
         };
     }
 
@@ -107,9 +120,8 @@ final class SlurmWords {
 
     /// {@return how long its newest attempt has run, ms}
     static long ranMillis(JobImage job, long now) {
-        Optional<AttemptImage> last =
-                job.attempts().isEmpty() ? Optional.empty() : Optional.of(job.attempts().getLast());
-        return last.filter(attempt -> attempt.startedAt() > 0)
+        return attempt(job)
+                .filter(attempt -> attempt.startedAt() > 0)
                 .map(attempt ->
                         (attempt.endedAt() == 0 ? now : attempt.endedAt()) - attempt.startedAt())
                 .orElse(0L);
@@ -123,19 +135,214 @@ final class SlurmWords {
     /// {@return its nodes in short form, such as `n[1-4]`; empty while it has none}
     static String nodes(JobImage job, Views views) {
         List<String> names =
-                job.attempts().isEmpty()
-                        ? List.of()
-                        : job.attempts().getLast().workers().stream()
-                                .map(worker -> views.node(worker.allocation().nodeId()))
-                                .flatMap(Optional::stream)
-                                .map(node -> node.spec().name())
-                                .distinct()
-                                .toList();
+                attempt(job).stream()
+                        .flatMap(attempt -> attempt.workers().stream())
+                        .map(worker -> views.node(worker.allocation().nodeId()))
+                        .flatMap(Optional::stream)
+                        .map(node -> node.spec().name())
+                        .distinct()
+                        .toList();
         return HostList.of(names);
     }
 
     /// {@return why it waits, in Slurm's word where there is one; `None` when it does not}
     static String reason(JobImage job, Views views) {
-        return job.state() == JobState.PENDING ? views.reason(job).code() : "None";
+        return switch (state(job)) {
+            case PENDING -> views.reason(job).code();
+            case FAILED -> "NonZeroExitCode";
+            case TIMED_OUT -> "TimeLimit";
+            default -> "None";
+        };
+    }
+
+    /// {@return its state; the row of an unfinished array stands for the tasks that still wait}
+    static JobState state(JobImage job) {
+        return job.spec().array().isPresent() && !job.state().terminal()
+                ? JobState.PENDING
+                : job.state();
+    }
+
+    /// {@return the attempt that Slurm would show: none while a job waits, also after a requeue}
+    private static Optional<AttemptImage> attempt(JobImage job) {
+        return job.attempts().isEmpty() || job.state() == JobState.PENDING
+                ? Optional.empty()
+                : Optional.of(job.attempts().getLast());
+    }
+
+    static long arrayId(JobImage job) {
+        return job.spec().task().map(ArrayTask::arrayId).orElse(job.id());
+    }
+
+    /// {@return the places in an array of the tasks that have no record of their own}
+    static IntStream waitingPlaces(JobImage array) {
+        return IntStream.range(0, array.spec().array().map(ArrayRules::count).orElse(0))
+                .filter(place ->
+                        array.tasks().map(tasks -> !tasks.left().contains(place)).orElse(true));
+    }
+
+    /// {@return the index of a task, or the indices that an array's row stands for, such as
+    /// `3-9%2`}
+    static Optional<String> indices(JobImage job) {
+        if (job.spec().array().isEmpty()) {
+            return job.spec().task().map(task -> "" + task.index());
+        }
+        ArrayRules array = job.spec().array().get();
+        int[] waiting = waitingPlaces(job).map(array::indexAt).toArray();
+        if (waiting.length == 0 || waiting.length == array.count()) {
+            return Optional.of(array.text());
+        }
+        List<String> runs = new ArrayList<>();
+        int first = 0;
+        for (int i = 1; i <= waiting.length; i++) {
+            if (i == waiting.length || waiting[i] != waiting[i - 1] + 1) {
+                runs.add(waiting[first] + (i - 1 == first ? "" : "-" + waiting[i - 1]));
+                first = i;
+            }
+        }
+        return Optional.of(
+                String.join(",", runs) + (array.throttle() > 0 ? "%" + array.throttle() : ""));
+    }
+
+    /// {@return when it started, or is expected to; 0 when that is not known}
+    static long startAt(JobImage job, Views views) {
+        if (job.state() == JobState.PENDING) {
+            return views.estimate(job.id()).map(estimate -> estimate.p50At().orElse(0)).orElse(0L);
+        }
+        return attempt(job)
+                .map(one -> one.startedAt() == 0 ? one.placedAt() : one.startedAt())
+                .orElse(job.firstStartedAt());
+    }
+
+    /// {@return when it ended, or reaches its limit; 0 when that is not known}
+    static long endAt(JobImage job, Views views) {
+        long start = startAt(job, views);
+        long limit = job.spec().time().limitMillis();
+        return job.state().terminal()
+                ? job.finishedAt()
+                : start == 0 || limit == 0 ? 0 : start + limit;
+    }
+
+    static long eligibleAt(JobImage job) {
+        return Math.max(job.queuedAt(), job.pausedUntil());
+    }
+
+    static long waitedMillis(JobImage job, long now) {
+        long until =
+                attempt(job)
+                        .map(AttemptImage::placedAt)
+                        .orElse(job.state().terminal() ? job.finishedAt() : now);
+        return Math.max(0, until - eligibleAt(job));
+    }
+
+    /// {@return a duration as `sacct` and `scontrol` write it: `00:10:00` or `1-02:03:04`}
+    static String clock(long millis) {
+        long seconds = Math.max(0, millis) / 1_000;
+        String clock =
+                "%02d:%02d:%02d".formatted(seconds / 3_600 % 24, seconds / 60 % 60, seconds % 60);
+        return seconds < 86_400 ? clock : seconds / 86_400 + "-" + clock;
+    }
+
+    static String clockLimit(JobImage job) {
+        long limit = job.spec().time().limitMillis();
+        return limit == 0 ? "UNLIMITED" : clock(limit);
+    }
+
+    static String memory(long mib) {
+        return mib == 0 ? "0" : mib % 1_024 == 0 ? mib / 1_024 + "G" : mib + "M";
+    }
+
+    static int tasks(JobImage job) {
+        return job.spec().workers() * job.spec().launch().ranks(job.spec().worker().gpus().count());
+    }
+
+    static int coresPerTask(JobImage job) {
+        return Math.max(1, cores(job) / tasks(job));
+    }
+
+    static String gres(JobImage job) {
+        int count = job.spec().worker().gpus().count();
+        return count == 0 ? "N/A" : "gres:gpu:" + count;
+    }
+
+    static String resources(JobImage job) {
+        JobSpec spec = job.spec();
+        return "cpu=%d,gres/gpu=%d,mem=%dM,node=%d"
+                .formatted(
+                        cores(job),
+                        spec.worker().gpus().count() * spec.workers(),
+                        spec.worker().memoryMib() * spec.workers(),
+                        spec.workers());
+    }
+
+    static Optional<String> batchHost(JobImage job, Views views) {
+        return attempt(job)
+                .flatMap(one -> views.node(one.workers().getFirst().allocation().nodeId()))
+                .map(node -> node.spec().name());
+    }
+
+    static String label(JobImage job, String name) {
+        return job.spec().labels().getOrDefault(name, "(null)");
+    }
+
+    static String account(JobImage job) {
+        return job.spec().labels().getOrDefault("account", job.spec().queue());
+    }
+
+    static String qos(JobImage job) {
+        return job.spec().labels().getOrDefault("qos", "normal");
+    }
+
+    static String dependency(JobImage job) {
+        return job.spec().dependencies().isNone() ? "(null)" : job.spec().dependencies().text();
+    }
+
+    /// {@return whether a lost node starts it again, which `--no-requeue` forbids}
+    static boolean requeues(JobImage job) {
+        return job.spec().failures().rules().stream()
+                .noneMatch(rule ->
+                        rule.causes().contains(Cause.NODE)
+                                && rule.action() == FailureRules.Action.FAIL);
+    }
+
+    /// {@return its program; `(null)` for a script, whose text is kept but not its path}
+    static String command(JobImage job) {
+        return job.spec().workload() instanceof Workload.Exec exec
+                ? String.join(" ", exec.argv())
+                : "(null)";
+    }
+
+    /// {@return its output file, with the patterns filled in that are known before it starts}
+    static String output(JobImage job) {
+        String file = job.spec().output().file();
+        if (file.isEmpty()) {
+            return "(null)";
+        }
+        String name =
+                Pattern.compile("%(\\d?)([%AajJux])")
+                        .matcher(file)
+                        .replaceAll(found -> {
+                            String value =
+                                    switch (found.group(2)) {
+                                        case "%" -> "%";
+                                        case "A" -> "" + arrayId(job);
+                                        case "a" -> indices(job).orElse("4294967294");
+                                        case "u" -> job.spec().user();
+                                        case "x" -> job.spec().name().replace('/', '_');
+                                        default -> "" + job.id();
+                                    };
+                            int zeros =
+                                    found.group(1).isEmpty() || !value.matches("\\d+")
+                                            ? 0
+                                            : Integer.parseInt(found.group(1)) - value.length();
+                            return Matcher.quoteReplacement("0".repeat(Math.max(0, zeros)) + value);
+                        });
+        return name.startsWith("/")
+                ? name
+                : job.spec().workingDirectory().map(folder -> folder + "/").orElse("") + name;
+    }
+
+    /// {@return users' text without what a terminal would obey, or a script take for another line}
+    static String printable(String text) {
+        return text.replaceAll("\\p{Cc}", "?");
     }
 }

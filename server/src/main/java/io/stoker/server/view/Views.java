@@ -2,6 +2,7 @@ package io.stoker.server.view;
 
 import io.stoker.control.forecast.Calibration;
 import io.stoker.control.forecast.StartEstimate;
+import io.stoker.model.ArrayTask;
 import io.stoker.model.Event;
 import io.stoker.model.FaultImage;
 import io.stoker.model.GeneratorSpec;
@@ -21,6 +22,7 @@ import io.stoker.scheduler.running.QueueUse;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.SortedMap;
 
 /// The cluster as readers see it: immutable images, replaced as events arrive. Safe to read from
@@ -49,6 +51,24 @@ public interface Views {
 
     /// {@return the job that a submitter's own id names}
     Optional<JobImage> jobByExternalId(String externalId);
+
+    /// {@return the number of the job with this `task_id`, or of the array task `ARRAY_INDEX`}
+    default OptionalLong jobNamed(String name) {
+        Optional<JobImage> own = jobByExternalId(name);
+        if (own.isPresent() || !name.matches("\\d{1,18}_\\d{1,9}")) {
+            return own.map(job -> OptionalLong.of(job.id())).orElseGet(OptionalLong::empty);
+        }
+        String[] parts = name.split("_");
+        long arrayId = Long.parseLong(parts[0]);
+        int place =
+                job(arrayId)
+                        .flatMap(job -> job.spec().array())
+                        .map(array -> array.placeOf(Integer.parseInt(parts[1])))
+                        .orElse(-1);
+        return place < 0
+                ? OptionalLong.empty()
+                : OptionalLong.of(ArrayTask.numberOf(arrayId, place));
+    }
 
     /// {@return all jobs, by ascending id}
     Collection<JobImage> jobs();

@@ -66,7 +66,7 @@ public final class ClusterRoutes implements ResourceApi {
                         .query("limit", "integer", "page size, 1 to 1000, default 100")
                         .query("after", "integer", "only events with a higher sequence")
                         .query("type", "string", "an event's type, such as JobStarted")
-                        .query("job", "integer", "a job's number")
+                        .query("job", "string", "a job's number, or ARRAY_INDEX")
                         .query("node", "integer", "a node's number")
                         .fields()
                         .replies(EventList.class),

@@ -102,7 +102,10 @@ public final class EventShape {
         int limit = listing.limit();
         Optional<Long> after = query.number("after");
         Optional<String> type = query.value("type");
-        Optional<Long> job = query.number("job");
+        Optional<Long> job =
+                query.value("job")
+                        .flatMap(id -> views.jobNamed(id).stream().boxed().findFirst())
+                        .or(() -> query.number("job"));
         Optional<Long> nodeId = query.number("node");
         List<Recorded> recent = views.eventsAfter(after.orElse(0L), ALL);
         List<Recorded> wanted =

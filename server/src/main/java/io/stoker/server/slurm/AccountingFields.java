@@ -1,0 +1,150 @@
+package io.stoker.server.slurm;
+
+import io.stoker.model.JobImage;
+import io.stoker.model.JobState;
+import io.stoker.server.view.Views;
+import io.stoker.server.view.WorkerUse;
+import java.util.LinkedHashMap;
+import java.util.Locale;
+import java.util.LongSummaryStatistics;
+import java.util.Map;
+import java.util.function.Function;
+import java.util.function.ToLongFunction;
+
+/// The columns of `sacct`. A job has one row and no rows for steps, so its row also has what Slurm
+/// measures for steps.
+///
+/// @param now epoch milliseconds
+/// @param options those of the command, for `--units`
+record AccountingFields(Views views, long now, Map<String, String> options) {
+
+    /// Slurm has these, and Stoker does not measure them.
+    private static final String EMPTY =
+            "AdminComment AssocID AveCPUFreq AveDiskRead AveDiskWrite AvePages AveVMSize Constraints ConsumedEnergy ConsumedEnergyRaw Flags GID Group Layout MaxDiskRead MaxDiskWrite MaxPages MaxRSSNode MaxRSSTask MaxVMSize MaxVMSizeNode MinCPU SubmitLine SystemCPU TRESUsageInAve TRESUsageInMax TRESUsageInTot TRESUsageOutAve TRESUsageOutMax TRESUsageOutTot UID UserCPU";
+
+    /// {@return the columns by name; an abbreviation means the first that fits}
+    Map<String, Function<JobImage, String>> all() {
+        Map<String, Function<JobImage, String>> all = new LinkedHashMap<>();
+        identity(all);
+        times(all);
+        resources(all);
+        for (String name : EMPTY.split(" ")) {
+            all.put(name, _ -> "");
+        }
+        return all;
+    }
+
+    private void identity(Map<String, Function<JobImage, String>> all) {
+        all.put("JobID", SlurmWords::id);
+        all.put("JobIDRaw", job -> "" + job.id());
+        all.put("JobName", job -> job.spec().name());
+        all.put("User", job -> job.spec().user());
+        all.put("Partition", job -> job.spec().queue());
+        all.put("Account", SlurmWords::account);
+        all.put("QOS", SlurmWords::qos);
+        all.put("Comment", job -> job.spec().labels().getOrDefault("comment", ""));
+        all.put("WCKey", job -> job.spec().labels().getOrDefault("wckey", ""));
+        all.put("Reservation", job -> job.spec().reservation().orElse(""));
+        all.put(
+                "State",
+                job ->
+                        job.state() == JobState.SCHEDULED && job.tasks().isEmpty()
+                                ? "RUNNING"
+                                : SlurmWords.ending(job));
+        all.put("ExitCode", job -> job.exitCode() + ":0");
+        all.put("DerivedExitCode", job -> job.exitCode() + ":0");
+        all.put("Priority", job -> "" + job.spec().priority());
+        all.put("Reason", job -> SlurmWords.reason(job, views));
+        all.put("Restarts", job -> "" + Math.max(0, job.attemptCount() - 1));
+        all.put("WorkDir", job -> job.spec().workingDirectory().orElse(""));
+        all.put("StdOut", SlurmWords::output);
+        all.put("StdErr", SlurmWords::output);
+        all.put("Cluster", _ -> "stoker");
+    }
+
+    private void times(Map<String, Function<JobImage, String>> all) {
+        all.put("Submit", job -> SlurmWords.time(job.submittedAt()));
+        all.put("Eligible", job -> SlurmWords.time(SlurmWords.eligibleAt(job)));
+        all.put(
+                "Start",
+                job ->
+                        SlurmWords.time(
+                                SlurmWords.state(job) == JobState.PENDING
+                                        ? 0
+                                        : SlurmWords.startAt(job, views)));
+        all.put("End", job -> SlurmWords.time(job.finishedAt()));
+        all.put("Elapsed", job -> SlurmWords.clock(ran(job)));
+        all.put("ElapsedRaw", job -> "" + ran(job) / 1_000);
+        all.put("Timelimit", SlurmWords::clockLimit);
+        all.put(
+                "TimelimitRaw",
+                job ->
+                        job.spec().time().limitMillis() == 0
+                                ? "UNLIMITED"
+                                : "" + job.spec().time().limitMillis() / 60_000);
+        all.put("Planned", job -> SlurmWords.clock(SlurmWords.waitedMillis(job, now)));
+        all.put("Reserved", job -> SlurmWords.clock(SlurmWords.waitedMillis(job, now)));
+        all.put("Suspended", _ -> SlurmWords.clock(0));
+        all.put("CPUTime", job -> SlurmWords.clock(ran(job) * SlurmWords.cores(job)));
+        all.put("CPUTimeRAW", job -> "" + ran(job) / 1_000 * SlurmWords.cores(job));
+        all.put("TotalCPU", job -> SlurmWords.clock(use(job, WorkerUse::cpuMillis).getSum()));
+        all.put(
+                "AveCPU",
+                job -> SlurmWords.clock((long) use(job, WorkerUse::cpuMillis).getAverage()));
+    }
+
+    private void resources(Map<String, Function<JobImage, String>> all) {
+        all.put("NNodes", job -> "" + job.spec().workers());
+        all.put("ReqNodes", job -> "" + job.spec().workers());
+        all.put("NTasks", job -> "" + SlurmWords.tasks(job));
+        all.put("AllocCPUS", job -> ifStarted(job, "" + SlurmWords.cores(job), "0"));
+        all.put("NCPUS", job -> ifStarted(job, "" + SlurmWords.cores(job), "0"));
+        all.put("AllocNodes", job -> ifStarted(job, "" + job.spec().workers(), "0"));
+        all.put("ReqCPUS", job -> "" + SlurmWords.cores(job));
+        all.put("ReqMem", job -> size(job.spec().worker().memoryMib() << 20, "M"));
+        all.put("ReqTRES", SlurmWords::resources);
+        all.put("AllocTRES", job -> ifStarted(job, SlurmWords.resources(job), ""));
+        all.put("NodeList", job -> ifStarted(job, SlurmWords.nodes(job, views), "None assigned"));
+        all.put("MaxRSS", job -> measured(use(job, WorkerUse::memoryPeakBytes).getMax()));
+        all.put(
+                "AveRSS",
+                job -> measured((long) use(job, WorkerUse::memoryPeakBytes).getAverage()));
+    }
+
+    private long ran(JobImage job) {
+        return SlurmWords.ranMillis(job, now);
+    }
+
+    private static String ifStarted(JobImage job, String value, String otherwise) {
+        return job.firstStartedAt() == 0 || SlurmWords.state(job) == JobState.PENDING
+                ? otherwise
+                : value;
+    }
+
+    /// {@return a measure over the workers of the newest attempt}
+    private LongSummaryStatistics use(JobImage job, ToLongFunction<WorkerUse> measure) {
+        long epoch = job.attempts().isEmpty() ? -1 : job.attempts().getLast().epoch();
+        return views.use(job.id()).stream()
+                .filter(one -> one.epoch() == epoch)
+                .mapToLong(measure)
+                .summaryStatistics();
+    }
+
+    private String measured(long bytes) {
+        return bytes <= 0 ? "" : size(bytes, "K");
+    }
+
+    private String size(long bytes, String usual) {
+        String unit = options.getOrDefault("units", usual).toUpperCase(Locale.ROOT);
+        if (!unit.matches("[KMGTP]")) {
+            throw new IllegalArgumentException(
+                    "--units: expected one of K, M, G, T, P, found " + unit);
+        }
+        double amount = (double) bytes / (1L << 10 * ("KMGTP".indexOf(unit) + 1));
+        return String.format(
+                Locale.ROOT,
+                amount == Math.rint(amount) || unit.equals("K") ? "%.0f%s" : "%.2f%s",
+                amount,
+                unit);
+    }
+}

@@ -1,0 +1,112 @@
+package io.stoker.server.slurm;
+
+import io.stoker.model.ArrayRules;
+import io.stoker.model.ArrayTask;
+import io.stoker.model.JobImage;
+import io.stoker.server.view.Views;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/// Finds jobs by Slurm's ids: `12`, `12_7`, `12_[1-3,7]`, `12_*`, each also with a step such as
+/// `.batch`.
+record JobIds(Views views) {
+    private static final Pattern ID =
+            Pattern.compile(
+                    "(\\d{1,18})(?:_(\\*|\\d{1,9}|\\[[\\d,:%-]+]))?(\\.(?:\\d+|batch|extern))?");
+
+    /// Tasks that one command may name or list one by one.
+    static final int MAX_TASKS = 100_000;
+
+    /// {@return the ids in words that separate them by spaces or commas; commas in brackets stay}
+    static List<String> split(List<String> words) {
+        return Pattern.compile("(?:[^,\\s\\[]++|\\[[^]]*+]?)++")
+                .matcher(String.join(",", words))
+                .results()
+                .map(id -> id.group())
+                .toList();
+    }
+
+    static boolean namesStep(String id) {
+        return id.contains(".");
+    }
+
+    /// {@return the jobs that an id names, an array as its one record; empty when none is known}
+    ///
+    /// @throws IllegalArgumentException when the text is no id
+    List<JobImage> named(String text) {
+        Matcher id = ID.matcher(text);
+        if (!id.matches()) {
+            throw invalid(text);
+        }
+        Optional<JobImage> job = views.job(Long.parseLong(id.group(1)));
+        String indices = id.group(2);
+        if (job.isEmpty() || indices == null || indices.equals("*")) {
+            return job.stream().toList();
+        }
+        Optional<ArrayRules> array = job.get().spec().array();
+        if (array.isEmpty()) {
+            return List.of();
+        }
+        ArrayRules wanted = ArrayRules.parse(indices.replaceAll("[\\[\\]]|%\\d+", ""));
+        if (indices.startsWith("[") && array.get().firstNotIn(wanted) < 0) {
+            return List.of(job.get());
+        }
+        requireFew(wanted.count());
+        return IntStream.range(0, wanted.count())
+                .map(place -> array.get().placeOf(wanted.indexAt(place)))
+                .filter(place -> place >= 0)
+                .mapToObj(place -> views.job(ArrayTask.numberOf(job.get().id(), place)))
+                .flatMap(Optional::stream)
+                .toList();
+    }
+
+    /// {@return the rows of a listing for these ids: of an array, its tasks with records and the
+    /// rest}
+    List<JobImage> rows(List<String> ids) {
+        Map<Long, JobImage> rows = new TreeMap<>();
+        Set<Long> arrays = new TreeSet<>();
+        for (String id : ids) {
+            for (JobImage job : named(id)) {
+                rows.put(job.id(), job);
+                job.spec().array().ifPresent(_ -> arrays.add(job.id()));
+            }
+        }
+        if (!arrays.isEmpty()) {
+            views.jobs().stream()
+                    .filter(job -> arrays.contains(SlurmWords.arrayId(job)))
+                    .forEach(job -> rows.put(job.id(), job));
+        }
+        return rows.values().stream().filter(SlurmWords::stillOne).toList();
+    }
+
+    /// {@return a row as its single tasks, if it stands for waiting tasks of an array}
+    Stream<JobImage> tasks(JobImage row) {
+        if (row.spec().array().isEmpty()) {
+            return Stream.of(row);
+        }
+        requireFew(row.spec().array().get().count());
+        return SlurmWords.waitingPlaces(row)
+                .mapToObj(place -> views.job(ArrayTask.numberOf(row.id(), place)))
+                .flatMap(Optional::stream);
+    }
+
+    private static void requireFew(int count) {
+        if (count > MAX_TASKS) {
+            throw new IllegalArgumentException(
+                    "tasks: expected at most %d one by one, found %d; name the whole array"
+                            .formatted(MAX_TASKS, count));
+        }
+    }
+
+    static IllegalArgumentException invalid(String text) {
+        return new IllegalArgumentException("Invalid job id specified: " + text);
+    }
+}

@@ -1,0 +1,251 @@
+package io.stoker.server.slurm;
+
+import io.stoker.model.Command;
+import io.stoker.model.DependencyRules;
+import io.stoker.model.HostList;
+import io.stoker.model.JobImage;
+import io.stoker.model.JobSpec;
+import io.stoker.model.QueueSpec;
+import io.stoker.server.port.ScriptCommands.Question;
+import io.stoker.server.port.ScriptCommands.Reply.Answer;
+import io.stoker.server.view.Views;
+import io.stoker.spec.document.Fields;
+import io.stoker.spec.document.FileProblem;
+import io.stoker.spec.document.Mark;
+import io.stoker.spec.document.Tree;
+import io.stoker.spec.jobfile.JobFile;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+
+/// `scontrol`: shows jobs, nodes, partitions and reservations, and changes the asker's own jobs.
+record Scontrol(Views views, long now, Question question, JobActions actions) {
+    private static final List<String> VERBS =
+            List.of("show", "requeue", "requeuehold", "hold", "uhold", "release", "update", "ping");
+    private static final List<String> ENTITIES =
+            List.of(
+                    "jobs",
+                    "jobid",
+                    "nodes",
+                    "partitions",
+                    "reservations",
+                    "hostnames",
+                    "hostlist",
+                    "hostlistsorted",
+                    "config");
+
+    /// They change nothing about how a job runs, so a script goes on without them.
+    private static final List<String> ANNOTATIONS =
+            List.of("comment", "admincomment", "name", "jobname", "wckey", "mailuser", "mailtype");
+
+    Answer answer() {
+        List<String> words = question.words();
+        String verb = keyword(words.isEmpty() ? "" : words.getFirst(), VERBS, "keyword");
+        List<String> rest = words.subList(1, words.size());
+        if (rest.isEmpty() && !verb.equals("ping")) {
+            throw new IllegalArgumentException("too few arguments for keyword:" + verb);
+        }
+        return switch (verb) {
+            case "ping" -> new Answer(0, "Slurmctld(primary) at stoker is UP\n", "");
+            case "show" -> new Answer(0, show(rest), "");
+            case "update" -> update(rest);
+            default ->
+                    actions.each(
+                            JobIds.split(rest).stream()
+                                    .map(id -> id.replaceFirst("(?i)^job(id)?=", ""))
+                                    .toList(),
+                            job -> act(verb, job));
+        };
+    }
+
+    /// Keywords may be shortened, in any letter case.
+    private static String keyword(String word, List<String> known, String what) {
+        String lower = word.toLowerCase(Locale.ROOT);
+        return known.stream()
+                .filter(one -> !lower.isEmpty() && one.startsWith(lower))
+                .findFirst()
+                .orElseThrow(() ->
+                        new IllegalArgumentException(
+                                "invalid %s: %s; here are %s"
+                                        .formatted(what, word, String.join(", ", known))));
+    }
+
+    private void act(String verb, JobImage job) {
+        String by = question.user();
+        if (verb.startsWith("requeue")) {
+            actions.act(job, at -> new Command.RequeueJob(at, job.id(), by, "scontrol"));
+        }
+        if (verb.endsWith("hold")) {
+            actions.act(job, at -> new Command.HoldJob(at, job.id(), by));
+        }
+        if (verb.equals("release")) {
+            actions.act(job, at -> new Command.ReleaseJob(at, job.id(), by));
+        }
+    }
+
+    private Answer update(List<String> words) {
+        Map<String, String> pairs = new LinkedHashMap<>();
+        List<String> all = new ArrayList<>(words);
+        if (all.size() > 1 && all.getFirst().matches("(?i)job(id)?")) {
+            all.removeFirst();
+            all.set(0, "jobid=" + all.getFirst());
+        }
+        for (String word : all) {
+            String[] pair = word.split("=", 2);
+            pairs.put(
+                    pair[0].toLowerCase(Locale.ROOT).replaceFirst("^job$", "jobid"),
+                    pair.length > 1 ? pair[1] : "");
+        }
+        String ids = pairs.remove("jobid");
+        if (ids == null) {
+            throw new IllegalArgumentException(
+                    "update: expected JobId=JOB; for nodes use `stoker drain` and `stoker undrain`");
+        }
+        List<Consumer<JobImage>> changes = new ArrayList<>();
+        StringBuilder notes = new StringBuilder();
+        pairs.forEach((key, value) -> {
+            if (ANNOTATIONS.contains(key)) {
+                notes.append(
+                        "scontrol: note: %s is not changed: a job keeps the one it was submitted with\n"
+                                .formatted(key));
+            } else {
+                changes.add(change(key, value));
+            }
+        });
+        Answer answer =
+                actions.each(
+                        JobIds.split(List.of(ids)),
+                        job -> {
+                            actions.requireOwn(job);
+                            changes.forEach(change -> change.accept(job));
+                        });
+        return new Answer(answer.code(), "", notes + answer.errors());
+    }
+
+    private Consumer<JobImage> change(String key, String value) {
+        String by = question.user();
+        if (key.equals("dependency")) {
+            DependencyRules rules = dependencies(value);
+            return job ->
+                    actions.act(job, at -> new Command.SetDependencies(at, job.id(), rules, by));
+        }
+        if (!key.equals("priority") && !key.equals("nice")) {
+            throw new IllegalArgumentException(
+                    "update: expected Priority, Nice or Dependency, found %s; for anything else, submit the job again"
+                            .formatted(key));
+        }
+        if (!value.matches("-?\\d{1,6}")) {
+            throw new IllegalArgumentException(
+                    "%s: expected a whole number, found %s".formatted(key, value));
+        }
+        int number = Integer.parseInt(value);
+        if (key.equals("priority") && number == 0) {
+            return job -> act("hold", job);
+        }
+        int priority = key.equals("nice") ? JobSpec.NORMAL_PRIORITY - number : number;
+        return job -> actions.act(job, at -> new Command.SetPriority(at, job.id(), priority, by));
+    }
+
+    private DependencyRules dependencies(String text) {
+        Mark mark = new Mark(1, 1);
+        Tree value = new Tree.Scalar(Tree.Kind.TEXT, text.equals("0") ? "" : text, mark);
+        List<FileProblem> problems = new ArrayList<>();
+        Fields fields =
+                Fields.ofFile(
+                        new Tree.Entries(
+                                List.of(new Tree.Entry("dependencies", mark, value)), mark),
+                        problems);
+        DependencyRules rules = JobFile.dependencies(fields, views::jobNamed);
+        if (!problems.isEmpty()) {
+            throw new IllegalArgumentException("Dependency: " + problems.getFirst().message());
+        }
+        return rules;
+    }
+
+    private String show(List<String> words) {
+        String[] first = words.getFirst().split("=", 2);
+        String entity =
+                keyword(
+                        first[0].replaceFirst("(?i)(?<=node|partition|reservation)name$", ""),
+                        ENTITIES,
+                        "entity");
+        String names =
+                String.join(
+                        ",", first.length > 1 ? List.of(first[1]) : words.subList(1, words.size()));
+        return switch (entity) {
+            case "jobs", "jobid" -> jobs(JobIds.split(List.of(names)));
+            case "nodes" ->
+                    records(
+                            "Node",
+                            HostList.names(names),
+                            views.nodes(),
+                            node -> node.spec().name(),
+                            ClusterRecords::node);
+            case "partitions" ->
+                    records(
+                            "Partition",
+                            JobIds.split(List.of(names)),
+                            views.queues(),
+                            QueueSpec::name,
+                            queue -> ClusterRecords.partition(queue, views));
+            case "reservations" ->
+                    records(
+                            "Reservation",
+                            JobIds.split(List.of(names)),
+                            views.reservations(),
+                            one -> one.spec().name(),
+                            one -> ClusterRecords.reservation(one, views));
+            case "hostnames" -> String.join("\n", HostList.names(names)) + "\n";
+            case "config" -> ClusterRecords.config(views);
+            default -> HostList.of(HostList.names(names)) + "\n";
+        };
+    }
+
+    private String jobs(List<String> ids) {
+        List<JobImage> jobs =
+                ids.isEmpty()
+                        ? views.jobs().stream()
+                                .filter(job -> !job.state().terminal() && SlurmWords.stillOne(job))
+                                .toList()
+                        : new JobIds(views).rows(ids);
+        if (jobs.isEmpty() && !ids.isEmpty()) {
+            throw JobIds.invalid(String.join(",", ids));
+        }
+        return jobs.stream()
+                .map(new JobRecord(views, now)::lines)
+                .map(this::text)
+                .collect(Collectors.joining());
+    }
+
+    private <T> String records(
+            String kind,
+            List<String> names,
+            Collection<T> all,
+            Function<T, String> name,
+            Function<T, List<String>> lines) {
+        String text =
+                all.stream()
+                        .filter(one -> names.isEmpty() || names.contains(name.apply(one)))
+                        .map(lines)
+                        .map(this::text)
+                        .collect(Collectors.joining());
+        if (text.isEmpty() && !names.isEmpty()) {
+            throw new IllegalArgumentException(
+                    "%s %s not found".formatted(kind, String.join(",", names)));
+        }
+        return text;
+    }
+
+    private String text(List<String> lines) {
+        boolean oneLine = question.options().containsKey("oneliner");
+        return lines.stream()
+                .map(SlurmWords::printable)
+                .collect(Collectors.joining(oneLine ? " " : "\n   ", "", oneLine ? "\n" : "\n\n"));
+    }
+}
