@@ -15,7 +15,6 @@ import io.stoker.api.explain.Estimate;
 import io.stoker.api.explain.SchedulingPlan;
 import io.stoker.api.node.Gpu;
 import io.stoker.api.policy.Policy;
-import io.stoker.client.wire.ClientException;
 import io.stoker.client.wire.EventStream;
 import io.stoker.client.wire.JdkTransport;
 import io.stoker.client.wire.ServerClient;
@@ -24,7 +23,7 @@ import java.net.http.HttpClient;
 import java.util.Map;
 import java.util.Optional;
 
-/// A client of one cluster. A failed call throws [ClientException]. For one thread at a time.
+/// A client of one cluster. A failed call throws `ClientException`. For one thread at a time.
 ///
 /// ```
 /// try (HttpClient http = HttpClient.newHttpClient()) {

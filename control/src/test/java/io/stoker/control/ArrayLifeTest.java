@@ -2,8 +2,8 @@ package io.stoker.control;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.stoker.control.bounds.Limits;
 import io.stoker.control.check.Invariants;
-import io.stoker.control.state.Limits;
 import io.stoker.control.state.StateRestorer;
 import io.stoker.model.ArrayRules;
 import io.stoker.model.ArrayTask;

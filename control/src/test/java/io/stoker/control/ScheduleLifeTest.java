@@ -2,7 +2,7 @@ package io.stoker.control;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.stoker.control.state.Limits;
+import io.stoker.control.bounds.Limits;
 import io.stoker.control.state.StateRestorer;
 import io.stoker.model.Command;
 import io.stoker.model.CronRule;

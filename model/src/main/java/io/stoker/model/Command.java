@@ -18,7 +18,8 @@ public sealed interface Command
                 Command.ReservationCommand,
                 Command.PowerCommand,
                 Command.AccessCommand,
-                Command.ClusterCommand {
+                Command.ClusterCommand,
+                IssuerUserCommand {
 
     /// {@return when the leader accepted it, epoch milliseconds}
     long at();

@@ -17,7 +17,8 @@ public sealed interface Event
                 Event.ReservationEvent,
                 Event.PowerEvent,
                 Event.AccessEvent,
-                Event.ClusterEvent {
+                Event.ClusterEvent,
+                IssuerUserEvent {
 
     /// {@return what the event is about}
     Subject subject();

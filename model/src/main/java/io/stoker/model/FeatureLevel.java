@@ -22,8 +22,11 @@ public final class FeatureLevel {
     /// leader, and repeat faults until they are acknowledged.
     public static final int WITNESSES = 3;
 
+    /// Users of an OpenID Connect issuer are known by issuer and subject ([IssuerUser]).
+    public static final int ISSUER_USERS = 4;
+
     /// The newest level that this version understands.
-    public static final int NEWEST = WITNESSES;
+    public static final int NEWEST = ISSUER_USERS;
 
     private FeatureLevel() {}
 
@@ -87,6 +90,8 @@ public final class FeatureLevel {
                     Command.TurnReservation _ ->
                     FIRST;
             case Command.SetWitnesses _, Command.AnnounceStop _, Command.LoseWorkers _ -> WITNESSES;
+            case IssuerUserCommand.LinkIssuerUser _, IssuerUserCommand.UnlinkIssuerUser _ ->
+                    ISSUER_USERS;
         };
     }
 }

@@ -5,6 +5,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.UnsafeByteOperations;
 import io.stoker.model.Command;
 import io.stoker.model.FeatureLevel;
+import io.stoker.model.IssuerUserCommand;
 import io.stoker.model.NodeSpec;
 import io.stoker.model.RunningWorker;
 import io.stoker.protocol.proto.BatchRecord;
@@ -276,6 +277,7 @@ public final class CommandCodec {
                                     .setBy(c.by()));
             case Command.PutPowerBudget c -> record.setPutPowerBudget(PowerCodec.encode(c));
             case Command.DeletePowerBudget c -> record.setDeletePowerBudget(PowerCodec.encode(c));
+            case IssuerUserCommand c -> IssuerUserCodec.encode(c, record);
             case Command.SetWitnesses c -> record.setSetWitnesses(LeaseCodec.encode(c));
             case Command.AnnounceStop c -> record.setAnnounceStop(LeaseCodec.encode(c));
             case Command.LoseWorkers c -> record.setLoseWorkers(LeaseCodec.encode(c));
@@ -367,6 +369,7 @@ public final class CommandCodec {
                         FailureCodec.decode(record.getAt(), record.getReportStraggler());
                 case PUT_POWER_BUDGET, DELETE_POWER_BUDGET -> PowerCodec.command(record);
                 case CREATE_TOKEN, REVOKE_TOKEN, SET_SIGNING_KEY -> AccessCodec.command(record);
+                case LINK_ISSUER_USER, UNLINK_ISSUER_USER -> IssuerUserCodec.decode(record);
                 case SET_WITNESSES -> LeaseCodec.decode(record.getAt(), record.getSetWitnesses());
                 case ANNOUNCE_STOP -> LeaseCodec.decode(record.getAt(), record.getAnnounceStop());
                 case LOSE_WORKERS -> LeaseCodec.decode(record.getAt(), record.getLoseWorkers());

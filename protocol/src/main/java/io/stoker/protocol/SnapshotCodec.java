@@ -8,6 +8,7 @@ import io.stoker.model.FaultImage;
 import io.stoker.model.FeatureLevel;
 import io.stoker.model.GeneratorSpec;
 import io.stoker.model.GpuTime;
+import io.stoker.model.IssuerUser;
 import io.stoker.model.JobImage;
 import io.stoker.model.NodeImage;
 import io.stoker.model.NodeLease;
@@ -107,6 +108,8 @@ public final class SnapshotCodec {
 
     private static PieceRecord.Builder piece(Resource resource) {
         return switch (resource) {
+            case IssuerUser user ->
+                    PieceRecord.newBuilder().setIssuerUser(IssuerUserCodec.encode(user));
             case NodeLease lease -> PieceRecord.newBuilder().setNodeLease(LeaseCodec.encode(lease));
             default ->
                     throw new IllegalArgumentException(
@@ -316,6 +319,7 @@ public final class SnapshotCodec {
                 case KEY -> keys.add(ImageCodec.decode(piece.getKey()));
                 case USAGE -> usage.add(RecordCodec.decode(piece.getUsage()));
                 case POWER_BUDGET -> powerBudgets.add(PowerCodec.decode(piece.getPowerBudget()));
+                case ISSUER_USER -> resources.add(IssuerUserCodec.decode(piece.getIssuerUser()));
                 case NODE_LEASE -> resources.add(LeaseCodec.decode(piece.getNodeLease()));
                 case ACCESS_TOKEN -> tokens.add(AccessCodec.decode(piece.getAccessToken()));
                 case SIGNING_KEY ->

@@ -136,7 +136,7 @@ class CommandCodecTest {
     @Test
     void refusesABatchOfANewerVersion() {
         assertMalformed(
-                BatchRecord.newBuilder().setFormat(99), "batch.format: expected 1 to 3, found 99");
+                BatchRecord.newBuilder().setFormat(99), "batch.format: expected 1 to 4, found 99");
     }
 
     @Test

@@ -17,6 +17,8 @@ import io.stoker.model.GangPlacement;
 import io.stoker.model.GeneratorSpec;
 import io.stoker.model.GpuRequest;
 import io.stoker.model.GpuSpec;
+import io.stoker.model.IssuerUser;
+import io.stoker.model.IssuerUserCommand;
 import io.stoker.model.JobKind;
 import io.stoker.model.JobSpec;
 import io.stoker.model.Level;
@@ -232,6 +234,11 @@ final class Examples {
         all.put(
                 "PutPowerBudget",
                 new Command.PutPowerBudget(AT, new PowerBudget(Level.RACK, "b1/r2", 8_000), "ada"));
+        all.put(
+                "LinkIssuerUser",
+                new IssuerUserCommand.LinkIssuerUser(
+                        AT, new IssuerUser("ada", "https://login.example.org", "17")));
+        all.put("UnlinkIssuerUser", new IssuerUserCommand.UnlinkIssuerUser(AT, "ada", "root"));
         all.put("DeletePowerBudget", new Command.DeletePowerBudget(AT, Level.CLUSTER, "", "ada"));
         all.put(
                 "CreateToken",

@@ -4,6 +4,8 @@ import io.stoker.model.Command;
 import io.stoker.model.DependencyRules;
 import io.stoker.model.Eviction;
 import io.stoker.model.GangPlacement;
+import io.stoker.model.IssuerUser;
+import io.stoker.model.IssuerUserCommand;
 import io.stoker.model.JobSpec;
 import io.stoker.model.Level;
 import io.stoker.model.Plan;
@@ -26,7 +28,7 @@ final class RandomCommands extends RandomCluster {
 
     private Command command() {
         long at = number();
-        return switch (draws.below(51)) {
+        return switch (draws.below(53)) {
             case 0 -> new Command.SubmitJob(at, job(), maybe(this::key));
             case 1 -> new Command.CancelJob(at, number(), text(0, 9), text(0, 30));
             case 2 -> new Command.HoldJob(at, number(), text(0, 9));
@@ -91,6 +93,10 @@ final class RandomCommands extends RandomCluster {
                             at, whole(), number(), text(0, 70), list(7, this::whole));
             case 48 -> new Command.AnnounceStop(at, whole(), text(0, 20), number());
             case 49 -> new Command.LoseWorkers(at, whole(), text(0, 20), number());
+            case 51 ->
+                    new IssuerUserCommand.LinkIssuerUser(
+                            at, new IssuerUser("ada", "https://a", "" + number()));
+            case 52 -> new IssuerUserCommand.UnlinkIssuerUser(at, text(1, 9), text(0, 9));
             default -> new Command.SetGenerator(at, generator(), text(0, 9));
         };
     }

@@ -8,6 +8,7 @@ import io.stoker.model.Checkpoints;
 import io.stoker.model.FaultImage;
 import io.stoker.model.FeatureLevel;
 import io.stoker.model.GpuTime;
+import io.stoker.model.IssuerUser;
 import io.stoker.model.JobImage;
 import io.stoker.model.JobState;
 import io.stoker.model.NodeImage;
@@ -82,13 +83,15 @@ final class RandomStates extends RandomCluster {
                 list(
                         3,
                         () ->
-                                new NodeLease(
-                                        whole(),
-                                        number(),
-                                        text(0, 30),
-                                        list(7, this::whole),
-                                        number(),
-                                        text(0, 9))));
+                                draws.happens(0.3)
+                                        ? new IssuerUser("ada", "https://a", "" + number())
+                                        : new NodeLease(
+                                                whole(),
+                                                number(),
+                                                text(0, 30),
+                                                list(7, this::whole),
+                                                number(),
+                                                text(0, 9))));
     }
 
     private JobImage jobImage() {

@@ -69,6 +69,12 @@ public final class JournalReader implements AutoCloseable {
         return new JournalReader(directory, group, DirectoryLock.forReading(directory));
     }
 
+    /// {@return a reader for the controller that holds this journal's lock itself}
+    static JournalReader ofOwn(Path directory) throws JournalException {
+        return new JournalReader(
+                directory, RatisSettings.groupDirectory(directory), Optional.empty());
+    }
+
     /// Reads all of it: the log from its first command on, or, where old files are gone, from the
     /// oldest snapshot on.
     ///

@@ -1,10 +1,10 @@
 package io.stoker.raft;
 
+import io.stoker.control.bounds.Invariant;
 import io.stoker.control.decide.Decision;
 import io.stoker.control.decide.StateMachine;
 import io.stoker.control.digest.StateDifference;
 import io.stoker.control.state.ClusterState;
-import io.stoker.control.state.Invariant;
 import io.stoker.control.state.StateRestorer;
 import io.stoker.model.Command;
 import io.stoker.model.Event;
@@ -22,6 +22,8 @@ import java.util.Optional;
 public final class JournalReplay {
 
     private final Watcher watcher;
+    private final long lastIndex;
+    private final List<String> skipped = new ArrayList<>();
     private final List<Compared> compared = new ArrayList<>();
     private StateMachine machine = new StateMachine(new ClusterState());
     private Optional<String> stuck = Optional.empty();
@@ -31,7 +33,8 @@ public final class JournalReplay {
     private long events;
     private long firstAt;
 
-    private JournalReplay(Watcher watcher) {
+    private JournalReplay(Watcher watcher, long lastIndex) {
+        this.lastIndex = lastIndex;
         this.watcher = watcher;
     }
 
@@ -62,11 +65,28 @@ public final class JournalReplay {
     /// @param data a data directory, see [JournalReader#open]
     /// @throws JournalException when it cannot be read as a whole
     public static JournalReplay of(Path data, Watcher watcher) throws JournalException {
-        JournalReplay replay = new JournalReplay(watcher);
+        JournalReplay replay = new JournalReplay(watcher, Long.MAX_VALUE);
         try (JournalReader reader = JournalReader.open(data)) {
             reader.read(replay.new Applier());
         }
         return replay;
+    }
+
+    /// {@return the state before a command, from the journal that this process has open}
+    public static StateImage before(Path directory, long index) throws JournalException {
+        JournalReplay replay = new JournalReplay((_, _, _) -> {}, index - 1);
+        JournalReader.ofOwn(directory).read(replay.new Applier());
+        if (replay.state().appliedIndex() != index - 1) {
+            throw new JournalException(
+                    "journal in %s: expected commands up to %d, found %d"
+                            .formatted(directory, index - 1, replay.state().appliedIndex()));
+        }
+        return replay.state().image();
+    }
+
+    /// {@return the commands that threw and were skipped, as controllers skip them}
+    public List<String> skipped() {
+        return List.copyOf(skipped);
     }
 
     /// {@return the states that were compared, oldest first}
@@ -121,13 +141,22 @@ public final class JournalReplay {
 
     private final class Applier implements JournalReader.Visitor {
 
+        /// A state to go back to when a command throws, and the commands since.
+        private StateImage base = new ClusterState().image();
+
+        private final List<Command> sinceBase = new ArrayList<>();
+
         @Override
         public void begins(StateImage image) {
-            startedAfter = image.appliedIndex();
-            from(image);
+            if (image.appliedIndex() <= lastIndex) {
+                startedAfter = image.appliedIndex();
+                from(image);
+            }
         }
 
         private void from(StateImage image) {
+            base = image;
+            sinceBase.clear();
             machine = new StateMachine(StateRestorer.restore(image));
             stuck = Optional.empty();
         }
@@ -138,7 +167,9 @@ public final class JournalReplay {
                 return;
             }
             entries++;
-            for (int i = 0; i < batch.size() && stuck.isEmpty(); i++) {
+            for (int i = 0;
+                    i < batch.size() && stuck.isEmpty() && firstIndex + i <= lastIndex;
+                    i++) {
                 apply(firstIndex + i, batch.get(i));
             }
         }
@@ -146,6 +177,7 @@ public final class JournalReplay {
         private void apply(long index, Command command) {
             try {
                 Decision decision = machine.apply(index, command);
+                sinceBase.add(command);
                 long at = machine.state().lastAt();
                 firstAt = firstAt == 0 ? at : firstAt;
                 commands++;
@@ -153,6 +185,18 @@ public final class JournalReplay {
                 for (Event event : decision.events()) {
                     watcher.happened(at, event, machine.state());
                 }
+            } catch (Invariant.CommandFailure bug) {
+                skipped.add(
+                        "command %d (%s) was skipped: %s"
+                                .formatted(
+                                        index,
+                                        command.getClass().getSimpleName(),
+                                        bug.getMessage()));
+                var again = new StateMachine(StateRestorer.restore(base));
+                sinceBase.forEach(
+                        earlier -> again.apply(again.state().appliedIndex() + 1, earlier));
+                again.skip(command);
+                from(again.state().image());
             } catch (Invariant.Violation broken) {
                 stuck =
                         Optional.of(
@@ -168,6 +212,10 @@ public final class JournalReplay {
         /// that starts now.
         @Override
         public void snapshot(StateImage image) {
+            if (lastIndex != Long.MAX_VALUE) {
+                begins(image);
+                return;
+            }
             StateImage replayed = machine.state().image();
             Optional<String> difference = stuck.or(() -> StateDifference.of(image, replayed));
             compared.add(
@@ -179,6 +227,9 @@ public final class JournalReplay {
                             difference));
             if (difference.isPresent()) {
                 from(image);
+            } else {
+                base = image;
+                sinceBase.clear();
             }
         }
 

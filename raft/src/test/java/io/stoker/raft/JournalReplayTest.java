@@ -139,7 +139,7 @@ class JournalReplayTest {
         Files.write(log, withFormat(SegmentFile.of(whole, 0), 99));
         assertThatThrownBy(() -> JournalReplay.of(data, NOBODY))
                 .isInstanceOf(JournalException.class)
-                .hasMessageContaining("expected 1 to 3, found 99: written by a newer version");
+                .hasMessageContaining("expected 1 to 4, found 99: written by a newer version");
     }
 
     /// Writes 250 commands in 25 entries with two snapshots, stops, and returns the last state's

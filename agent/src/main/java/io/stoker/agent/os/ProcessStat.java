@@ -1,11 +1,14 @@
 package io.stoker.agent.os;
 
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -167,11 +170,25 @@ public record ProcessStat(long pid, long parent, char state, long group, long st
         }
     }
 
+    // One system call: between two, the process may end, and half an environment looks like another
+    // one.
+    private static byte[] readAtOnce(Path file) throws IOException {
+        try (FileChannel channel = FileChannel.open(file)) {
+            for (int size = 16_384; ; size *= 8) {
+                ByteBuffer buffer = ByteBuffer.allocate(size);
+                channel.read(buffer, 0);
+                if (buffer.hasRemaining()) {
+                    return Arrays.copyOf(buffer.array(), buffer.position());
+                }
+            }
+        }
+    }
+
     /// {@return the variables that a process was started with; none when it is gone}
     public static SortedMap<String, String> environment(long pid) {
         SortedMap<String, String> variables = new TreeMap<>();
         try {
-            byte[] bytes = Files.readAllBytes(PROC.resolve(Long.toString(pid)).resolve("environ"));
+            byte[] bytes = readAtOnce(PROC.resolve(Long.toString(pid)).resolve("environ"));
             for (String one : new String(bytes, StandardCharsets.UTF_8).split("\0")) {
                 int equals = one.indexOf('=');
                 if (equals > 0) {

@@ -14,7 +14,7 @@ import java.util.regex.Pattern;
 /// @param folder where the files lie
 public record Secrets(Path folder) {
 
-    private static final Pattern NAME = Pattern.compile("[A-Za-z0-9_@-][A-Za-z0-9._@-]*");
+    private static final Pattern NAME = Pattern.compile("[A-Za-z0-9_@-][A-Za-z0-9._@+-]*");
 
     /// Gives the variables that name a secret its value.
     ///

@@ -1,8 +1,8 @@
 package io.stoker.control.check;
 
+import io.stoker.control.bounds.Invariant;
 import io.stoker.control.state.ArrayProgress;
 import io.stoker.control.state.ClusterState;
-import io.stoker.control.state.Invariant;
 import io.stoker.control.state.Job;
 import io.stoker.model.ArrayTask;
 import io.stoker.model.JobState;

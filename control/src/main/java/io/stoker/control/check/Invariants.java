@@ -1,11 +1,11 @@
 package io.stoker.control.check;
 
+import io.stoker.control.bounds.Limits;
 import io.stoker.control.decide.ClaimDecisions;
 import io.stoker.control.decide.DependencyDecisions;
 import io.stoker.control.state.Attempt;
 import io.stoker.control.state.ClusterState;
 import io.stoker.control.state.Job;
-import io.stoker.control.state.Limits;
 import io.stoker.control.state.Node;
 import io.stoker.control.state.Worker;
 import io.stoker.model.DependencyRules.Condition;

@@ -1,10 +1,10 @@
 package io.stoker.control.decide;
 
+import io.stoker.control.bounds.Invariant;
 import io.stoker.control.state.ArrayEvolver;
 import io.stoker.control.state.ArrayProgress;
 import io.stoker.control.state.Attempt;
 import io.stoker.control.state.ClusterState;
-import io.stoker.control.state.Invariant;
 import io.stoker.control.state.Job;
 import io.stoker.model.ArrayRules;
 import io.stoker.model.ArrayTask;

@@ -3,6 +3,7 @@ package io.stoker.control.decide;
 import io.stoker.control.state.ClusterState;
 import io.stoker.model.Command;
 import io.stoker.model.Event;
+import io.stoker.model.IssuerUserCommand;
 import io.stoker.model.Rejection;
 import io.stoker.scheduler.state.Policies;
 import java.util.List;
@@ -65,6 +66,7 @@ public final class Decider {
             case Command.CreateReservation c -> ReservationDecisions.create(state, c);
             case Command.DeleteReservation c -> ReservationDecisions.delete(state, c);
             case Command.TurnReservation c -> ReservationDecisions.turn(state, c);
+            case IssuerUserCommand c -> IssuerUserDecisions.decide(state, c);
             case Command.SetPolicy c -> setPolicy(c);
             case Command.SetGenerator c ->
                     Decision.done(new Event.GeneratorChanged(c.generator(), c.by()));

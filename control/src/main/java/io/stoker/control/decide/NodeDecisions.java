@@ -1,9 +1,9 @@
 package io.stoker.control.decide;
 
+import io.stoker.control.bounds.Limits;
 import io.stoker.control.state.Attempt;
 import io.stoker.control.state.ClusterState;
 import io.stoker.control.state.Job;
-import io.stoker.control.state.Limits;
 import io.stoker.control.state.Node;
 import io.stoker.control.state.Worker;
 import io.stoker.model.Cause;

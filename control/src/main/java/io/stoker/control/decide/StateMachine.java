@@ -1,9 +1,9 @@
 package io.stoker.control.decide;
 
+import io.stoker.control.bounds.Invariant;
+import io.stoker.control.bounds.Limits;
 import io.stoker.control.state.ClusterState;
 import io.stoker.control.state.Evolver;
-import io.stoker.control.state.Invariant;
-import io.stoker.control.state.Limits;
 import io.stoker.model.Command;
 import io.stoker.model.Event;
 import io.stoker.model.GangPlacement;
@@ -36,20 +36,40 @@ public final class StateMachine {
     /// @param index place in the journal: exactly one past the last applied
     /// @param command the entry
     /// @return what was decided; its events are part of the state
-    /// @throws Invariant.Violation when `index` skips or repeats, or an event breaks an invariant
+    /// @throws Invariant.Violation when `index` skips or repeats; its subclass `CommandFailure`
+    ///   when the command throws
     public Decision apply(long index, Command command) {
         Invariant.require(
                 index == state.appliedIndex() + 1,
                 "I7: entry %d, expected %d",
                 index,
                 state.appliedIndex() + 1);
+        Decision decision;
+        try {
+            long at = begin(command);
+            decision =
+                    command instanceof Command.CommitPlan plan
+                            ? place(at, plan)
+                            : decide(at, command);
+        } catch (RuntimeException bug) {
+            throw new Invariant.CommandFailure(bug);
+        }
+        Evolver.applied(state, index);
+        return decision;
+    }
+
+    /// Counts the next command as applied, without any effect but its time. For one that has failed
+    /// on another copy of this state.
+    public void skip(Command command) {
+        begin(command);
+        Evolver.applied(state, state.appliedIndex() + 1);
+    }
+
+    private long begin(Command command) {
         // Leaders' clocks may differ; time in the state never runs backwards.
         long at = Math.max(command.at(), state.lastAt());
         Evolver.begin(state, at);
-        Decision decision =
-                command instanceof Command.CommitPlan plan ? place(at, plan) : decide(at, command);
-        Evolver.applied(state, index);
-        return decision;
+        return at;
     }
 
     private Decision decide(long at, Command command) {

@@ -1,7 +1,7 @@
 package io.stoker.control.forecast;
 
+import io.stoker.control.bounds.Invariant;
 import io.stoker.control.state.ClusterState;
-import io.stoker.control.state.Invariant;
 import io.stoker.control.state.StateRestorer;
 import io.stoker.model.JobSpec;
 import io.stoker.model.JobState;

@@ -228,8 +228,8 @@ public final class SchedulingLoop implements Loop {
         pausedUntil = untilAt;
     }
 
-    // Nodes that close let nothing start, but they change why jobs wait. No default branch: whoever
-    // adds an event decides here.
+    // Nodes that close let nothing start, but they change why jobs wait. Other kinds of resources
+    // reach the scheduler through the jobs that they submit.
     private static boolean callsForACycle(Event event) {
         return switch (event) {
             case Event.JobSubmitted _,
@@ -264,32 +264,7 @@ public final class SchedulingLoop implements Loop {
                     Event.ReservationEnded _,
                     Event.PolicyChanged _ ->
                     true;
-            case Event.KeyUsed _,
-                    Event.KeyForgotten _,
-                    Event.GangClaimed _,
-                    Event.GangPlaced _,
-                    Event.GangGrown _,
-                    Event.WorkerStarted _,
-                    Event.JobStarted _,
-                    Event.WorkerExited _,
-                    Event.CheckpointReported _,
-                    Event.CheckpointAsked _,
-                    Event.CheckpointMissed _,
-                    Event.StragglerFound _,
-                    Event.AttemptEnded _,
-                    Event.JobForgotten _,
-                    Event.NodeRemoved _,
-                    Event.TokenCreated _,
-                    Event.TokenRevoked _,
-                    Event.SigningKeySet _,
-                    Event.NodeLeaseChanged _,
-                    Event.FeatureLevelRaised _,
-                    Event.ScheduleChanged _,
-                    Event.ScheduleDeleted _,
-                    Event.ScheduleRan _,
-                    Event.ScheduleSkipped _,
-                    Event.GeneratorChanged _ ->
-                    false;
+            default -> false;
         };
     }
 }

@@ -6,6 +6,7 @@ import io.stoker.control.Effect;
 import io.stoker.control.Input;
 import io.stoker.control.Outcome;
 import io.stoker.control.SteadyClock;
+import io.stoker.control.decide.StateMachine;
 import io.stoker.control.loop.PlanningFailure;
 import io.stoker.control.state.ClusterState;
 import io.stoker.control.state.StateRestorer;
@@ -29,6 +30,8 @@ public final class ControllerCore {
     /// Longer than a new brain waits for nodes with the usual lease, so that dead ones are still
     /// found.
     public static final long PLANNING_PAUSE_MILLIS = 60_000;
+
+    private static final long RETRY_PAUSE_MILLIS = 1_000;
 
     /// The process that runs the core. No call may come back into the core before it returns.
     public interface Host {
@@ -60,6 +63,7 @@ public final class ControllerCore {
     private SteadyClock clock;
     private long term;
     private long ledUntilAt;
+    private long quietUntil;
     private long wakeAt = Long.MAX_VALUE;
     private long nextRequestId = 1;
 
@@ -95,7 +99,9 @@ public final class ControllerCore {
 
     /// {@return how long the host may wait for input; at most a second, because the clock may jump}
     public long idleMillis() {
-        return wakeAt == Long.MAX_VALUE ? 1_000 : Math.clamp(clock.millisUntil(wakeAt), 0, 1_000);
+        return wakeAt == Long.MAX_VALUE
+                ? 1_000
+                : Math.clamp(clock.millisUntil(Math.max(wakeAt, quietUntil)), 0, 1_000);
     }
 
     public void tell(long now, Input input) {
@@ -113,12 +119,34 @@ public final class ControllerCore {
         brain = new Brain(config, StateRestorer.restore(image));
     }
 
+    /// Goes on without a command that threw `Invariant.CommandFailure`, and fails its request.
+    ///
+    /// @param before the state before that command
+    public void skip(long now, Input.Committed failed, StateImage before, RuntimeException why) {
+        boolean led = brain.leading();
+        var machine = new StateMachine(StateRestorer.restore(before));
+        machine.skip(failed.command());
+        brain = new Brain(config, machine.state());
+        reply(failed.requestId(), null, why);
+        if (failed.requestId()
+                == 0) { // A loop will propose it again, and each recovery stalls the controller.
+            quietUntil = clock.now() + RETRY_PAUSE_MILLIS;
+        }
+        if (failed.command() instanceof Command.CommitPlan) {
+            tell(now, new Input.PausePlanning(now + PLANNING_PAUSE_MILLIS));
+        }
+        if (led) {
+            tell(clock.now(), new Input.Lead(term, host.hasPeers()));
+        }
+    }
+
     public void lead(long electedIn) {
         if (brain.leading()) {
             ledUntilAt = clock.now();
         }
         // Nothing rests on what a follower's clock showed, which may have been far ahead.
         clock = clocks.get();
+        quietUntil = 0;
         clock.notBefore(Math.max(ledUntilAt, brain.state().lastAt()));
         term = electedIn;
         tell(clock.now(), new Input.Lead(term, host.hasPeers()));
@@ -158,7 +186,7 @@ public final class ControllerCore {
     }
 
     public void wakeIfDue(long now) {
-        if (wakeAt > now) {
+        if (Math.max(wakeAt, quietUntil) > now) {
             return;
         }
         wakeAt = Long.MAX_VALUE;

@@ -1,5 +1,6 @@
 package io.stoker.control.state;
 
+import io.stoker.control.bounds.Invariant;
 import io.stoker.model.ArrayTask;
 import io.stoker.model.DependencyRules;
 import io.stoker.model.Event;

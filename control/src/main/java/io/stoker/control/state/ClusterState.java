@@ -78,9 +78,11 @@ public final class ClusterState {
     final ReservationTable reservations = new ReservationTable();
     final Table<String, AccessToken> tokens = new Table<>(new TreeMap<>());
     final LeaseTable leases = new LeaseTable();
+    final IssuerUserTable issuerUsers = new IssuerUserTable();
 
     /// The one list of resource kinds. Its order is that of the image, so a new kind goes last.
-    final List<ResourceTable<?, ?>> tables = List.of(powerBudgets, schedules, reservations, leases);
+    final List<ResourceTable<?, ?>> tables =
+            List.of(powerBudgets, schedules, reservations, leases, issuerUsers);
 
     Optional<SigningKey> signingKey = Optional.empty();
     int featureLevel = FeatureLevel.FIRST;
@@ -453,5 +455,9 @@ public final class ClusterState {
 
     public ScheduleTable schedules() {
         return schedules;
+    }
+
+    public IssuerUserTable issuerUsers() {
+        return issuerUsers;
     }
 }

@@ -1,8 +1,10 @@
 package io.stoker.control.state;
 
+import io.stoker.control.bounds.Invariant;
 import io.stoker.model.ElasticRules;
 import io.stoker.model.Event;
 import io.stoker.model.FaultImage;
+import io.stoker.model.IssuerUserEvent;
 import io.stoker.model.JobSpec;
 import io.stoker.model.JobState;
 import io.stoker.model.NodeState;
@@ -214,6 +216,7 @@ public final class Evolver {
                 state.scheduling.setPolicy(e.policy());
                 state.placementsChanged();
             }
+            case IssuerUserEvent e -> state.issuerUsers.evolve(state, e);
             case Event.ScheduleEvent e -> state.schedules.evolve(e);
             case Event.PowerEvent e -> state.powerBudgets.evolve(state, e);
             case Event.TokenCreated e -> state.tokens.put(e.token().id(), e.token());

@@ -1,5 +1,6 @@
 package io.stoker.control.state;
 
+import io.stoker.control.bounds.Invariant;
 import io.stoker.model.Cause;
 import io.stoker.model.GpuTime;
 import io.stoker.model.JobKind;

@@ -1,5 +1,6 @@
 package io.stoker.control.state;
 
+import io.stoker.control.bounds.Limits;
 import io.stoker.scheduler.job.Endings;
 import java.util.Iterator;
 import org.jspecify.annotations.Nullable;

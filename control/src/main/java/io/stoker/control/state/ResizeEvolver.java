@@ -1,5 +1,6 @@
 package io.stoker.control.state;
 
+import io.stoker.control.bounds.Invariant;
 import io.stoker.model.Allocation;
 import io.stoker.model.AttemptImage;
 import io.stoker.model.Event;

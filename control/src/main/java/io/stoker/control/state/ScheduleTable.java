@@ -1,5 +1,6 @@
 package io.stoker.control.state;
 
+import io.stoker.control.bounds.Invariant;
 import io.stoker.model.Event;
 import io.stoker.model.ScheduleImage;
 import io.stoker.model.Subject;

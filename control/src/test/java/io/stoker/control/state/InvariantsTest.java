@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.stoker.control.Input;
 import io.stoker.control.Theatre;
+import io.stoker.control.bounds.Invariant;
 import io.stoker.control.check.Invariants;
 import io.stoker.model.Command;
 import io.stoker.model.GpuTime;

@@ -3,6 +3,7 @@ package io.stoker.server.access;
 import io.stoker.model.AccessRole;
 import io.stoker.model.AccessToken;
 import io.stoker.model.Command;
+import io.stoker.model.IssuerUserCommand;
 import io.stoker.model.JobImage;
 import io.stoker.model.JobSpec;
 import io.stoker.model.QueueSpec;
@@ -54,7 +55,8 @@ final class CommandRules {
             case Command.PutQueue c -> queue(who, c.queue());
             case Command.CreateToken c -> token(who, c.token());
             case Command.RevokeToken c -> revoke(who, c.id(), c.at());
-            case Command.DeleteQueue _,
+            case IssuerUserCommand.UnlinkIssuerUser _,
+                    Command.DeleteQueue _,
                     Command.DrainNode _,
                     Command.UndrainNode _,
                     Command.RemoveNode _,
@@ -68,7 +70,8 @@ final class CommandRules {
                     Command.SetPolicy _,
                     Command.SetGenerator _ ->
                     wholeCluster(who);
-            case Command.EndPause _,
+            case IssuerUserCommand.LinkIssuerUser _,
+                    Command.EndPause _,
                     Command.ExpireAttempt _,
                     Command.MissDeadline _,
                     Command.ReviewPromises _,

@@ -6,6 +6,7 @@ import io.stoker.model.AccessRole;
 import io.stoker.model.Event;
 import io.stoker.model.FaultImage;
 import io.stoker.model.GeneratorSpec;
+import io.stoker.model.IssuerUserEvent;
 import io.stoker.model.JobImage;
 import io.stoker.model.JobSpec;
 import io.stoker.model.NodeImage;
@@ -101,7 +102,7 @@ final class GuardedViews implements Views {
                 long job = EventJobs.of(event);
                 yield job < 0 ? inOwnQueue(who, event) : sees(job);
             }
-            case Event.AccessEvent _ -> who.unlimited();
+            case Event.AccessEvent _, IssuerUserEvent _ -> who.unlimited();
             case Event.NodeEvent _,
                     Event.FaultEvent _,
                     Event.ReservationEvent _,
@@ -316,5 +317,10 @@ final class GuardedViews implements Views {
     @Override
     public long lastHeardAt(int nodeId) {
         return all.lastHeardAt(nodeId);
+    }
+
+    @Override
+    public int featureLevel() {
+        return all.featureLevel();
     }
 }

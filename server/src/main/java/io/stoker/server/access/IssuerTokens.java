@@ -54,13 +54,20 @@ final class IssuerTokens {
 
     private final IssuerConfig config;
     private final LongSupplier now;
+    private final Names names;
     private final Map<String, Seen> seen = new ConcurrentHashMap<>();
     private volatile Optional<DefaultJWTProcessor<SecurityContext>> processor = Optional.empty();
+
+    /// Chooses the user name of a verified person.
+    interface Names {
+        String of(String claimed, String issuer, String subject);
+    }
 
     private record Seen(Identity identity, long until) {}
 
     /// @param now the time, epoch ms
-    IssuerTokens(IssuerConfig config, LongSupplier now) {
+    IssuerTokens(IssuerConfig config, LongSupplier now, Names names) {
+        this.names = names;
         this.config = config;
         this.now = now;
     }
@@ -101,22 +108,24 @@ final class IssuerTokens {
                     Tokens.Reason.UNKNOWN,
                     "the token is not one of %s for %s: %s"
                             .formatted(config.issuer(), config.audience(), wrong.getMessage()));
-        } catch (NotAllowedException no) {
+        } catch (NotAllowedException | IllegalArgumentException no) {
             return new Tokens.Refused(Tokens.Reason.UNKNOWN, String.valueOf(no.getMessage()));
         }
     }
 
     private Identity identity(JWTClaimsSet claims) throws ParseException {
         String user = Optional.ofNullable(claims.getStringClaim(config.userClaim())).orElse("");
-        if (!user.matches("[A-Za-z0-9._@-]{1,64}")) {
+        if (!user.matches("[A-Za-z0-9._@+-]{1,64}")) {
             throw new NotAllowedException(
-                    "the token's claim %s: expected a name of letters, digits and ._@-"
+                    "the token's claim %s: expected a name of letters, digits and ._@+-"
                             .formatted(config.userClaim()));
         }
         List<String> groups =
-                claims.getClaim(config.groupsClaim()) instanceof List<?> list
-                        ? list.stream().map(String::valueOf).toList()
-                        : List.of();
+                switch (claims.getClaim(config.groupsClaim())) {
+                    case List<?> list -> list.stream().map(String::valueOf).toList();
+                    case String one -> List.of(one);
+                    case null, default -> List.of();
+                };
         IssuerConfig.Grant grant =
                 config.grants().stream()
                         .filter(one -> one.fits(groups))
@@ -124,8 +133,14 @@ final class IssuerTokens {
                         .orElseThrow(() ->
                                 new NotAllowedException(
                                         "%s is in no group that is let in".formatted(user)));
+        String subject = Optional.ofNullable(claims.getSubject()).orElse("");
         return new Identity(
-                user, grant.role(), grant.queues(), "", claims.getExpirationTime().getTime(), 0);
+                names.of(user, config.issuer().toString(), subject),
+                grant.role(),
+                grant.queues(),
+                "",
+                claims.getExpirationTime().getTime(),
+                0);
     }
 
     /// Made when the first token comes: a controller starts without its issuer.
@@ -146,7 +161,11 @@ final class IssuerTokens {
         var made = new DefaultJWTProcessor<SecurityContext>();
         made.setJWSTypeVerifier(
                 new DefaultJOSEObjectTypeVerifier<>(
-                        JOSEObjectType.JWT, new JOSEObjectType("at+jwt"), null));
+                        JOSEObjectType.JWT,
+                        new JOSEObjectType("at+jwt"),
+                        new JOSEObjectType("application/at+jwt"),
+                        new JOSEObjectType("application/jwt"),
+                        null));
         made.setJWSKeySelector(
                 new JWSVerificationKeySelector<>(
                         ALGORITHMS, JWKSourceBuilder.create(keys.toURL(), fetch).build()));

@@ -36,7 +36,10 @@ public final class Tokens {
     /// @param controller the whole one, not one that is guarded
     /// @param issuer whose tokens count too
     public Tokens(Controller controller, Optional<IssuerConfig> issuer) {
-        this.issuer = issuer.map(config -> new IssuerTokens(config, controller::now));
+        this.issuer =
+                issuer.map(config ->
+                        new IssuerTokens(
+                                config, controller::now, new IssuerUsers(controller)::nameOf));
         this.controller = controller;
     }
 

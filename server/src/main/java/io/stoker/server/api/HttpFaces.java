@@ -8,6 +8,7 @@ import io.stoker.server.access.Identity;
 import io.stoker.server.access.SignInCodes;
 import io.stoker.server.access.Tokens;
 import io.stoker.server.api.access.AuditRoutes;
+import io.stoker.server.api.access.OidcUserRoutes;
 import io.stoker.server.api.access.SessionRoutes;
 import io.stoker.server.api.access.TokenRoutes;
 import io.stoker.server.api.cluster.ClusterRoutes;
@@ -142,6 +143,7 @@ public final class HttpFaces implements AutoCloseable {
                         new MetricsRoutes(whole, metrics),
                         generator,
                         new TokenRoutes(asking, tokens),
+                        new OidcUserRoutes(asking),
                         new SessionRoutes(asking, caller, tokens, codes, config.secureCookies()),
                         new AuditRoutes(audit),
                         new SlurmRoutes(guarded),

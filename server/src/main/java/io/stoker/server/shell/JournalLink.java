@@ -3,6 +3,7 @@ package io.stoker.server.shell;
 import io.stoker.model.Command;
 import io.stoker.model.StateImage;
 import io.stoker.raft.AgreedClock;
+import io.stoker.raft.JournalReplay;
 import io.stoker.raft.Membership;
 import io.stoker.raft.RatisJournal;
 import io.stoker.raft.api.JournalConfig;
@@ -13,6 +14,7 @@ import io.stoker.server.port.Members;
 import io.stoker.trust.UntrustedException;
 import java.io.IOException;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
@@ -39,11 +41,20 @@ public final class JournalLink implements JournalPort {
             AgreedClock clock,
             Consumer<UntrustedException> refusals)
             throws JournalException {
+        shell.recoverWith(index -> stateBefore(config, index));
         var link = new JournalLink(RatisJournal.open(config, new Listener(shell)), clock, refusals);
         link.journal.compareClocks(clock);
         shell.attach(link);
         link.journal.offerLevelIfAlone();
         return link;
+    }
+
+    private static Optional<StateImage> stateBefore(JournalConfig config, long index) {
+        try {
+            return Optional.of(JournalReplay.before(config.directory(), index));
+        } catch (JournalException unreadable) {
+            throw new IllegalStateException(unreadable.getMessage(), unreadable);
+        }
     }
 
     @Override

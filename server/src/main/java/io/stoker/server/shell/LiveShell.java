@@ -5,13 +5,13 @@ import io.stoker.control.Fleet;
 import io.stoker.control.Input;
 import io.stoker.control.Outcome;
 import io.stoker.control.SteadyClock;
+import io.stoker.control.bounds.Invariant;
 import io.stoker.control.check.Invariants;
 import io.stoker.control.edge.FleetInbox;
 import io.stoker.control.loop.PlanningFailure;
 import io.stoker.control.replica.ControllerCore;
 import io.stoker.control.replica.Reply;
 import io.stoker.control.state.ClusterState;
-import io.stoker.control.state.Invariant;
 import io.stoker.model.Command;
 import io.stoker.model.Order;
 import io.stoker.model.StateImage;
@@ -30,6 +30,7 @@ import io.stoker.server.view.Views;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -70,6 +71,7 @@ public final class LiveShell implements Controller, FleetInbox, AutoCloseable {
     private volatile boolean stopping;
     private volatile JournalPort journal = new NoJournalYet();
     private volatile NodeLogs logs = NodeLogs.NONE;
+    private volatile LongFunction<Optional<StateImage>> history = _ -> Optional.empty();
 
     // Owned by the brain's thread from here on.
     private final ControllerCore core;
@@ -112,6 +114,11 @@ public final class LiveShell implements Controller, FleetInbox, AutoCloseable {
     /// Gives the shell the journal that it proposes to.
     public void attach(JournalPort newJournal) {
         journal = newJournal;
+    }
+
+    /// Sets where the state before a command comes from, should that command throw.
+    void recoverWith(LongFunction<Optional<StateImage>> stateBefore) {
+        history = stateBefore;
     }
 
     /// Adds nodes that the shell can order about. A fleet that is also [NodeLogs] serves its nodes'
@@ -399,13 +406,27 @@ public final class LiveShell implements Controller, FleetInbox, AutoCloseable {
 
     private void entry(long now, Message.Entry m) {
         for (int i = 0; i < m.commands().size(); i++) {
-            core.tell(
-                    now,
-                    new Input.Committed(
-                            m.firstIndex() + i, m.commands().get(i), m.requestIds()[i]));
+            var committed =
+                    new Input.Committed(m.firstIndex() + i, m.commands().get(i), m.requestIds()[i]);
+            try {
+                core.tell(now, committed);
+            } catch (Invariant.CommandFailure bug) {
+                skip(now, committed, bug);
+            }
         }
         appliedIndex = core.state().appliedIndex();
         core.afterTurn(() -> m.applied().complete(null));
+    }
+
+    /// Stopping would not help: every controller would stop here, and again at each start.
+    private void skip(long now, Input.Committed failed, Invariant.CommandFailure bug) {
+        LOG.error(
+                "command {} ({}) failed and is skipped; please report it",
+                failed.index(),
+                failed.command().getClass().getSimpleName(),
+                bug);
+        StateImage before = history.apply(failed.index()).orElseThrow(() -> bug);
+        core.skip(now, failed, before, bug);
     }
 
     private final class Host implements ControllerCore.Host {

@@ -9,6 +9,7 @@ import io.stoker.model.AttemptImage;
 import io.stoker.model.DependencyRules;
 import io.stoker.model.Event;
 import io.stoker.model.FaultImage;
+import io.stoker.model.FeatureLevel;
 import io.stoker.model.GeneratorSpec;
 import io.stoker.model.JobImage;
 import io.stoker.model.JobState;
@@ -62,6 +63,7 @@ public final class ViewStore implements Views {
     private volatile GeneratorSpec generator = GeneratorSpec.OFF;
     private volatile Optional<CycleReport> lastCycle = Optional.empty();
     private volatile long index;
+    private volatile int featureLevel = FeatureLevel.FIRST;
     private volatile boolean ready;
 
     // Owned by the brain's thread.
@@ -96,6 +98,7 @@ public final class ViewStore implements Views {
         policy = image.policy();
         generator = image.generator();
         index = image.appliedIndex();
+        featureLevel = image.featureLevel();
     }
 
     private void show(JobImage job) {
@@ -150,6 +153,7 @@ public final class ViewStore implements Views {
             case Event.ClusterEvent _ -> {
                 policy = state.policy();
                 generator = state.generator();
+                featureLevel = state.featureLevel();
                 touchedQueues.addAll(queues.keySet());
             }
             case Event.KeyEvent _ -> {}
@@ -506,5 +510,10 @@ public final class ViewStore implements Views {
     public AutoCloseable subscribe(EventListener listener) {
         listeners.add(listener);
         return () -> listeners.remove(listener);
+    }
+
+    @Override
+    public int featureLevel() {
+        return featureLevel;
     }
 }

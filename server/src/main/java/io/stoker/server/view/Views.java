@@ -116,6 +116,9 @@ public interface Views {
     /// {@return who may use the cluster}
     AccessBook access();
 
+    /// {@return what all controllers understand; a command of a higher level must not be proposed}
+    int featureLevel();
+
     /// {@return the scheduler's policies}
     PolicySpec policy();
 

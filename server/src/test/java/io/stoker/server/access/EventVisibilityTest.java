@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.stoker.model.AccessRole;
 import io.stoker.model.Command;
 import io.stoker.model.Event;
+import io.stoker.model.IssuerUserEvent;
 import io.stoker.model.JobSpec;
 import io.stoker.model.Level;
 import io.stoker.model.QueueSpec;
@@ -39,6 +40,7 @@ class EventVisibilityTest {
                     new Event.QueueDeleted("researchers", "root"),
                     new Event.ScheduleDeleted("nightly", "bo"),
                     new Event.ScheduleRan("nightly", 1, 2, 3),
+                    new IssuerUserEvent.IssuerUserUnlinked("bo", "root"),
                     new Event.TokenRevoked("id", "bo", "root"));
 
     @Test

@@ -82,7 +82,8 @@ class IssuerTokensTest {
                                 "groups",
                                 IssuerConfig.grants(
                                         "ops=operator, vision=submitter:research/vision+batch")),
-                        () -> NOW);
+                        () -> NOW,
+                        (name, _, _) -> name);
     }
 
     private void serve(String path, String text) {

@@ -6,6 +6,8 @@ import io.stoker.model.CheckpointReport;
 import io.stoker.model.Command;
 import io.stoker.model.FaultKind;
 import io.stoker.model.FaultReport;
+import io.stoker.model.IssuerUser;
+import io.stoker.model.IssuerUserCommand;
 import io.stoker.model.Realm;
 import io.stoker.raft.api.Admission;
 import io.stoker.raft.api.JournalMember;
@@ -325,6 +327,11 @@ final class ApiTour {
         api.call(ada, "DELETE /api/v1/sessions");
         api.call("", "GET /api/v1/jobs");
         api.run("DELETE /api/v1/tokens/" + token.get("id").asText());
+        api.cluster.ask(at ->
+                new IssuerUserCommand.LinkIssuerUser(
+                        at, new IssuerUser("cy", "https://login.example.org", "17")));
+        api.run("GET /api/v1/oidc-users");
+        api.run("DELETE /api/v1/oidc-users/cy");
         api.call(api.admin, "GET /api/v1/audit?limit=3")
                 .findValues("hash")
                 .forEach(hash -> random.add(hash.asText()));

@@ -15,6 +15,13 @@ import com.nimbusds.jose.jwk.gen.ECKeyGenerator;
 import com.nimbusds.jwt.JWTClaimsSet;
 import com.nimbusds.jwt.SignedJWT;
 import com.sun.net.httpserver.HttpServer;
+import io.stoker.control.state.StateRestorer;
+import io.stoker.model.Command;
+import io.stoker.model.FeatureLevel;
+import io.stoker.model.IssuerUser;
+import io.stoker.model.IssuerUserCommand;
+import io.stoker.model.StateImage;
+import io.stoker.protocol.SnapshotCodec;
 import io.stoker.protocol.net.FreePorts;
 import io.stoker.server.access.AccessConfig;
 import io.stoker.server.access.IssuerConfig;
@@ -24,6 +31,7 @@ import java.net.URI;
 import java.util.Date;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BiFunction;
 import org.junit.jupiter.api.Test;
 
 /// Tokens of an identity provider at the door of the API.
@@ -60,6 +68,72 @@ class IssuerAccessTest {
             assertThat(who.at("/queues/0").asText()).isEqualTo("research");
             assertThat(door.get(ada, "/api/v1/backup").status()).isEqualTo(403);
             assertThat(door.get(signed(claims, key()), "/api/v1/identity").status()).isEqualTo(401);
+        } finally {
+            issuer.stop(0);
+        }
+    }
+
+    @Test
+    void knowsAPersonByIssuerAndSubjectAndKeepsOldNames() throws Exception {
+        ECKey own = key();
+        HttpServer issuer =
+                HttpServer.create(
+                        new InetSocketAddress(InetAddress.getLoopbackAddress(), FreePorts.next()),
+                        0);
+        String url = "http://127.0.0.1:" + issuer.getAddress().getPort();
+        serve(issuer, "/.well-known/openid-configuration", "{\"jwks_uri\":\"" + url + "/keys\"}");
+        serve(issuer, "/keys", new JWKSet(own).toString());
+        issuer.start();
+        var config =
+                new IssuerConfig(
+                        URI.create(url),
+                        "stoker",
+                        "preferred_username",
+                        "groups",
+                        IssuerConfig.grants("lab=submitter"));
+        try (Door door = new Door(AccessConfig.TOKENS.withIssuer(Optional.of(config)))) {
+            TestCluster cluster = door.server.cluster;
+            cluster.ask(at -> new Command.RaiseFeatureLevel(at, FeatureLevel.NEWEST));
+            long[] tokens = {0};
+            BiFunction<String, String, String> user =
+                    (subject, name) -> {
+                        JWTClaimsSet claims =
+                                new JWTClaimsSet.Builder()
+                                        .issuer(url)
+                                        .audience("stoker")
+                                        .subject(subject)
+                                        .jwtID("" + tokens[0]++)
+                                        .claim("preferred_username", name)
+                                        .claim("groups", "lab")
+                                        .expirationTime(
+                                                new Date(cluster.controller().now() + 3_600_000))
+                                        .build();
+                        try {
+                            return door.get(signed(claims, own), "/api/v1/identity")
+                                    .json()
+                                    .path("user")
+                                    .asText();
+                        } catch (JOSEException broken) {
+                            throw new AssertionError(broken);
+                        }
+                    };
+
+            assertThat(user.apply("1", "ada")).as("the first keeps the name").isEqualTo("ada");
+            String second = user.apply("2", "ada");
+            assertThat(second).matches("ada\\.[0-9a-f]{10}");
+            assertThat(user.apply("1", "renamed")).isEqualTo("ada");
+            assertThat(user.apply("2", "bo")).isEqualTo(second);
+            assertThat(user.apply(null, "ada")).as("refused without a subject").isEmpty();
+            assertThat(user.apply("3", "c+d@example.org")).isEqualTo("c+d@example.org");
+            StateImage image = cluster.controller().image().get();
+            assertThat(
+                            StateRestorer.restore(SnapshotCodec.decode(SnapshotCodec.encode(image)))
+                                    .image()
+                                    .resources(IssuerUser.class))
+                    .hasSize(3);
+
+            cluster.ask(at -> new IssuerUserCommand.UnlinkIssuerUser(at, "ada", "root"));
+            assertThat(user.apply("4", "ada")).isEqualTo("ada");
         } finally {
             issuer.stop(0);
         }

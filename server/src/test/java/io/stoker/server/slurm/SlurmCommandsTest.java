@@ -121,7 +121,7 @@ class SlurmCommandsTest {
                                                 "nodes",
                                                 "n[1-2]"))
                                 .output())
-                .isEqualTo("n[1-2] gpu:H100:4 2\n");
+                .isEqualTo("n1 gpu:H100:4 1\nn2 gpu:H100:4 1\n");
         assertThat(ask("sinfo", Map.of("noheader", "", "Node", "", "format", "%N")).output())
                 .isEqualTo("n1\nn2\n");
         assertThat(ask("sinfo", Map.of("noheader", "", "partition", "nowhere")).output()).isEmpty();
@@ -137,8 +137,8 @@ class SlurmCommandsTest {
         assertThat(ask("sacct", parsable).output()).startsWith("JobID|User|State|ExitCode\n2|bob|");
         assertThat(ask("sacct", Map.of("format", "JobName%-4,JobID%3")).output().lines())
                 .startsWith("Job+ Jo+ ", "---- --- ", "fir+   1 ");
-        assertThat(ask("sacct", Map.of("format", "Stat")).errors())
-                .contains("Invalid field requested: \"Stat\"; did you mean State?");
+        assertThat(ask("sacct", Map.of("format", "Stete")).errors())
+                .contains("Invalid field requested: \"Stete\"; did you mean State?");
         assertThat(ask("sacct", Map.of("starttime", "12")).errors())
                 .contains("--starttime: expected a time such as");
         assertThat(ask("sacct", Map.of("noheader", "", "starttime", "now+1hour")).output())
@@ -168,7 +168,7 @@ class SlurmCommandsTest {
         assertThat(ask("scancel", Map.of("quiet", "")).errors())
                 .isEqualTo("scancel: error: No job identification provided\n");
         assertThat(ask("scancel", Map.of("state", "RUNNING"), Long.toString(id)).code()).isZero();
-        assertThat(ask("scancel", Map.of(), id + "_[0-1]").errors())
+        assertThat(ask("scancel", Map.of(), id + "_[7-8]").errors())
                 .contains("Invalid job id specified");
         assertThat(job(id).state()).isNotEqualTo(JobState.CANCELLED);
         assertThat(job(1).state()).isNotEqualTo(JobState.CANCELLED);
@@ -244,10 +244,10 @@ class SlurmCommandsTest {
 
     @Test
     void saysWhatItCannotDo() {
-        assertThat(ask("scontrol", Map.of(), "update", "JobId=1").errors())
-                .contains("invalid keyword: update");
-        assertThat(ask("scontrol", Map.of(), "show", "partition").errors())
-                .contains("here are job, node, hostnames and hostlist");
+        assertThat(ask("scontrol", Map.of(), "update", "JobId=1", "TimeLimit=9").errors())
+                .contains("expected Priority, Nice or Dependency, found timelimit");
+        assertThat(ask("scontrol", Map.of(), "show", "licenses").errors())
+                .contains("invalid entity: licenses; here are jobs,");
         assertThat(ask("scontrol", Map.of()).errors()).contains("invalid keyword: ;");
         assertThat(ask("sinfo", Map.of("nodes", "n[1-")).errors())
                 .contains("expected names such as");

@@ -1,7 +1,7 @@
 package io.stoker.simulator.whatif;
 
+import io.stoker.control.bounds.Limits;
 import io.stoker.control.forecast.LaterJob;
-import io.stoker.control.state.Limits;
 import io.stoker.model.Draws;
 import io.stoker.model.JobImage;
 import io.stoker.model.StateImage;

@@ -62,6 +62,7 @@ public final class ReplayVerb implements Verb {
                 Listing.format(arguments),
                 json(directory, replay),
                 () -> print(replay, session));
+        replay.skipped().forEach(session::say);
         replay.stuck().ifPresent(why -> session.say(session.errInk().red("stopped: ") + why));
         return replay.same() ? ExitCode.OK : ExitCode.FAILURE;
     }

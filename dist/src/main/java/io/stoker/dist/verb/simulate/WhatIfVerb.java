@@ -1,5 +1,6 @@
 package io.stoker.dist.verb.simulate;
 
+import io.stoker.chaos.journal.Group;
 import io.stoker.cli.core.Arguments;
 import io.stoker.cli.core.CliFailure;
 import io.stoker.cli.core.ExitCode;
@@ -7,6 +8,8 @@ import io.stoker.cli.core.Options;
 import io.stoker.cli.core.Session;
 import io.stoker.cli.core.Verb;
 import io.stoker.cli.output.Listing;
+import io.stoker.model.ArrayTask;
+import io.stoker.model.StateImage;
 import io.stoker.simulator.edge.experiment.ExperimentException;
 import io.stoker.simulator.edge.trace.TraceException;
 import io.stoker.simulator.whatif.Change;
@@ -111,9 +114,12 @@ public final class WhatIfVerb implements Verb {
                     arguments.has("--together") && !changes.isEmpty()
                             ? List.of(changes)
                             : changes.stream().map(List::of).toList();
-            List<Long> jobs = arguments.texts("--job").stream().map(WhatIfVerb::job).toList();
             Map<String, String> machines = machines(arguments);
             WhatIfSource source = WhatIfSource.of(arguments, session).among(machines, session);
+            List<Long> jobs =
+                    arguments.texts("--job").stream()
+                            .map(id -> job(id, source.outset().image()))
+                            .toList();
             WhatIf whatIf = new WhatIf(source.outset(), jobs);
             Outlook asItIs = whatIf.asItIs();
             List<Outlook> changed =
@@ -192,7 +198,19 @@ public final class WhatIfVerb implements Verb {
                 "%s: expected a number of 0 or more, found %s".formatted(option, text));
     }
 
-    private static long job(String text) {
+    private static long job(String text, StateImage state) {
+        if (text.matches("\\d{1,18}_\\d{1,9}")) {
+            long array = Long.parseLong(text.split("_")[0]);
+            int index = Integer.parseInt(text.split("_")[1]);
+            return state.jobs().stream()
+                    .filter(job -> job.id() == array)
+                    .flatMap(job -> job.spec().array().stream())
+                    .map(rules -> rules.placeOf(index))
+                    .filter(place -> place >= 0)
+                    .map(place -> ArrayTask.numberOf(array, place))
+                    .findFirst()
+                    .orElseThrow(() -> CliFailure.usage("--job: no array has the task " + text));
+        }
         try {
             return Long.parseLong(text);
         } catch (NumberFormatException notANumber) {

@@ -1,4 +1,4 @@
-package io.stoker.control.state;
+package io.stoker.control.bounds;
 
 /// Bounds that are part of the replicated behaviour: changing one changes what a replay does, so
 /// each is a constant of the release and not a setting.

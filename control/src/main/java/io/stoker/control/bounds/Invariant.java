@@ -1,4 +1,4 @@
-package io.stoker.control.state;
+package io.stoker.control.bounds;
 
 import org.jspecify.annotations.Nullable;
 
@@ -23,11 +23,25 @@ public final class Invariant {
     }
 
     /// An invariant does not hold.
-    public static final class Violation extends RuntimeException {
+    public static sealed class Violation extends RuntimeException {
         private static final long serialVersionUID = 1;
 
         Violation(String message) {
             super(message);
+        }
+    }
+
+    /// A command threw while it was applied, and left the state unusable. Every replica fails at
+    /// the same command, so all can go back to the state before it and skip it.
+    public static final class CommandFailure extends Violation {
+        private static final long serialVersionUID = 1;
+
+        public CommandFailure(RuntimeException cause) {
+            super(
+                    cause instanceof Violation
+                            ? String.valueOf(cause.getMessage())
+                            : cause.toString());
+            initCause(cause);
         }
     }
 }
