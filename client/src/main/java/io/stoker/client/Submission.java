@@ -1,6 +1,8 @@
 package io.stoker.client;
 
 import io.stoker.client.wire.ServerClient;
+import io.stoker.spec.document.Format;
+import io.stoker.spec.document.Trees;
 
 /// A job file to send.
 ///
@@ -19,7 +21,7 @@ public record Submission(String text, String user, boolean dryRun, String key) {
                 Query.NONE
                         .with("user", user.isBlank() ? null : user)
                         .with("dryRun", dryRun ? "true" : null);
-        String type = text.stripLeading().startsWith("{") ? "application/json" : "application/yaml";
+        String type = Trees.formatOf(text) == Format.JSON ? "application/json" : "application/yaml";
         return endpoint.server().call("POST", endpoint.with(query).path(), type, text, key);
     }
 }

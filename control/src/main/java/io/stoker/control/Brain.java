@@ -216,7 +216,8 @@ public final class Brain {
         subscriptions.deliver(at, event, state(), out);
     }
 
-    private static Outcome outcome(long index, Decision decision) {
+    /// {@return what the sender of a command is told of its decision}
+    public static Outcome outcome(long index, Decision decision) {
         if (decision.rejection().isPresent()) {
             return new Outcome.Refused(decision.rejection().get());
         }

@@ -5,6 +5,7 @@ import io.stoker.model.GpuSpec;
 import io.stoker.model.Isolation;
 import io.stoker.model.MigDevice;
 import io.stoker.model.MigProfile;
+import io.stoker.spec.document.GpuNames;
 import java.lang.foreign.MemorySegment;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;

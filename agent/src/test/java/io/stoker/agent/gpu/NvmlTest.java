@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.stoker.model.GpuSpec;
 import io.stoker.model.MigDevice;
+import io.stoker.spec.document.GpuNames;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;

@@ -60,6 +60,10 @@ final class ConfigFile {
     private void entry(String key, Mark keyMark, Tree value) {
         Optional<Setting> setting = Setting.named(key);
         boolean section = Setting.keys().stream().anyMatch(known -> known.startsWith(key + "."));
+        boolean absent = value instanceof Tree.Scalar one && one.kind() == Tree.Kind.NOTHING;
+        if (absent && (section || setting.isPresent())) {
+            return;
+        }
         if (setting.isEmpty() && section) {
             walk(key, value);
             return;
@@ -72,14 +76,15 @@ final class ConfigFile {
         if (!(value instanceof Tree.Scalar scalar)) {
             throw CliFailure.usage(value.mark().place() + ": " + key + ": expected one value");
         }
+        String text;
         try {
-            SettingCheck.check(setting.get(), scalar.text());
+            text = SettingCheck.checked(setting.get(), scalar.text());
         } catch (IllegalArgumentException wrong) {
             throw CliFailure.usage(
                     "%s: %s: %s".formatted(value.mark().place(), key, wrong.getMessage()));
         }
         String origin = value.mark().place();
-        if (values.put(setting.get(), new Settings.Value(scalar.text(), origin)) != null) {
+        if (values.put(setting.get(), new Settings.Value(text, origin)) != null) {
             throw CliFailure.usage(keyMark.place() + ": " + key + " is set twice");
         }
     }

@@ -9,6 +9,7 @@ import java.net.URI;
 import java.net.URISyntaxException;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Locale;
 import java.util.OptionalLong;
 import java.util.regex.Pattern;
 
@@ -22,10 +23,27 @@ final class SettingCheck {
 
     private SettingCheck() {}
 
-    /// Checks one value.
+    /// {@return the value in the one spelling that its readers know: `true` for `Yes`}
     ///
     /// @throws IllegalArgumentException that says what was expected
-    static void check(Setting setting, String value) {
+    static String checked(Setting setting, String text) {
+        String value =
+                switch (setting.kind()) {
+                    case TRUTH -> Quantities.truth(text).map(String::valueOf).orElse(text);
+                    case TLS -> Quantities.truth(text).map(on -> on ? "on" : "off").orElse(text);
+                    case LEVEL, LOG_FORMAT -> text.toLowerCase(Locale.ROOT);
+                    case GPUS, COUNT ->
+                            Quantities.whole(text, 0, Integer.MAX_VALUE).stream()
+                                    .mapToObj(Long::toString)
+                                    .findFirst()
+                                    .orElse(text);
+                    default -> text;
+                };
+        check(setting, value);
+        return value;
+    }
+
+    private static void check(Setting setting, String value) {
         switch (setting.kind()) {
             case ADDRESS -> Address.parse(value);
             case ADDRESSES -> Address.parseAll(value);

@@ -204,8 +204,7 @@ public final class SettingsLoader {
     private static Settings.Value checked(
             Setting setting, String text, String place, String origin) {
         try {
-            SettingCheck.check(setting, text);
-            return new Settings.Value(text, origin);
+            return new Settings.Value(SettingCheck.checked(setting, text), origin);
         } catch (IllegalArgumentException wrong) {
             throw CliFailure.usage(place + ": " + wrong.getMessage());
         }

@@ -3,6 +3,7 @@ package io.stoker.client.wire;
 import io.stoker.client.wire.ClientException.Kind;
 import io.stoker.spec.json.Json;
 import io.stoker.spec.json.JsonReader;
+import java.util.List;
 
 /// An error reply (RFC 9457) as an exception.
 record ApiProblem(int status, String text) {
@@ -16,19 +17,27 @@ record ApiProblem(int status, String text) {
                         .words()
                         .or(() -> problem.at("title").words())
                         .orElseGet(this::plain));
-        for (Json error : problem.at("errors").items()) {
-            appendError(words, error, problem.at("detail").text());
+        List<Json> errors = problem.at("errors").items();
+        for (Json error : errors) {
+            appendError(words, error);
         }
-        problem.at("help").words().ifPresent(help -> words.append("\n  ").append(help));
+        if (errors.isEmpty()) {
+            problem.at("help").words().ifPresent(help -> words.append("\n  ").append(help));
+        }
         problem.at("jobId").words().ifPresent(id -> words.append("\n  kept as job ").append(id));
         return new ClientException(kind(code), code, words.toString());
     }
 
-    private static void appendError(StringBuilder words, Json error, String detail) {
+    private static void appendError(StringBuilder words, Json error) {
         String line = error.at("line").text();
         String message = error.at("message").text();
         String pointer = error.at("pointer").text();
-        if (line.isEmpty() && detail.contains(message)) {
+        String place = "line " + line + ", column " + error.at("column").text() + ": ";
+        int behindAnother = words.indexOf("; " + place);
+        if (behindAnother >= 0) {
+            words.replace(behindAnother, behindAnother + 2, "\n  ");
+        }
+        if (words.indexOf(message) >= 0 && (line.isEmpty() || words.indexOf(place) >= 0)) {
             return;
         }
         words.append("\n  ");

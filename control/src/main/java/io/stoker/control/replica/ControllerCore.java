@@ -6,6 +6,7 @@ import io.stoker.control.Effect;
 import io.stoker.control.Input;
 import io.stoker.control.Outcome;
 import io.stoker.control.SteadyClock;
+import io.stoker.control.decide.Decider;
 import io.stoker.control.decide.StateMachine;
 import io.stoker.control.loop.PlanningFailure;
 import io.stoker.control.state.ClusterState;
@@ -112,6 +113,13 @@ public final class ControllerCore {
         long id = nextRequestId++;
         requests.put(id, reply);
         tell(now, new Input.Request(id, command));
+    }
+
+    /// {@return the answer that a request would get in the present state, which stays as it is}
+    public Outcome dryRun(Command command) {
+        return leading()
+                ? Brain.outcome(state().appliedIndex(), Decider.decide(state(), command))
+                : new Outcome.NotLeader();
     }
 
     /// Replaces the state with a snapshot.

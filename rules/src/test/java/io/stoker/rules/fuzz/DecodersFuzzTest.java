@@ -43,6 +43,7 @@ import io.stoker.server.http.QueryReaders;
 import io.stoker.simulator.edge.trace.TraceException;
 import io.stoker.simulator.edge.trace.TraceFormat;
 import io.stoker.simulator.edge.trace.TraceSource;
+import io.stoker.spec.document.BeginTimes;
 import io.stoker.spec.document.Format;
 import io.stoker.spec.document.Quantities;
 import io.stoker.spec.document.Trees;
@@ -270,7 +271,8 @@ class DecodersFuzzTest {
                                         Quantities.cpuMilli(text),
                                         Quantities.networkMbps(text),
                                         Quantities.watts(text),
-                                        Quantities.timeMillis(text, DEFAULTS.now()))));
+                                        BeginTimes.deadlineMillis(
+                                                text, DEFAULTS.now(), ZoneOffset.UTC))));
     }
 
     @Test

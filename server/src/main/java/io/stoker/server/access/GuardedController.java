@@ -34,12 +34,21 @@ public final class GuardedController implements Controller {
     /// @throws NotAllowedException when he may not
     @Override
     public CompletableFuture<Outcome> propose(LongFunction<Command> commandAt) {
+        return all.propose(allowed(commandAt));
+    }
+
+    @Override
+    public CompletableFuture<Outcome> dryRun(LongFunction<Command> commandAt) {
+        return all.dryRun(allowed(commandAt));
+    }
+
+    private LongFunction<Command> allowed(LongFunction<Command> commandAt) {
         Identity who = caller.identity();
         if (who.equals(Identity.ANYBODY)) {
-            return all.propose(commandAt);
+            return commandAt;
         }
         rules.check(who, commandAt.apply(all.now()));
-        return all.propose(at -> CommandRules.asked(who, commandAt.apply(at)));
+        return at -> CommandRules.asked(who, commandAt.apply(at));
     }
 
     @Override

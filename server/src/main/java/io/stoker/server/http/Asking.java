@@ -29,7 +29,20 @@ public final class Asking {
     ///
     /// @throws ProblemException when the answer is no, or none comes
     public Done ask(LongFunction<Command> commandAt) {
-        return switch (await(controller.propose(commandAt))) {
+        return done(await(controller.propose(commandAt)));
+    }
+
+    /// Refuses what [#ask] would refuse now, and changes nothing.
+    public void dryRun(LongFunction<Command> commandAt) {
+        Outcome outcome = await(controller.dryRun(commandAt));
+        if (outcome instanceof Outcome.Refused refused) {
+            throw new ProblemException(Problem.ofDryRun(refused.rejection()));
+        }
+        done(outcome);
+    }
+
+    private static Done done(Outcome outcome) {
+        return switch (outcome) {
             case Outcome.Done done -> new Done(done.subject(), false);
             case Outcome.Replayed replayed -> new Done(replayed.subject(), true);
             case Outcome.Refused refused ->

@@ -15,8 +15,11 @@ import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.OptionalLong;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Function;
 
 /// Reads request bodies.
@@ -54,7 +57,15 @@ public final class Bodies {
     }
 
     private static JobFile.Defaults defaults(Request request, long now, Views views) {
-        return new JobFile.Defaults(now, Callers.submitter(request), jobNamed(views));
+        return new JobFile.Defaults(
+                now, Callers.submitter(request), jobNamed(views), () -> gpuTypes(views));
+    }
+
+    /// {@return the types of the cluster's GPUs}
+    public static Collection<String> gpuTypes(Views views) {
+        Set<String> types = new TreeSet<>();
+        views.nodes().forEach(node -> node.spec().gpus().forEach(gpu -> types.add(gpu.type())));
+        return types;
     }
 
     /// {@return the body, which is JSON or YAML}

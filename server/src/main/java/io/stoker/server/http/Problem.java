@@ -53,7 +53,8 @@ public record Problem(
     }
 
     /// {@return what a body's problems amount to; the first decides the code}
-    static Problem ofFields(List<FileProblem> problems) {
+    static Problem ofFields(List<FileProblem> all) {
+        List<FileProblem> problems = FileProblem.brief(all);
         FileProblem first = problems.getFirst();
         StringBuilder detail = new StringBuilder();
         for (FileProblem problem : problems) {
@@ -74,6 +75,12 @@ public record Problem(
                 jobOf(rejection),
                 0,
                 feasible);
+    }
+
+    /// {@return the same without a job, because a dry run keeps none}
+    static Problem ofDryRun(Rejection rejection) {
+        Problem real = of(rejection);
+        return new Problem(real.code, real.detail, List.of(), 0, 0, real.feasibleEndAt);
     }
 
     private static long jobOf(Rejection rejection) {

@@ -18,6 +18,9 @@ public interface Controller extends JobSignals {
     ///   fails with [OverloadedException] when too many requests wait
     CompletableFuture<Outcome> propose(LongFunction<Command> commandAt);
 
+    /// {@return what [#propose] would answer now} The command is decided and not journalled.
+    CompletableFuture<Outcome> dryRun(LongFunction<Command> commandAt);
+
     /// {@return the cluster as it is shown to readers}
     Views views();
 

@@ -232,6 +232,15 @@ public final class LiveShell implements Controller, FleetInbox, AutoCloseable {
 
     @Override
     public CompletableFuture<Outcome> propose(LongFunction<Command> commandAt) {
+        return enqueue(commandAt, false);
+    }
+
+    @Override
+    public CompletableFuture<Outcome> dryRun(LongFunction<Command> commandAt) {
+        return enqueue(commandAt, true);
+    }
+
+    private CompletableFuture<Outcome> enqueue(LongFunction<Command> commandAt, boolean dryRun) {
         var answer = new CompletableFuture<Outcome>();
         if (waiting.incrementAndGet() > config.mostWaitingRequests()) {
             waiting.decrementAndGet();
@@ -241,7 +250,7 @@ public final class LiveShell implements Controller, FleetInbox, AutoCloseable {
                                     .formatted(config.mostWaitingRequests())));
             return answer;
         }
-        inbox.add(new Message.Ask(commandAt, answer));
+        inbox.add(new Message.Ask(commandAt, dryRun, answer));
         return answer;
     }
 
@@ -397,6 +406,10 @@ public final class LiveShell implements Controller, FleetInbox, AutoCloseable {
         try {
             command = m.commandAt().apply(now);
             heap.require(now, command);
+            if (m.dryRun()) {
+                reply.accept(core.dryRun(command), null);
+                return;
+            }
         } catch (RuntimeException refused) {
             reply.accept(null, refused);
             return;

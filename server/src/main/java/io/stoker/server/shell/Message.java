@@ -18,6 +18,7 @@ sealed interface Message {
     /// A wish whose answer somebody waits for.
     record Ask(
             java.util.function.LongFunction<Command> commandAt,
+            boolean dryRun,
             CompletableFuture<io.stoker.control.Outcome> answer)
             implements Message {}
 

@@ -5,6 +5,7 @@ import io.stoker.model.JobImage;
 import io.stoker.model.JobSpec;
 import io.stoker.model.JobState;
 import io.stoker.server.access.NotAllowedException;
+import io.stoker.server.http.Bodies;
 import io.stoker.server.http.Reply;
 import io.stoker.server.port.Controller;
 import io.stoker.server.port.ScriptCommands;
@@ -140,7 +141,10 @@ public final class SlurmCommands implements ScriptCommands {
     private JobSpec spec(Question question, SlurmScript.Job script) {
         JobFile.Defaults defaults =
                 new JobFile.Defaults(
-                        controller.now(), question.user(), controller.views()::jobNamed);
+                        controller.now(),
+                        question.user(),
+                        controller.views()::jobNamed,
+                        () -> Bodies.gpuTypes(controller.views()));
         return switch (JobFile.parse(script.file(), defaults)) {
             case JobFile.Accepted accepted -> accepted.spec();
             case JobFile.Refused refused ->

@@ -57,6 +57,14 @@ final class ApiTour {
     }
 
     private void setUp() {
+        // A cluster without nodes takes a gang of any size.
+        api.run(
+                """
+                POST /api/v1/jobs?dryRun {'run':'x','bandwidth':'2Gbit','scratch':'3GiB','workers':4,
+                 'gpus':{'mig':'2g.20gb'},'begin':'2031-01-01T00:00:00Z','topology':{'required':'block',
+                 'preferred':'rack','preferredFor':'9m','segment':2,'segmentLevel':'node',
+                 'exclusive':'node','apart':{'key':'k','level':'rack'},'spares':1}}
+                """);
         api.cluster.join("n0", Realm.REAL, 4);
         api.cluster.join("n1", Realm.REAL, 3);
         api.cluster.join("s0", Realm.SIMULATED, 2);
@@ -96,10 +104,7 @@ final class ApiTour {
                  'elastic':{'min':1,'max':2,'pause':'30d'},'preemption':{'minRun':'2s'}} => /spec
                 POST /api/v1/jobs {'name':'sweep','array':'0-2%1','workload':'sleep','gpus':0.5,
                  'realm':'simulated'} => /metadata /status/tasks
-                POST /api/v1/jobs?dryRun {'run':'x','bandwidth':'2Gbit','scratch':'3GiB','workers':4,
-                 'gpus':{'mig':'2g.20gb'},'begin':'2031-01-01T00:00:00Z','topology':{'required':'block',
-                 'preferred':'rack','preferredFor':'9m','segment':2,'segmentLevel':'node',
-                 'exclusive':'node','apart':{'key':'k','level':'rack'},'spares':1}}
+                POST /api/v1/jobs?dryRun {'run':'x','gpus':{'mig':'2g.20gb'}}
                 POST /api/v1/jobs?dryRun {'run':'x','roles':[{'name':'a','workers':2,'cpus':3,
                  'gpus':'H100:1','memory':'2GiB'},{'name':'b','workers':3}]} => /spec/roles
                 """);

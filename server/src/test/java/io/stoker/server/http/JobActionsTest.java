@@ -15,6 +15,8 @@ import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// What the API does to jobs, queues, nodes, policies and the generator.
 class JobActionsTest {
@@ -179,13 +181,35 @@ class JobActionsTest {
         Got got =
                 server.post(
                         "/api/v1/jobs?dryRun=true",
-                        "name: a\nrun: x\ngpus: H100:2\n",
+                        "name: a\nrun: x\ngpus: h100:2\nlabels: {team: nlp}\n",
                         "Content-Type",
                         "application/yaml");
 
         assertThat(got.status()).isEqualTo(200);
         assertThat(got.json().at("/spec/gpus/types/0").asText()).isEqualTo("H100");
+        assertThat(got.json().at("/metadata/labels/team").asText()).isEqualTo("nlp");
         assertThat(server.get("/api/v1/jobs").json().at("/metadata/total").asInt()).isZero();
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "{run: x, queue: nowhere}",
+                "{run: x, gpus: none}",
+                "{run: x, gpus: 64}",
+                "{run: x, dependencies: 'afterok:99'}",
+                "{run: x, reservation: nobodys}",
+                "{name: w, jobs: {a: {run: x}, b: {run: x, needs: a, queue: nowhere}}}",
+                "{name: s, run: x, schedule: '@daily', queue: nowhere}",
+            })
+    void aDryRunRefusesAsTheSubmissionDoes(String file) {
+        Got dry = server.post("/api/v1/jobs?dryRun=true", file, "Content-Type", "application/yaml");
+        assertThat(server.get("/api/v1/jobs").json().at("/metadata/total").asInt()).isZero();
+        Got real = server.post("/api/v1/jobs", file, "Content-Type", "application/yaml");
+
+        assertThat(dry.status()).isEqualTo(real.status()).isGreaterThanOrEqualTo(400);
+        assertThat(dry.json().get("detail")).isEqualTo(real.json().get("detail"));
+        assertThat(dry.json().hasNonNull("jobId")).isFalse();
     }
 
     @Test

@@ -72,4 +72,20 @@ public record PlainRow(
                 user,
                 expectedMillis);
     }
+
+    /// {@return the same job with other GPU types}
+    public PlainRow withTypes(List<String> others) {
+        return new PlainRow(
+                submitMillis,
+                name,
+                workers,
+                gpus,
+                gpuMilliEach,
+                others,
+                durationMillis,
+                priority,
+                deadlineMillis,
+                user,
+                expectedMillis);
+    }
 }

@@ -1,6 +1,7 @@
 package io.stoker.spec.document;
 
 import java.math.BigDecimal;
+import java.math.RoundingMode;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -14,7 +15,6 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import java.util.regex.Pattern;
 
 /// Reads the entries of one map, by name and type, and collects everything that is wrong with them.
 ///
@@ -24,8 +24,7 @@ public final class Fields {
 
     private static final int LONGEST_REMARK = 1_000;
 
-    private static final Pattern NUMBER =
-            Pattern.compile("[-+]?\\d{1,18}(\\.\\d{1,18})?([eE][-+]?\\d{1,2})?");
+    private static final int MAX_UNKNOWN_KEYS = 10;
 
     private final String pointer;
     private final Mark mark;
@@ -122,64 +121,36 @@ public final class Fields {
 
     /// {@return the truth value under the name}
     public Optional<Boolean> truth(String name) {
-        Optional<Tree> value = tree(name);
-        if (value.isEmpty()) {
-            return Optional.empty();
-        }
-        if (value.get() instanceof Tree.Scalar scalar && scalar.kind() == Tree.Kind.TRUTH) {
-            return Optional.of(Boolean.parseBoolean(scalar.text()));
-        }
-        wrong(name, "expected true or false, found " + describe.apply(value.get()));
-        return Optional.empty();
+        return parsed(name, "true or false", Quantities::truth);
     }
 
     /// {@return the whole number under the name, from `least` to `most`}
     public OptionalLong whole(String name, long least, long most) {
-        Optional<Tree> value = tree(name);
-        if (value.isEmpty()) {
-            return OptionalLong.empty();
-        }
-        String expected = "expected a whole number from %d to %d, found ".formatted(least, most);
-        if (value.get() instanceof Tree.Scalar scalar && isNumber(scalar)) {
-            BigDecimal number = new BigDecimal(scalar.text());
-            if (number.compareTo(BigDecimal.valueOf(least)) >= 0
-                    && number.compareTo(BigDecimal.valueOf(most)) <= 0
-                    && number.stripTrailingZeros().scale() <= 0) {
-                return OptionalLong.of(number.longValueExact());
-            }
-        }
-        wrong(name, expected + describe.apply(value.get()));
-        return OptionalLong.empty();
+        return has(name)
+                ? quantity(
+                        name,
+                        "a whole number from %d to %d".formatted(least, most),
+                        text -> Quantities.whole(text, least, most))
+                : OptionalLong.empty();
     }
 
     /// {@return the number under the name in thousandths, from `least` to `most` thousandths}
     public OptionalLong thousandths(String name, long least, long most) {
-        Optional<Tree> value = tree(name);
-        if (value.isEmpty()) {
-            return OptionalLong.empty();
-        }
-        if (value.get() instanceof Tree.Scalar scalar && isNumber(scalar)) {
-            BigDecimal milli = new BigDecimal(scalar.text()).movePointRight(3);
-            if (milli.compareTo(BigDecimal.valueOf(least)) >= 0
-                    && milli.compareTo(BigDecimal.valueOf(most)) <= 0) {
-                return OptionalLong.of(
-                        milli.setScale(0, java.math.RoundingMode.HALF_UP).longValueExact());
-            }
-        }
-        wrong(
+        return quantity(
                 name,
-                "expected a number from %s to %s, found %s"
-                        .formatted(plain(least), plain(most), describe.apply(value.get())));
-        return OptionalLong.empty();
+                "a number from " + plain(least) + " to " + plain(most),
+                text ->
+                        Quantities.number(text).stream()
+                                .map(number -> number.movePointRight(3))
+                                .filter(milli -> milli.compareTo(BigDecimal.valueOf(least)) >= 0)
+                                .filter(milli -> milli.compareTo(BigDecimal.valueOf(most)) <= 0)
+                                .mapToLong(milli ->
+                                        milli.setScale(0, RoundingMode.HALF_UP).longValue())
+                                .findFirst());
     }
 
     private static String plain(long milli) {
         return BigDecimal.valueOf(milli, 3).stripTrailingZeros().toPlainString();
-    }
-
-    private static boolean isNumber(Tree.Scalar scalar) {
-        // The length bound keeps the arithmetic cheap: 1e999999999 is a number, too.
-        return scalar.kind() == Tree.Kind.NUMBER && NUMBER.matcher(scalar.text()).matches();
     }
 
     /// {@return what `parser` makes of the text or number under the name}
@@ -191,7 +162,7 @@ public final class Fields {
         Optional<T> parsed =
                 value.flatMap(found ->
                         found instanceof Tree.Scalar scalar
-                                ? parser.apply(scalar.plain())
+                                ? parser.apply(scalar.text())
                                 : Optional.empty());
         if (value.isPresent() && parsed.isEmpty()) {
             wrong(name, "expected %s, found %s".formatted(expected, describe.apply(value.get())));
@@ -363,11 +334,10 @@ public final class Fields {
 
     /// Complains about every key that nobody asked for. Call it last.
     public void finish() {
-        for (Tree.Entry entry : entries.values()) {
+        List<Tree.Entry> unknown =
+                entries.values().stream().filter(entry -> !known.contains(entry.key())).toList();
+        for (Tree.Entry entry : unknown.subList(0, Math.min(unknown.size(), MAX_UNKNOWN_KEYS))) {
             String key = entry.key();
-            if (known.contains(key)) {
-                continue;
-            }
             String at = pointer + "/" + escaped(key);
             String wayOut = unsupported.get(key);
             if (wayOut != null) {
@@ -393,6 +363,15 @@ public final class Fields {
                             "unknown key %s%s".formatted(key, hint),
                             entry.keyMark(),
                             List.copyOf(known)));
+        }
+        if (unknown.size() > MAX_UNKNOWN_KEYS) {
+            problems.accept(
+                    new FileProblem(
+                            "unknown_field",
+                            pointer,
+                            "%d more unknown keys".formatted(unknown.size() - MAX_UNKNOWN_KEYS),
+                            unknown.get(MAX_UNKNOWN_KEYS).keyMark(),
+                            List.of()));
         }
     }
 

@@ -1,6 +1,5 @@
 package io.stoker.spec.document;
 
-import java.math.BigDecimal;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -23,14 +22,6 @@ public sealed interface Tree {
 
     /// A text, number, truth value or nothing.
     record Scalar(Kind kind, String text, Mark mark) implements Tree {
-        /// {@return the text; a number such as `5E-01`, as JSON writers print it, without its
-        /// exponent}
-        public String plain() {
-            boolean exponent =
-                    kind == Kind.NUMBER
-                            && text.matches("-?\\d{1,18}(\\.\\d{1,18})?[eE][-+]?\\d{1,2}");
-            return exponent ? new BigDecimal(text).toPlainString() : text;
-        }
 
         @Override
         public String described() {

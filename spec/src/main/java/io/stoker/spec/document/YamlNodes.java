@@ -1,6 +1,7 @@
 package io.stoker.spec.document;
 
-import java.util.Optional;
+import java.util.ArrayList;
+import java.util.List;
 import org.snakeyaml.engine.v2.api.LoadSettings;
 import org.snakeyaml.engine.v2.composer.Composer;
 import org.snakeyaml.engine.v2.events.Event;
@@ -16,13 +17,17 @@ final class YamlNodes {
 
     private YamlNodes() {}
 
-    /// {@return the one document in a text, empty when there is none}
+    /// {@return the documents in a text}
     ///
     /// @throws YamlEngineException when it is not YAML, or nested deeper than [Tree#MAX_DEPTH]
-    static Optional<Node> compose(String text, LoadSettings settings) {
+    static List<Node> compose(String text, LoadSettings settings) {
         Parser parser = new ParserImpl(settings, new StreamReader(settings, text));
         try {
-            return new Composer(settings, new Levels(parser)).getSingleNode();
+            List<Node> documents = new ArrayList<>();
+            new Composer(settings, new Levels(parser)).forEachRemaining(documents::add);
+            return documents;
+        } catch (NumberFormatException escape) {
+            throw new YamlEngineException("an escape in double quotes names no character");
         } catch (IndexOutOfBoundsException inItsMessage) {
             // The library fails to quote the place of a mistake that stands behind an emoji.
             throw new YamlEngineException("a quote or a bracket has no end");

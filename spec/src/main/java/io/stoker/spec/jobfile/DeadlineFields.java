@@ -1,9 +1,10 @@
 package io.stoker.spec.jobfile;
 
 import io.stoker.model.Admission;
+import io.stoker.spec.document.BeginTimes;
 import io.stoker.spec.document.Fields;
-import io.stoker.spec.document.Quantities;
 import io.stoker.spec.document.Tree;
+import java.time.ZoneOffset;
 import java.util.Optional;
 import java.util.OptionalLong;
 
@@ -12,9 +13,6 @@ import java.util.OptionalLong;
 ///
 /// @param at epoch ms, 0 for none
 record DeadlineFields(long at, Admission admission) {
-
-    private static final String EXPECTED =
-            "a time such as 2026-12-24T08:00:00Z or a duration from now such as 2h";
 
     static DeadlineFields read(Fields time, long now) {
         Optional<Tree> value = time.tree("deadline");
@@ -42,7 +40,7 @@ record DeadlineFields(long at, Admission admission) {
 
     private static Admission admission(Fields fields, String word) {
         for (Admission each : Admission.values()) {
-            if (each != Admission.NONE && each.word().equals(word)) {
+            if (each != Admission.NONE && each.word().equalsIgnoreCase(word)) {
                 return each;
             }
         }
@@ -51,6 +49,10 @@ record DeadlineFields(long at, Admission admission) {
     }
 
     private static long point(Fields fields, String name, long now) {
-        return fields.quantity(name, EXPECTED, text -> Quantities.timeMillis(text, now)).orElse(0);
+        return fields.quantity(
+                        name,
+                        BeginTimes.EXPECTED,
+                        text -> BeginTimes.deadlineMillis(text, now, ZoneOffset.UTC))
+                .orElse(0);
     }
 }

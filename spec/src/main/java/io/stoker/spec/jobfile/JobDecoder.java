@@ -14,6 +14,7 @@ import io.stoker.spec.document.Fields;
 import io.stoker.spec.document.FileProblem;
 import io.stoker.spec.document.Quantities;
 import io.stoker.spec.document.Tree;
+import java.time.Instant;
 import java.time.ZoneOffset;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -30,7 +31,6 @@ final class JobDecoder {
 
     private static final Map<String, JobKind> KINDS = kinds();
     private static final Map<String, Realm> REALMS = realms();
-    private static final Pattern WHOLE = Pattern.compile("[-+]?\\d{1,7}");
 
     /// A file of the node, in the folder of the job's user.
     private static final Pattern SECRET = Pattern.compile("[A-Za-z0-9_@-][A-Za-z0-9._@-]{0,99}");
@@ -51,11 +51,13 @@ final class JobDecoder {
         JobSpec job = JobSpec.named("job").withUser(defaults.user());
         job = envelope(top, spec.isPresent(), job);
         job = identity(fields, job);
-        job = job.withWorker(ResourceFields.read(fields));
-        job = RoleFields.read(fields, gang(fields, job));
-        job = job.withWorkload(workload(fields, job.name()));
+        ResourceFields resources = new ResourceFields(defaults.gpuTypes());
+        job = job.withWorker(resources.read(fields));
+        job = RoleFields.read(fields, resources, gang(fields, job));
+        job = job.withWorkload(workload(fields));
         job = MapFields.read(fields, LaunchFields.read(fields, rules(fields, defaults, job)));
         job = ResultFields.read(fields, LogFields.read(fields, job));
+        ExecLimits.check(fields, job);
         notYet(fields);
         Optional<ScheduleSpec> schedule = ScheduleFields.read(fields, job);
         boolean named =
@@ -158,9 +160,8 @@ final class JobDecoder {
                         String.join(", ", PriorityClass.words())
                                 + " or a number from -1000000 to 1000000",
                         text ->
-                                WHOLE.matcher(text).matches()
-                                                && Math.abs(Long.parseLong(text)) <= 1_000_000
-                                        ? OptionalLong.of(Long.parseLong(text))
+                                Quantities.number(text).isPresent()
+                                        ? Quantities.whole(text, -1_000_000, 1_000_000)
                                         : Quantities.priorityClass(text));
         return (int) value.orElse(JobSpec.NORMAL_PRIORITY);
     }
@@ -177,7 +178,7 @@ final class JobDecoder {
         return job.withWorkers((int) workers.orElse(nodes.orElse(1)));
     }
 
-    private static Workload workload(Fields fields, String jobName) {
+    private static Workload workload(Fields fields) {
         boolean both = fields.has("run") && fields.has("workload");
         if (both) {
             fields.wrong("workload", "contradicts run; give one of them");
@@ -198,8 +199,7 @@ final class JobDecoder {
         if (!both) {
             fields.missing(
                     "run",
-                    "expected what job %s runs: `run: [program, argument]`, `run: \"shell text\"` or `workload: {executor: sleep}`"
-                            .formatted(jobName));
+                    "expected what the job runs: `run: [program, argument]`, `run: \"shell text\"` or `workload: {executor: sleep}`");
         }
         return Workload.sleep(0);
     }
@@ -342,6 +342,10 @@ final class JobDecoder {
 
     private static TimeRules time(Fields fields, long now) {
         OptionalLong early = begin(fields, now);
+        if (fields.tree("time").orElse(null) instanceof Tree.Scalar alone) {
+            fields.wrong("time", "expected a map such as {limit: 2h}, found " + alone.described());
+            return TimeRules.NONE;
+        }
         Optional<Fields> time = fields.map("time");
         if (time.isEmpty()) {
             return fields.made(
@@ -354,6 +358,14 @@ final class JobDecoder {
         long limit = inner.durationMillis("limit").orElse(0);
         DeadlineFields deadline = DeadlineFields.read(inner, now);
         long begin = begin(inner, now).orElse(early.orElse(0));
+        if (deadline.at() > 0 && deadline.at() <= begin) {
+            inner.wrong(
+                    "deadline",
+                    "expected a time after begin, %s, found %s"
+                            .formatted(
+                                    Instant.ofEpochMilli(begin),
+                                    Instant.ofEpochMilli(deadline.at())));
+        }
         long usual = inner.durationMillis("expected").orElse(0);
         inner.notYet("min", "leave it out");
         inner.notYet("minRuntimeBeforePreemption", "say `preemption: {minRun: 10m}`");

@@ -10,10 +10,12 @@ import io.stoker.spec.document.MalformedException;
 import io.stoker.spec.document.Tree;
 import io.stoker.spec.document.Trees;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /// Reads job files.
 ///
@@ -47,7 +49,17 @@ public final class JobFile {
     /// @param now epoch milliseconds that relative deadlines and begin times count from
     /// @param user who submits when the file names nobody
     /// @param jobNamed the number of the job with a task_id, for `dependencies`
-    public record Defaults(long now, String user, Function<String, OptionalLong> jobNamed) {
+    /// @param gpuTypes those of the cluster; only asked for when the file names a type
+    public record Defaults(
+            long now,
+            String user,
+            Function<String, OptionalLong> jobNamed,
+            Supplier<Collection<String>> gpuTypes) {
+
+        /// Defaults where the cluster's GPUs are not known.
+        public Defaults(long now, String user, Function<String, OptionalLong> jobNamed) {
+            this(now, user, jobNamed, List::of);
+        }
 
         /// Defaults where no job is known by a task_id.
         public Defaults(long now, String user) {

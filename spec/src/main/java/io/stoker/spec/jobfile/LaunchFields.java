@@ -5,6 +5,7 @@ import io.stoker.model.LaunchRules;
 import io.stoker.model.LaunchRules.Launcher;
 import io.stoker.model.Workload;
 import io.stoker.spec.document.Fields;
+import io.stoker.spec.document.Quantities;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -78,9 +79,7 @@ final class LaunchFields {
         if (text.equals("gpu")) {
             return OptionalLong.of(0);
         }
-        boolean inRange =
-                text.matches("[1-9]\\d{0,3}") && Integer.parseInt(text) <= LaunchRules.MAX_RANKS;
-        return inRange ? OptionalLong.of(Integer.parseInt(text)) : OptionalLong.empty();
+        return Quantities.whole(text, 1, LaunchRules.MAX_RANKS);
     }
 
     /// {@return the launcher of a job that names none, but says how many ranks it wants}

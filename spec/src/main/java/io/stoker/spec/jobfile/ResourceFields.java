@@ -2,15 +2,19 @@ package io.stoker.spec.jobfile;
 
 import io.stoker.model.GpuRequest;
 import io.stoker.model.Isolation;
+import io.stoker.model.JobSpec;
 import io.stoker.model.WorkerRequest;
 import io.stoker.spec.document.Fields;
+import io.stoker.spec.document.GpuNames;
 import io.stoker.spec.document.Quantities;
 import io.stoker.spec.document.Tree;
-import java.util.ArrayList;
+import java.math.BigDecimal;
+import java.math.RoundingMode;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.regex.Pattern;
+import java.util.function.Supplier;
 
 /// Reads what each worker needs: `gpus`, `cpus`, `memory`, `bandwidth`, `scratch` and `power`, flat
 /// or below `resources`.
@@ -20,11 +24,14 @@ final class ResourceFields {
     /// pile up on one node without bound.
     private static final int DEFAULT_CPU_MILLI = 1_000;
 
-    private static final Pattern COUNT = Pattern.compile("-?\\d{1,9}(\\.\\d{1,6})?");
+    private final Supplier<Collection<String>> gpuTypes;
 
-    private ResourceFields() {}
+    /// @param gpuTypes those of the cluster
+    ResourceFields(Supplier<Collection<String>> gpuTypes) {
+        this.gpuTypes = gpuTypes;
+    }
 
-    static WorkerRequest read(Fields job) {
+    WorkerRequest read(Fields job) {
         Optional<Fields> resources = job.map("resources");
         Fields fields = resources.orElse(job);
         if (resources.isPresent()) {
@@ -72,14 +79,14 @@ final class ResourceFields {
                 () -> plain.withIo((int) network, scratch).withPowerWatts((int) power));
     }
 
-    private static GpuRequest gpus(Fields fields) {
+    private GpuRequest gpus(Fields fields) {
         Optional<Tree> value = fields.tree("gpus");
         if (value.isEmpty()) {
             return GpuRequest.NONE;
         }
         return switch (value.get()) {
             case Tree.Scalar scalar ->
-                    fields.made("gpus", GpuRequest.NONE, () -> ofText(scalar.plain()));
+                    fields.made("gpus", GpuRequest.NONE, () -> ofText(scalar.text()));
             case Tree.Entries map -> detailed(fields);
             case Tree.Items items -> {
                 fields.wrong(
@@ -91,9 +98,9 @@ final class ResourceFields {
         };
     }
 
-    private static GpuRequest detailed(Fields fields) {
+    private GpuRequest detailed(Fields fields) {
         Fields inner = fields.map("gpus").orElseThrow();
-        String count = inner.parsed("count", "a text", Optional::of).orElse("1");
+        String count = inner.text("count").orElse("1");
         List<String> types = inner.texts("type").orElse(List.of());
         long memory =
                 inner.quantity("memory", "a size such as 40GiB", Quantities::memoryMib).orElse(0);
@@ -117,8 +124,7 @@ final class ResourceFields {
         return level.orElse(Isolation.NONE);
     }
 
-    private static GpuRequest mig(
-            String profile, GpuRequest plain, long memoryMib, List<String> types) {
+    private GpuRequest mig(String profile, GpuRequest plain, long memoryMib, List<String> types) {
         if (!plain.equals(GpuRequest.whole(1)) || memoryMib > 0) {
             throw new IllegalArgumentException(
                     "gpus.mig: a worker has one slice, whose size the profile says; expected count and memory to be left out");
@@ -126,7 +132,7 @@ final class ResourceFields {
         return GpuRequest.mig(profile, names(types));
     }
 
-    private static GpuRequest ofText(String text) {
+    private GpuRequest ofText(String text) {
         int colon = text.lastIndexOf(':');
         if (colon < 0) {
             boolean typeAlone = text.matches("[A-Za-z].*");
@@ -136,40 +142,49 @@ final class ResourceFields {
     }
 
     /// {@return types written `H100|A100` are alternatives of equal rank; a list is an order}
-    private static GpuRequest ofAny(GpuRequest plain, String types) {
+    private GpuRequest ofAny(GpuRequest plain, String types) {
         GpuRequest made = of(plain, 0, List.of(types.split("\\|")));
         return made.types().size() > 1 ? made.withAnyOrder() : made;
     }
 
-    private static GpuRequest of(GpuRequest plain, long memoryMib, List<String> types) {
+    private GpuRequest of(GpuRequest plain, long memoryMib, List<String> types) {
         List<String> clean = names(types);
+        // A size in a name, as in A100-80GB, counts unless the cluster's own names tell sizes
+        // apart.
+        boolean models = clean.stream().allMatch(type -> GpuNames.minMemoryMib(type) == 0);
+        long named = types.stream().mapToLong(GpuNames::minMemoryMib).min().orElse(0);
+        long wanted = memoryMib == 0 && models ? named : memoryMib;
         return new GpuRequest(
                 plain.count(),
                 plain.milliEach(),
-                plain.count() == 0 ? 0 : memoryMib,
+                plain.count() == 0 ? 0 : wanted,
                 plain.count() == 0 ? List.of() : clean);
     }
 
-    private static List<String> names(List<String> types) {
-        List<String> clean = new ArrayList<>();
-        for (String type : types) {
-            clean.add(io.stoker.model.JobSpec.requireText("gpus.type", type.strip(), 64));
-        }
-        return clean;
+    private List<String> names(List<String> types) {
+        Collection<String> known = types.isEmpty() ? List.of() : gpuTypes.get();
+        return types.stream()
+                .map(type -> JobSpec.requireText("gpus.type", type.strip(), 64))
+                .flatMap(type -> GpuNames.resolve(type, known).stream())
+                .distinct()
+                .toList();
     }
 
     /// {@return the request for a count: a whole number, or a fraction of one GPU}
     static GpuRequest ofCount(String text) {
         String word = text.strip();
-        if (!COUNT.matcher(word).matches()) {
+        BigDecimal count =
+                Quantities.number(word)
+                        .filter(number -> number.abs().compareTo(BigDecimal.valueOf(1e9)) < 0)
+                        .orElseThrow(() ->
+                                new IllegalArgumentException(
+                                        "gpus: expected a number such as 2 or 0.5, or \"H100:8\", found "
+                                                + word));
+        long milli = count.movePointRight(3).setScale(0, RoundingMode.HALF_UP).longValueExact();
+        if (milli == 0 && count.signum() != 0) {
             throw new IllegalArgumentException(
-                    "gpus: expected a number such as 2 or 0.5, or \"H100:8\", found " + word);
+                    "gpus: expected 0, or at least 0.001, found " + word);
         }
-        long milli =
-                new java.math.BigDecimal(word)
-                        .movePointRight(3)
-                        .setScale(0, java.math.RoundingMode.HALF_UP)
-                        .longValueExact();
         if (milli > 0 && milli < GpuRequest.WHOLE_MILLI) {
             return new GpuRequest(1, (int) milli, 0, List.of());
         }

@@ -16,7 +16,7 @@ final class RoleFields {
 
     private RoleFields() {}
 
-    static JobSpec read(Fields fields, JobSpec job) {
+    static JobSpec read(Fields fields, ResourceFields resources, JobSpec job) {
         List<Fields> entries = fields.maps("roles");
         if (entries.isEmpty()) {
             return job;
@@ -33,7 +33,7 @@ final class RoleFields {
                 entry.missing("name", "expected a name such as server or trainer");
             }
             int workers = (int) entry.whole("workers", 1, JobSpec.MAX_WORKERS).orElse(1);
-            WorkerRequest worker = ResourceFields.read(entry);
+            WorkerRequest worker = resources.read(entry);
             entry.finish();
             Role role =
                     entry.made(

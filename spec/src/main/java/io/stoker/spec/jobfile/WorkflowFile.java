@@ -118,6 +118,17 @@ public final class WorkflowFile {
         private Map<String, Named> jobs(String workflow) {
             Map<String, Named> jobs = new LinkedHashMap<>();
             Optional<Tree> tree = top.tree("jobs");
+            int count =
+                    switch (tree.orElse(null)) {
+                        case Tree.Items items -> items.values().size();
+                        case Tree.Entries map -> map.values().size();
+                        case null, default -> 0;
+                    };
+            if (count > Workflow.MAX_STEPS) {
+                top.wrong(
+                        "jobs", "expected 1 to %d, found %d".formatted(Workflow.MAX_STEPS, count));
+                return jobs;
+            }
             if (tree.isPresent() && tree.get() instanceof Tree.Items) {
                 for (Fields fields : top.maps("jobs")) {
                     Optional<String> name = fields.text("name");
@@ -130,12 +141,17 @@ public final class WorkflowFile {
             } else if (tree.isPresent() && tree.get() instanceof Tree.Entries map) {
                 Fields all = top.map("jobs").orElse(top);
                 for (Tree.Entry entry : map.values()) {
+                    if (!all.has(entry.key())) {
+                        all.missing(
+                                entry.key(), "expected a job such as {run: ./a.sh}, found nothing");
+                    }
                     all.map(entry.key()).ifPresent(one -> add(jobs, entry.key(), one, workflow));
                 }
             } else {
                 top.wrong("jobs", "expected a map of jobs by name, or a list of jobs");
+                return jobs;
             }
-            if (jobs.isEmpty()) {
+            if (count == 0) {
                 top.missing("jobs", "expected at least one job");
             }
             return jobs;

@@ -3,26 +3,42 @@ package io.stoker.spec.json;
 import io.stoker.spec.document.Tree;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Set;
 
 /// Makes [Json] of the values that job files are read into.
 public final class TreeJson {
+    private static final Set<String> TEXT_MAPS = Set.of("env", "labels", "secrets", "parameters");
+
     private TreeJson() {}
 
     /// {@return the same value as JSON}
     public static Json of(Tree tree) {
+        return of(tree, false);
+    }
+
+    /// @param asTyped whether a job file reads `null` in this place as the word that was typed
+    private static Json of(Tree tree, boolean asTyped) {
         return switch (tree) {
             case Tree.Scalar scalar ->
                     switch (scalar.kind()) {
                         case TEXT -> Json.of(scalar.text());
                         case NUMBER -> number(scalar.text());
                         case TRUTH -> Json.of(Boolean.parseBoolean(scalar.text()));
-                        case NOTHING -> Json.NULL;
+                        case NOTHING -> asTyped ? Json.of(scalar.text()) : Json.NULL;
                     };
             case Tree.Items items ->
-                    new Json.Arr(items.values().stream().map(TreeJson::of).toList());
+                    new Json.Arr(
+                            items.values().stream()
+                                    .map(item -> of(item, item instanceof Tree.Scalar))
+                                    .toList());
             case Tree.Entries entries -> {
                 Map<String, Json> members = new LinkedHashMap<>();
-                entries.values().forEach(entry -> members.put(entry.key(), of(entry.value())));
+                for (Tree.Entry entry : entries.values()) {
+                    boolean texts =
+                            entry.value() instanceof Tree.Entries
+                                    && TEXT_MAPS.contains(entry.key());
+                    members.put(entry.key(), of(entry.value(), asTyped || texts));
+                }
                 yield new Json.Obj(members);
             }
         };

@@ -1,5 +1,6 @@
 package io.stoker.spec.sbatch;
 
+import io.stoker.spec.document.GpuNames;
 import io.stoker.spec.document.Mark;
 import io.stoker.spec.document.Tree;
 import java.util.ArrayList;
@@ -18,8 +19,6 @@ import java.util.regex.Pattern;
 public record AskedGpus(String type, String mig, long count) {
     static final String EXPECTED = "a number of GPUs of one type, such as 8 or h100:8";
 
-    private static final List<String> MAKERS =
-            List.of("nvidia", "tesla", "quadro", "geforce", "amd", "gpu");
     private static final Pattern SLICE = Pattern.compile("(?:(.*)[_-])?(\\d+g\\.\\d+gb)");
     private static final Mark NOWHERE = new Mark(1, 1);
 
@@ -36,21 +35,10 @@ public record AskedGpus(String type, String mig, long count) {
         Matcher slice = SLICE.matcher(type.toLowerCase(Locale.ROOT));
         if (slice.matches()) {
             String of = slice.group(1);
-            return Optional.of(new AskedGpus(of == null ? "" : known(of), slice.group(2), count));
+            return Optional.of(
+                    new AskedGpus(of == null ? "" : GpuNames.model(of), slice.group(2), count));
         }
-        return Optional.of(new AskedGpus(known(type), "", count));
-    }
-
-    /// {@return the short name that nodes give their GPUs: `H100` for `nvidia_h100_80gb_hbm3`}
-    private static String known(String type) {
-        List<String> words = new ArrayList<>(List.of(type.toLowerCase(Locale.ROOT).split("[_-]")));
-        words.removeIf(MAKERS::contains);
-        if (words.isEmpty()) {
-            return "";
-        }
-        String first = words.getFirst();
-        boolean series = first.chars().noneMatch(Character::isDigit) && words.size() > 1;
-        return (series ? first + words.get(1) : first).toUpperCase(Locale.ROOT);
+        return Optional.of(new AskedGpus(GpuNames.model(type), "", count));
     }
 
     AskedGpus times(long factor) {

@@ -308,7 +308,7 @@ class JobFileTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"soon", "-5s", "1h 2", "10:999", "''", "5 parsecs", "99999999999d"})
+    @CsvSource({"soon", "-5s", "1 2h", "10:999", "''", "5 parsecs", "99999999999d"})
     void refusesWhatIsNoDuration(String text) {
         assertThat(Quantities.durationMillis(text)).isEmpty();
     }

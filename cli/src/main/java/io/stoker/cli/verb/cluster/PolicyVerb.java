@@ -1,5 +1,6 @@
 package io.stoker.cli.verb.cluster;
 
+import io.stoker.chaos.journal.Group;
 import io.stoker.cli.core.Arguments;
 import io.stoker.cli.core.CliFailure;
 import io.stoker.cli.core.ExitCode;
@@ -8,6 +9,7 @@ import io.stoker.cli.core.Session;
 import io.stoker.cli.core.Verb;
 import io.stoker.cli.output.Listing;
 import io.stoker.cli.verb.Servers;
+import io.stoker.spec.document.Quantities;
 import io.stoker.spec.document.Suggestions;
 import io.stoker.spec.json.Json;
 import java.util.LinkedHashMap;
@@ -86,8 +88,7 @@ public final class PolicyVerb implements Verb {
     /// A value in the type that the key has now; the controller says what is wrong with it.
     private static Json value(String text, Json now) {
         return switch (now) {
-            case Json.Bool _ when text.equals("true") || text.equals("on") -> Json.of(true);
-            case Json.Bool _ when text.equals("false") || text.equals("off") -> Json.of(false);
+            case Json.Bool _ -> Quantities.truth(text).map(Json::of).orElse(Json.of(text));
             case Json.Num _ when text.matches("-?[0-9]{1,15}(\\.[0-9]{1,3})?") ->
                     new Json.Num(text);
             default -> Json.of(text);

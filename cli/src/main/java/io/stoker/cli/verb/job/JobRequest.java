@@ -269,7 +269,8 @@ public record JobRequest(String body, String origin, Optional<SlurmScript.Job> s
     }
 
     private static Optional<Json> deadline(Arguments arguments) {
-        Optional<String> deadline = arguments.text("--deadline");
+        Optional<String> deadline =
+                arguments.text("--deadline").map(text -> spanOrTime("--deadline", text));
         Optional<String> admission = arguments.text("--admission");
         if (admission.isEmpty()) {
             return deadline.map(Json::of);
@@ -281,6 +282,11 @@ public record JobRequest(String body, String origin, Optional<SlurmScript.Job> s
         fields.put("at", Json.of(deadline.get()));
         fields.put("admission", Json.of(admission.get()));
         return Optional.of(new Json.Obj(fields));
+    }
+
+    /// A span stays as it is, so that a repeated submission has the same body.
+    private static String spanOrTime(String option, String text) {
+        return BeginTimes.isSpan(text) ? text : time(option, text);
     }
 
     /// {@return the time as the server reads it: this machine's clocks and zone are meant}

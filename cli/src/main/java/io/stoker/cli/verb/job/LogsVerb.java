@@ -1,5 +1,6 @@
 package io.stoker.cli.verb.job;
 
+import io.stoker.chaos.journal.Group;
 import io.stoker.cli.core.Arguments;
 import io.stoker.cli.core.CliFailure;
 import io.stoker.cli.core.ExitCode;
@@ -10,8 +11,12 @@ import io.stoker.cli.core.Verb;
 import io.stoker.cli.output.Listing;
 import io.stoker.cli.verb.Servers;
 import io.stoker.client.StokerClient;
+import io.stoker.spec.document.BeginTimes;
 import java.io.IOException;
+import java.time.Instant;
+import java.time.ZoneId;
 import java.util.List;
+import java.util.OptionalLong;
 import picocli.CommandLine.Model.CommandSpec;
 
 /// `stoker logs`: what a job's workers wrote.
@@ -99,8 +104,17 @@ public final class LogsVerb implements Verb {
         return new LineChoice(
                 arguments.text("--rank").filter(text -> !text.equals("all")).orElse(""),
                 arguments.whole("--tail", 1, 10_000).orElse(0L),
-                arguments.text("--since").orElse(""),
+                arguments.text("--since").map(LogsVerb::since).orElse(""),
                 arguments.text("--grep").orElse(""),
                 form);
+    }
+
+    /// A time of day is on this machine's clock; the server reads spans and refuses the rest.
+    private static String since(String text) {
+        OptionalLong at =
+                BeginTimes.pastMillis(text, System.currentTimeMillis(), ZoneId.systemDefault());
+        return BeginTimes.isSpan(text) || at.isEmpty()
+                ? text
+                : Instant.ofEpochMilli(at.getAsLong()).toString();
     }
 }

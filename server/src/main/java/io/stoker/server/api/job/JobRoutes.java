@@ -97,7 +97,10 @@ public final class JobRoutes implements ResourceApi {
                                 "Submits a job file; a file with `schedule` or `jobs` makes a schedule or a workflow",
                                 this::submit)
                         .needs(AccessRole.SUBMITTER)
-                        .query("dryRun", "boolean", "only check the file")
+                        .query(
+                                "dryRun",
+                                "boolean",
+                                "answer as a submission would, and submit nothing")
                         .query("user", "string", "who submits, when the file names nobody")
                         .takesFile(JobSubmission.class)
                         .idempotency(Route.Idempotency.BY_HANDLER)
@@ -251,16 +254,17 @@ public final class JobRoutes implements ResourceApi {
         if (file.schedule().isPresent()) {
             ScheduleRoutes schedules = new ScheduleRoutes(asking);
             return request.query().flag("dryRun")
-                    ? Reply.json(schedules.planned(file.schedule().get()))
+                    ? Reply.json(schedules.planned(request, file.schedule().get()))
                     : schedules.put(request, file.schedule().get());
         }
         JobSpec spec = file.spec();
         if (request.query().flag("dryRun")) {
+            asking.dryRun(submission(request, spec));
             return Reply.json(
                     new JobDryRun(
                             V1,
                             "Job",
-                            new JobDryRun.Metadata(null, spec.name()),
+                            new JobDryRun.Metadata(null, spec.name(), spec.labels()),
                             JobSpecShape.of(spec),
                             true));
         }
@@ -276,8 +280,12 @@ public final class JobRoutes implements ResourceApi {
 
     /// Submits under the request's key, when it has one.
     public Asking.Done submit(Request request, JobSpec spec) {
+        return asking.ask(submission(request, spec));
+    }
+
+    private static LongFunction<Command> submission(Request request, JobSpec spec) {
         Optional<Command.IdempotencyKey> key = IdempotencyKeys.of(request);
-        return asking.ask(at -> new Command.SubmitJob(at, spec, key));
+        return at -> new Command.SubmitJob(at, spec, key);
     }
 
     private JobImage job(Request request) {

@@ -36,6 +36,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /// `/api/v1/schedules`.
@@ -185,7 +186,7 @@ public final class ScheduleRoutes implements ResourceApi {
 
     /// Makes or replaces the schedule; 201 when it is new.
     Reply put(Request request, ScheduleSpec spec) {
-        Asking.Done done = propose(request, spec, IdempotencyKeys.of(request));
+        Asking.Done done = asking.ask(command(request, spec, IdempotencyKeys.of(request)));
         boolean replaced = done.subject() == 1;
         ScheduleImage made =
                 find(spec.name())
@@ -202,17 +203,17 @@ public final class ScheduleRoutes implements ResourceApi {
                                         .replace("+", "%20"));
     }
 
-    private Asking.Done propose(
+    private static LongFunction<Command> command(
             Request request, ScheduleSpec spec, Optional<Command.IdempotencyKey> key) {
-        return asking.ask(at ->
+        return at ->
                 new Command.PutSchedule(
-                        at, spec, spec.cron().nextAfter(at), Callers.by(request), key));
+                        at, spec, spec.cron().nextAfter(at), Callers.by(request), key);
     }
 
     private Reply pause(Request request, boolean paused) {
         ScheduleImage schedule = known(request);
         if (schedule.spec().paused() != paused) {
-            propose(request, schedule.spec().withPaused(paused), Optional.empty());
+            asking.ask(command(request, schedule.spec().withPaused(paused), Optional.empty()));
         }
         return reply(200, known(request));
     }
@@ -225,7 +226,8 @@ public final class ScheduleRoutes implements ResourceApi {
     }
 
     /// {@return the schedule as it would be, not made}
-    Schedule planned(ScheduleSpec spec) {
+    Schedule planned(Request request, ScheduleSpec spec) {
+        asking.dryRun(command(request, spec, IdempotencyKeys.of(request)));
         long nextAt = spec.cron().nextAfter(controller.now());
         return shape(new ScheduleImage(spec, nextAt, 0, List.of()), null, true);
     }

@@ -21,6 +21,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.LongFunction;
 
 /// `/api/v1/workflows`: several jobs in one request, all or none. What is made are jobs with the
 /// label `workflow`; nothing else is remembered of a workflow.
@@ -45,7 +46,10 @@ public final class WorkflowRoutes implements ResourceApi {
                                 "Submits jobs that need each other",
                                 request -> submit(request, Bodies.tree(request)))
                         .needs(AccessRole.SUBMITTER)
-                        .query("dryRun", "boolean", "only check the file")
+                        .query(
+                                "dryRun",
+                                "boolean",
+                                "answer as a submission would, and submit nothing")
                         .query("user", "string", "who submits, when the file names nobody")
                         .takesFile(WorkflowSubmission.class)
                         .idempotency(Route.Idempotency.BY_HANDLER)
@@ -54,11 +58,13 @@ public final class WorkflowRoutes implements ResourceApi {
 
     Reply submit(Request request, Tree body) {
         Workflow workflow = Bodies.workflow(body, request, controller.now(), controller.views());
+        var key = IdempotencyKeys.of(request);
+        LongFunction<Command> submission = at -> new Command.SubmitWorkflow(at, workflow, key);
         if (request.query().flag("dryRun")) {
+            asking.dryRun(submission);
             return Reply.json(shape(workflow, List.of()));
         }
-        var key = IdempotencyKeys.of(request);
-        Asking.Done done = asking.ask(at -> new Command.SubmitWorkflow(at, workflow, key));
+        Asking.Done done = asking.ask(submission);
         Reply.Full reply =
                 Reply.json(
                         done.replayed() ? 200 : 201,

@@ -14,9 +14,10 @@ import io.stoker.server.http.Request;
 import io.stoker.server.port.Controller;
 import io.stoker.server.port.WorkerLines;
 import io.stoker.server.port.WorkerLines.Question;
+import io.stoker.spec.document.BeginTimes;
 import io.stoker.spec.document.BoundedPattern;
-import io.stoker.spec.document.Quantities;
 import java.time.Instant;
+import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -193,17 +194,14 @@ final class LineReads {
         if (since.isEmpty()) {
             return 0;
         }
-        long now = controller.now();
-        OptionalLong span = Quantities.durationMillis(since.get());
-        OptionalLong at =
-                span.isPresent()
-                        ? OptionalLong.of(Math.max(1, now - span.getAsLong()))
-                        : Quantities.timeMillis(since.get(), now);
-        return at.orElseThrow(() ->
-                Problem.parameter(
-                        "since",
-                        "expected how long ago, such as 10m, or a time such as 2026-12-24T08:00:00Z, found "
-                                + since.get()));
+        OptionalLong at = BeginTimes.pastMillis(since.get(), controller.now(), ZoneOffset.UTC);
+        return Math.max(
+                1,
+                at.orElseThrow(() ->
+                        Problem.parameter(
+                                "since",
+                                "expected how long ago, such as 10m, or a time such as 2026-12-24T08:00:00Z, found "
+                                        + since.get())));
     }
 
     private static String pattern(Request.Query query) {

@@ -28,14 +28,12 @@ final class CarbonReader {
                 Path series = file ? folder.resolve(text.get()) : traces.file(CarbonSeries.FILE);
                 return Optional.of(CarbonSeries.read(series, SimulatedCluster.START_AT));
             }
-            double grams = Double.parseDouble(text.get());
+            double grams = Section.plain(text.get()).orElse(-1.0);
             if (grams >= 0 && grams <= MOST_GRAMS) {
                 return Optional.of(CarbonIntensity.steady(grams));
             }
         } catch (TraceException wrong) {
             throw new ExperimentException(fields.at("carbon"), "carbon: " + wrong.getMessage());
-        } catch (NumberFormatException notANumber) {
-            // Said below, together with numbers out of range.
         }
         throw fields.wrong(
                 "carbon", "surf-2022, a CSV file, or grams a kilowatt-hour from 0 to 10000");

@@ -104,7 +104,11 @@ final class ClusterReader {
             int cpuMilli =
                     (int) (1_000 * fields.whole("cpus", 1, 10_000).orElse(node.cpuMilli() / 1_000));
             long memoryMib =
-                    1_024 * fields.whole("memory", 1, 1_000_000).orElse(node.memoryMib() / 1_024);
+                    (long)
+                            Math.ceil(
+                                    1_024
+                                            * fields.gigabytes("memory", false)
+                                                    .orElse(node.memoryMib() / 1_024));
             nodes.add(node.withCapacity(cpuMilli, memoryMib));
         }
         return nodes;

@@ -1,19 +1,69 @@
 package io.stoker.simulator.edge.experiment;
 
+import io.stoker.model.GpuSpec;
 import io.stoker.model.NodeSpec;
+import io.stoker.simulator.workload.PlainRow;
+import io.stoker.spec.document.GpuNames;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.ToLongFunction;
 
 /// What a whole, empty cluster holds: jobs of a trace that want more would wait for ever.
 ///
 /// @param gpus over all nodes
 /// @param gpusPerNode of the largest node
-record ClusterRoom(int gpus, int gpusPerNode) {
+/// @param types of its GPUs, sorted
+record ClusterRoom(int gpus, int gpusPerNode, List<String> types) {
 
     static ClusterRoom of(List<NodeSpec> nodes) {
         return new ClusterRoom(
                 nodes.stream().mapToInt(node -> node.gpus().size()).sum(),
-                nodes.stream().mapToInt(node -> node.gpus().size()).max().orElse(1));
+                nodes.stream().mapToInt(node -> node.gpus().size()).max().orElse(1),
+                nodes.stream()
+                        .flatMap(node -> node.gpus().stream())
+                        .map(GpuSpec::type)
+                        .distinct()
+                        .sorted()
+                        .toList());
+    }
+
+    /// {@return the rows with their GPU types as this cluster spells them} Rows that ask only for
+    /// other types stay, and get a notice.
+    List<PlainRow> withOwnTypes(List<PlainRow> rows, List<String> notices) {
+        Map<List<String>, List<String>> resolved = new HashMap<>();
+        Set<String> lacking = new TreeSet<>();
+        List<PlainRow> own = new ArrayList<>(rows.size());
+        int rejected = 0;
+        for (PlainRow row : rows) {
+            List<String> asked = resolved.computeIfAbsent(row.types(), this::resolve);
+            if (row.gpus() > 0 && !asked.isEmpty() && Collections.disjoint(asked, types)) {
+                lacking.addAll(asked);
+                rejected++;
+            }
+            own.add(asked.equals(row.types()) ? row : row.withTypes(asked));
+        }
+        if (rejected > 0) {
+            notices.add(
+                    "%d of %d jobs are rejected: they want GPUs of type %s, and the cluster has %s"
+                            .formatted(
+                                    rejected,
+                                    rows.size(),
+                                    String.join(", ", lacking.stream().limit(10).toList()),
+                                    String.join(", ", types)));
+        }
+        return own;
+    }
+
+    private List<String> resolve(List<String> names) {
+        return names.stream()
+                .flatMap(name -> GpuNames.resolve(name.strip(), types).stream())
+                .distinct()
+                .toList();
     }
 
     /// {@return the jobs that fit, in their order}

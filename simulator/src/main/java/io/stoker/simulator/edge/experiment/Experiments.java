@@ -11,6 +11,7 @@ import io.stoker.simulator.shell.World;
 import io.stoker.simulator.workload.ArrivalSource;
 import io.stoker.simulator.workload.CheckpointedArrivals;
 import io.stoker.simulator.workload.QueuedArrivals;
+import io.stoker.spec.document.Quantities;
 import io.stoker.spec.document.Tree;
 import java.io.IOException;
 import java.nio.charset.MalformedInputException;
@@ -243,7 +244,7 @@ public final class Experiments {
 
     /// {@return the kind of preemption; YAML reads a bare `off` as false}
     private static String preemption(Section fields) {
-        if (fields.text("preemption").equals(Optional.of("false"))) {
+        if (fields.text("preemption").flatMap(Quantities::truth).equals(Optional.of(false))) {
             return "off";
         }
         String kind = word(fields, "preemption", Policies.preemptionNames()).orElse("off");
@@ -259,10 +260,7 @@ public final class Experiments {
 
     /// {@return `off` or `on`; YAML reads both, when bare, as truth values}
     private static String defragment(Section fields) {
-        boolean on =
-                fields.oneOf("defragment", List.of("off", "on", "false", "true"))
-                        .filter(word -> word.equals("on") || word.equals("true"))
-                        .isPresent();
+        boolean on = fields.truth("defragment").orElse(false);
         String backfill = fields.text("backfill").orElse("none");
         if (on && !Policies.movesGoWith(backfill)) {
             throw new ExperimentException(
@@ -274,9 +272,7 @@ public final class Experiments {
     }
 
     private static boolean flag(Section fields, String key, boolean otherwise) {
-        return fields.oneOf(key, List.of("true", "false"))
-                .map(Boolean::parseBoolean)
-                .orElse(otherwise);
+        return fields.truth(key).orElse(otherwise);
     }
 
     /// {@return a word that this release knows; one that is planned is refused as such}

@@ -86,11 +86,8 @@ final class FailureReader {
         return own.number(key, 0, MOST_RATE).orElse(otherwise);
     }
 
-    /// YAML reads bare `on` and `off` as truth values.
     private static boolean on(Section own, String key) {
-        return own.oneOf(key, List.of("on", "off", "true", "false"))
-                .map(word -> word.equals("on") || word.equals("true"))
-                .orElse(true);
+        return own.truth(key).orElse(true);
     }
 
     private FailureProfile recorded(Section own, List<String> notices) {
@@ -115,7 +112,7 @@ final class FailureReader {
                             (int)
                                     own.whole("servers", 1, 1_000_000)
                                             .orElseThrow(() -> missing(own)),
-                            own.positive("days", 36_500).orElseThrow(() -> missing(own)),
+                            own.days("days").orElseThrow(() -> missing(own)),
                             notices);
         } catch (TraceException wrong) {
             throw new ExperimentException(own.at("trace"), "failures: " + wrong.getMessage());

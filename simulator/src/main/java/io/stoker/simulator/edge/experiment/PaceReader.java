@@ -117,12 +117,7 @@ final class PaceReader {
     private static List<Double> numbers(Section fields, String key, int count) {
         List<Double> numbers = new ArrayList<>();
         for (Tree.Scalar item : fields.list(key).orElse(List.of())) {
-            double number;
-            try {
-                number = Double.parseDouble(item.text());
-            } catch (NumberFormatException notANumber) {
-                number = -1;
-            }
+            double number = Section.plain(item.text()).orElse(-1.0);
             if (!(number >= 0 && number <= 1e12)) {
                 throw new ExperimentException(
                         item.mark(),

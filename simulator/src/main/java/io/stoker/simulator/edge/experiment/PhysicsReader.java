@@ -72,9 +72,9 @@ final class PhysicsReader {
         return fields.section("image", List.of("size", "bandwidth", "different"), "{size: 20}")
                 .map(own ->
                         new StartUp(
-                                own.positive("size", 1e6)
+                                own.gigabytes("size", false)
                                         .orElseThrow(() -> missing(own, "image", "size")),
-                                own.positive("bandwidth", 1e6).orElse(1),
+                                own.gigabytesPerSecond("bandwidth").orElse(1),
                                 (int) own.whole("different", 1, 64).orElse(10),
                                 meetMillis))
                 .orElse(new StartUp(0, 1, 1, meetMillis));

@@ -51,7 +51,7 @@ final class PowerReader {
                         .flatMap(Level::of)
                         .orElseThrow(() -> missing(fields, "level"));
         long watts =
-                fields.whole("watts", 1, PowerBudget.MOST_WATTS)
+                fields.watts("watts", PowerBudget.MOST_WATTS)
                         .orElseThrow(() -> missing(fields, "watts"));
         String domain = fields.text("domain").orElse("");
         if (!domain.equals(EACH)) {

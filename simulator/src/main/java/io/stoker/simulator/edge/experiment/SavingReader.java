@@ -45,14 +45,12 @@ final class SavingReader {
                                 .orElse("remote")
                                 .toUpperCase(Locale.ROOT));
         return new SaveCost(
-                own.positive("size", 1e6)
+                own.gigabytes("size", false)
                         .orElseThrow(() -> PhysicsReader.missing(own, "saving", "size")),
                 tier,
-                own.positive("bandwidth", 1e6).orElse(usual(tier)),
-                own.positive("copy", 1e6).orElse(COPY),
-                own.oneOf("background", List.of("true", "false"))
-                        .map(Boolean::parseBoolean)
-                        .orElse(true));
+                own.gigabytesPerSecond("bandwidth").orElse(usual(tier)),
+                own.gigabytesPerSecond("copy").orElse(COPY),
+                own.truth("background").orElse(true));
     }
 
     /// Assumed: a few fast disks, half of a network card of 400 Gbit/s, and a store in the middle

@@ -8,6 +8,7 @@ import io.stoker.spec.document.Quantities;
 import io.stoker.spec.document.Suggestions;
 import io.stoker.spec.document.Tree;
 import io.stoker.spec.document.Trees;
+import java.math.BigDecimal;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -103,13 +104,61 @@ final class Section {
 
     /// {@return a whole number in a range; `_` may group its digits}
     OptionalLong whole(String key, long min, long max) {
+        return fields.whole(declared(key), min, max);
+    }
+
+    Optional<Boolean> truth(String key) {
+        return fields.truth(declared(key));
+    }
+
+    /// {@return a size in gigabytes: a plain number, or one with a unit as in a job file}
+    OptionalDouble gigabytes(String key, boolean zeroToo) {
+        return measured(
+                key, "gigabytes or a size such as 80GiB", zeroToo, Quantities::memoryMib, 1_024);
+    }
+
+    /// {@return gigabytes a second: a plain number, or a rate with a unit as in a job file}
+    OptionalDouble gigabytesPerSecond(String key) {
+        return measured(
+                key, "GB/s or a rate such as 100Gbit", false, Quantities::networkMbps, 8_000);
+    }
+
+    /// {@return days: a plain number, or a duration}
+    OptionalDouble days(String key) {
+        return measured(
+                key,
+                "days or a duration such as 2w",
+                false,
+                Quantities::durationMillis,
+                86_400_000);
+    }
+
+    OptionalLong watts(String key, long max) {
+        return fields.quantity(
+                declared(key),
+                "watts from 1 to %d, such as 30000 or 30kW".formatted(max),
+                text ->
+                        Quantities.watts(text).stream()
+                                .filter(w -> w >= 1 && w <= max)
+                                .findFirst());
+    }
+
+    private OptionalDouble measured(
+            String key,
+            String expected,
+            boolean zeroToo,
+            Function<String, OptionalLong> reader,
+            double perUnit) {
+        Function<String, Optional<Double>> withUnit =
+                text ->
+                        reader.apply(text).stream()
+                                .mapToObj(amount -> amount / perUnit)
+                                .findFirst();
         return parsed(
-                        key,
-                        "a whole number from %d to %d".formatted(min, max),
-                        text -> Long.parseLong(text.replace("_", "")),
-                        value -> value >= min && value <= max)
-                .map(OptionalLong::of)
-                .orElse(OptionalLong.empty());
+                key,
+                expected + (zeroToo ? ", from 0" : ", above 0") + " and up to 1000000",
+                text -> plain(text).or(() -> withUnit.apply(text)),
+                value -> (value > 0 || zeroToo && value == 0) && value <= 1e6);
     }
 
     OptionalDouble positive(String key, double max) {
@@ -147,7 +196,13 @@ final class Section {
 
     /// {@return a text that must be one of `words`}
     Optional<String> oneOf(String key, List<String> words) {
-        Optional<String> text = text(key);
+        Optional<String> text =
+                text(key)
+                        .map(word ->
+                                words.stream()
+                                        .filter(word::equalsIgnoreCase)
+                                        .findFirst()
+                                        .orElse(word));
         if (text.isPresent() && !words.contains(text.get())) {
             throw new ExperimentException(
                     at(key),
@@ -164,23 +219,22 @@ final class Section {
     }
 
     private OptionalDouble decimal(String key, String expected, Predicate<Double> allowed) {
-        return parsed(key, expected, Double::parseDouble, allowed)
-                .map(OptionalDouble::of)
-                .orElse(OptionalDouble.empty());
+        return parsed(key, expected, Section::plain, allowed);
     }
 
-    private <T> Optional<T> parsed(
-            String key, String expected, Function<String, T> parser, Predicate<T> allowed) {
-        return fields.parsed(
-                declared(key),
-                expected,
-                text -> {
-                    try {
-                        return Optional.of(parser.apply(text)).filter(allowed);
-                    } catch (NumberFormatException notANumber) {
-                        return Optional.empty();
-                    }
-                });
+    /// {@return a number without a unit}
+    static Optional<Double> plain(String text) {
+        return Quantities.number(text).map(BigDecimal::doubleValue);
+    }
+
+    private OptionalDouble parsed(
+            String key,
+            String expected,
+            Function<String, Optional<Double>> parser,
+            Predicate<Double> allowed) {
+        return fields.parsed(declared(key), expected, text -> parser.apply(text).filter(allowed))
+                .map(OptionalDouble::of)
+                .orElse(OptionalDouble.empty());
     }
 
     private String declared(String key) {

@@ -54,7 +54,7 @@ final class SpeedReader {
         }
         return new ComputedSteps(
                 step,
-                own.number("gradients", 0, 1e6).orElseThrow(() -> missing(own, "gradients")),
+                own.gigabytes("gradients", true).orElseThrow(() -> missing(own, "gradients")),
                 own.number("hidden", 0, 1).orElse(HIDDEN),
                 own.number("variation", 0, 1).orElse(VARIATION),
                 links(own));
@@ -92,10 +92,7 @@ final class SpeedReader {
             }
         }
         String profile = own.text("profile").orElse("");
-        boolean together =
-                own.oneOf("together", List.of("true", "false"))
-                        .map(Boolean::parseBoolean)
-                        .orElse(false);
+        boolean together = own.truth("together").orElse(false);
         try {
             if (profile.equals("gavel") || profile.startsWith("gavel-")) {
                 return new MeasuredRates(models(own, profile, traces), together);

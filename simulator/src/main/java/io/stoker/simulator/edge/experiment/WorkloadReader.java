@@ -189,6 +189,11 @@ final class WorkloadReader {
     private ArrivalSource plain(Section fields, TraceSource source, List<String> notices) {
         TraceRead<PlainRow> read = source.rows(Math.max(1, room.gpusPerNode()), GavelTrace.V100);
         notices.addAll(read.notices());
-        return new PlainArrivals(room.fitting(fields, read.rows(), PlainRow::totalMilli, notices));
+        return new PlainArrivals(
+                room.fitting(
+                        fields,
+                        room.withOwnTypes(read.rows(), notices),
+                        PlainRow::totalMilli,
+                        notices));
     }
 }

@@ -47,6 +47,44 @@ class ExperimentsTest {
     }
 
     @Test
+    void readsValuesAsJobFilesDo() throws IOException {
+        Experiment experiment =
+                load(
+                        """
+                        cluster: {nodes: "2", memory: 0.5TiB}
+                        workload: {generate: Poisson, jobs: 1e1, meanDuration: 1h 30min}
+                        strict: Yes
+                        """,
+                        Map.of());
+
+        assertThat(experiment.world().nodes())
+                .hasSize(2)
+                .allMatch(node -> node.memoryMib() == 524_288);
+        assertThat(experiment.workload().arrivals(1, 0).count()).isEqualTo(10);
+    }
+
+    @Test
+    void spellsTheGpuTypesOfATraceAsTheClusterDoes() throws IOException {
+        Files.writeString(
+                folder.resolve("t.csv"),
+                """
+                submit_s,name,workers,gpus,gpu_type,duration_s,priority,deadline_s
+                0,a,1,1,NVIDIA H100 80GB HBM3,60,,
+                0,b,1,1,T4 | h100,60,,
+                0,c,1,1,v100,60,,
+                """);
+
+        Experiment experiment = load("cluster: {nodes: 1}\nworkload: {trace: t.csv}\n", Map.of());
+
+        var jobs = experiment.workload().arrivals(1, 0);
+        assertThat(jobs.spec(0, 0).worker().gpus().types()).containsExactly("H100");
+        assertThat(jobs.spec(1, 0).worker().gpus().types()).containsExactly("T4", "H100");
+        assertThat(experiment.notices())
+                .contains(
+                        "1 of 3 jobs are rejected: they want GPUs of type V100, and the cluster has H100");
+    }
+
+    @Test
     void letsSettingsReplaceAndAddValues() throws IOException {
         Experiment experiment =
                 load(
@@ -79,13 +117,13 @@ class ExperimentsTest {
                     place: thermal               | place: "thermal" is not supported yet; there is best-fit
                     order: las                   | e.yaml:4:8: the key order stands here twice
                     preemption: on               | preemption: "on" is unknown
-                    defragment: always           | defragment: "always" is unknown
+                    defragment: always           | defragment: expected true or false, found "always"
                     failures: sometimes          | failures: "sometimes" is unknown
                     seed: many                   | e.yaml:4:7: seed: expected a whole number
                     horizon: soon                | horizon: expected a duration such as 250ms
                     startup: -3s                 | startup: expected a duration
-                    strict: maybe                | strict: "maybe" is unknown
-                    shuffleNodes: often          | shuffleNodes: "often" is unknown
+                    strict: maybe                | strict: expected true or false, found "maybe"
+                    shuffleNodes: often          | shuffleNodes: expected true or false, found "often"
                     'place: [a'                  | not valid YAML
                     """)
     void refusesWhatItCannotRunAndSaysWhere(String line, String message) {

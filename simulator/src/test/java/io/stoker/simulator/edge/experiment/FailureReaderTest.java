@@ -88,7 +88,7 @@ class FailureReaderTest {
                     {rate: 3}                             | expected a key "profile" or "trace"
                     {profile: llama3, rat: 3}             | unknown key "rat"; did you mean "rate"?
                     {profile: llama3, rate: -1}           | e.yaml:3:35: rate: expected a number from 0
-                    {profile: llama3, lemons: sour}       | lemons: "sour" is unknown
+                    {profile: llama3, lemons: sour}       | lemons: expected true or false, found "sour"
                     {profile: octet, rate: 3}             | rate: the profile octet has no such number
                     {profile: llama3, days: 3}            | days: only a trace of your own needs this key
                     {trace: infinitehbd}                  | Set STOKER_TRACES to the folder

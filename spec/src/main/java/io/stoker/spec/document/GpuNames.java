@@ -1,0 +1,105 @@
+package io.stoker.spec.document;
+
+import java.util.Collection;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/// Names of GPU types. Nodes call their GPUs by the model alone, `H100`; files and flags may spell
+/// it as drivers, clouds, Slurm or Kubernetes do. The core compares types exactly, so readers
+/// resolve a name before it becomes part of a command.
+public final class GpuNames {
+    private static final List<String> MAKERS =
+            List.of("NVIDIA", "TESLA", "QUADRO", "GEFORCE", "GRAPHICS", "DEVICE");
+    private static final Pattern SIZE = Pattern.compile("(\\d{1,3})G(?:I?B)?");
+
+    /// A word behind the model that is not a count, a second model or a MIG slice.
+    private static final Pattern DETAIL =
+            Pattern.compile(SIZE + "|(?:SXM|HBM)\\dE?|(?!(?:X|OR|AND)$)[A-Z]+");
+
+    /// Gigabytes of the smallest card, for models that are sold in several sizes.
+    private static final Map<String, Integer> SMALLEST = Map.of("V100", 16, "A100", 40, "H100", 80);
+
+    private GpuNames() {}
+
+    /// {@return the type that a node registers: `H200` for `NVIDIA H200`, `RTX4090` for `NVIDIA
+    /// GeForce RTX 4090`} A change of this rule changes the description of every node.
+    public static String shortName(String driverName) {
+        List<String> words =
+                Stream.of(driverName.strip().split("[\\s-]+"))
+                        .filter(word -> !MAKERS.contains(word.toUpperCase(Locale.ROOT)))
+                        .toList();
+        if (words.isEmpty() || words.getFirst().isEmpty()) {
+            return "GPU";
+        }
+        return String.join("", words.subList(0, modelWords(words)));
+    }
+
+    /// {@return `H100` for `h100`, `nvidia_h100_80gb_hbm3` or `NVIDIA-H100-PCIe`; empty for `gpu`}
+    /// A name whose rest is more than a detail of the model, such as `H100 x 8`, keeps that rest.
+    public static String model(String name) {
+        List<String> words = words(name);
+        if (words.isEmpty()) {
+            return "";
+        }
+        int end = modelWords(words);
+        return words.stream().skip(end).allMatch(DETAIL.asMatchPredicate())
+                ? String.join("", words.subList(0, end))
+                : String.join("-", words);
+    }
+
+    /// {@return MiB that a GPU must have to be the larger card that is named, as in `A100-80GB`;
+    /// otherwise 0} Cards report less than their name says in GiB, and more than it says in GB.
+    public static long minMemoryMib(String name) {
+        int smallest = SMALLEST.getOrDefault(model(name), Integer.MAX_VALUE);
+        return words(name).stream()
+                .map(SIZE::matcher)
+                .filter(Matcher::matches)
+                .mapToLong(size -> Long.parseLong(size.group(1)))
+                .filter(gigabytes -> gigabytes > smallest)
+                .map(gigabytes -> gigabytes * 1_000_000_000 >> 20)
+                .findFirst()
+                .orElse(0);
+    }
+
+    /// {@return the types of a cluster that a name means, or what a node would call it when the
+    /// cluster has none; no type for a name that means any, such as `gpu`}
+    public static List<String> resolve(String name, Collection<String> known) {
+        if (known.contains(name)) {
+            return List.of(name);
+        }
+        String model = model(name);
+        if (model.isEmpty()) {
+            return name.matches("(?s).*[A-Za-z].*") ? List.of() : List.of(name);
+        }
+        // Simulated clusters may tell `A100-40GB` from `A100-80GB`.
+        List<String> same = known.stream().filter(type -> plain(type).equals(plain(name))).toList();
+        List<String> found =
+                same.isEmpty()
+                        ? known.stream()
+                                .filter(type ->
+                                        plain(type).equals(model)
+                                                || model(type).equals(plain(name)))
+                                .toList()
+                        : same;
+        return found.isEmpty() ? List.of(model.matches("[A-Z]+\\d+[A-Z]*") ? model : name) : found;
+    }
+
+    private static String plain(String name) {
+        return String.join("", words(name));
+    }
+
+    private static List<String> words(String name) {
+        return Stream.of(name.toUpperCase(Locale.ROOT).split("[\\s\\h_:-]+"))
+                .filter(word -> !MAKERS.contains(word) && !List.of("", "GPU", "AMD").contains(word))
+                .toList();
+    }
+
+    /// A series without digits, such as `RTX`, has its number in the next word.
+    private static int modelWords(List<String> words) {
+        return words.size() > 1 && words.getFirst().chars().noneMatch(Character::isDigit) ? 2 : 1;
+    }
+}
