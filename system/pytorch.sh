@@ -1,0 +1,146 @@
+#!/bin/bash
+# PyTorch 2.x, Lightning and submitit from conda-forge, unmodified, on CPUs with virtual GPUs.
+# usage: system/pytorch.sh [CHECK...]     all checks without a name
+# STOKER_TORCH_ENV names an environment to use instead of target/pytorch-env; STOKER_LAUNCHER another launcher.
+# needs: jq jq
+set -euo pipefail
+cd "$(dirname "${BASH_SOURCE[0]}")/.."
+programs=$PWD/system/pytorch
+stoker=${STOKER_LAUNCHER:-$PWD/stoker}
+torch=${STOKER_TORCH_ENV:-$PWD/target/pytorch-env}
+packages=(python=3.12 pytorch-cpu=2.13 lightning=2.6 submitit=1.5)
+command -v jq >/dev/null || { echo "skipped: no jq"; exit 77; }
+if [[ ! -v STOKER_TORCH_ENV && $(cat "$torch/installed" 2>/dev/null) != "${packages[*]}" ]]; then
+  command -v micromamba >/dev/null || { echo "skipped: no micromamba to install ${packages[*]}"; exit 77; }
+  micromamba create -q -y -p "$torch" -c conda-forge "${packages[@]}" ||
+    { echo "skipped: micromamba did not install ${packages[*]}"; exit 77; }
+  echo "${packages[*]}" >"$torch/installed"
+fi
+
+work=$(mktemp -d)
+cluster=$work
+# shellcheck source=system/package/cluster.sh
+. system/package/cluster.sh
+clean_up() {
+  "$stoker" jobs -o name 2>/dev/null | xargs -r "$stoker" cancel >/dev/null 2>&1 || true
+  kill "${pids[@]}" 2>/dev/null || true
+  wait
+  rm -rf "$work"
+}
+trap clean_up EXIT
+
+next_port && http=$port
+next_port && raft=$port
+next_port && agents=$port
+export STOKER_SERVER=http://127.0.0.1:$http PATH=$torch/bin:$work/bin:$PATH OMP_NUM_THREADS=1
+export PYTHONDONTWRITEBYTECODE=1
+"$stoker" up --insecure-loopback --gpus 4 --lease 60s --data-dir "$work/data" --http "127.0.0.1:$http" \
+  --raft "127.0.0.1:$raft" --agents "127.0.0.1:$agents" >"$work/up.out" 2>&1 &
+pids[up]=$!
+await "the cluster" grep -q 'Stoker is up' "$work/up.out"
+mkdir "$work/bin"
+for name in sbatch srun sacct scancel scontrol; do
+  printf '#!/bin/bash\nexec %q compat slurm -- %s "$@"\n' "$stoker" "$name" >"$work/bin/$name"
+  chmod +x "$work/bin/$name"
+done
+
+cli() { "$stoker" "$@"; }
+
+# Submits the job file or script that comes in, and sets $job. Its log is printed when a check fails.
+submit() {
+  cat >"$1"
+  job=$(cli submit "$1" --workdir "$PWD" --parsable 2>submit.err) || fail "$1: $(cat submit.err)"
+  cli logs "$job" -f >"$work/job.out" 2>&1 &
+}
+
+has_ended() { [[ $(cli job "$job" -o json | jq -r .status.state) =~ COMPLETED|FAILED|CANCELLED|TIMED_OUT ]]; }
+
+completes_in_attempt() {
+  await "the end of job $job" has_ended
+  job_is "$job" "COMPLETED $1" || fail "expected COMPLETED in attempt $1: $(cli job "$job")"
+}
+
+holds() { [[ $(sort "$1" | xargs) = "$2" ]] || fail "$1: expected '$2', found '$(sort "$1" | xargs)'"; }
+
+lightning_default_launcher() {
+  submit job.yaml <<YAML
+gpus: 2
+retries: 0
+run: [python, "$programs/fit.py"]
+YAML
+  completes_in_attempt 1
+  holds ranks "0/2 1/2"
+}
+
+lightning_sbatch() {
+  submit job.sh <<SCRIPT
+#!/bin/bash
+#SBATCH --gres=gpu:2
+python "$programs/fit.py"
+SCRIPT
+  completes_in_attempt 1
+  holds ranks "0/2 1/2"
+}
+
+# Lightning saves on the signal, calls `scontrol requeue`, and finds its checkpoint again.
+lightning_srun_requeue() {
+  submit job.sh <<SCRIPT
+#!/bin/bash
+#SBATCH --ntasks-per-node=2 --gpus-per-node=2 --signal=SIGUSR1@90 --output=job.out
+srun python "$programs/fit.py" until-requeued
+SCRIPT
+  await "training" test -e training
+  scancel --signal=USR1 "$job"
+  completes_in_attempt 2
+  holds ranks "0/2 1/2"
+  [[ $(grep -c 'Requeued SLURM job' job.out) = 1 ]] || fail "expected one requeue: $(cat job.out)"
+  [[ $(cat first-step) -gt 0 ]] || fail "the second attempt began at step $(cat first-step)"
+}
+
+trains_on() { [[ $(cat size) = "$1" ]]; }
+
+torchrun_elastic() {
+  submit job.yaml <<YAML
+workers: 2
+gpus: 1
+elastic: {min: 2, max: 3}
+retries: 0
+run: [torchrun, "$programs/steps.py"]
+YAML
+  await "two ranks" trains_on 2
+  cli scale "$job" 3 >/dev/null
+  await "three ranks" trains_on 3
+  cli scale "$job" 2 >/dev/null
+  await "two ranks again" trains_on 2
+  touch stop
+  completes_in_attempt 1
+}
+
+# Both ranks end with 75 and torchrun with 1. The job has no retries.
+torchrun_save_and_requeue() {
+  submit job.yaml <<YAML
+gpus: 2
+retries: 0
+checkpoint: {signal: USR1}
+run: [torchrun, "$programs/steps.py"]
+YAML
+  await "two ranks" trains_on 2
+  cli checkpoint "$job" >/dev/null
+  await "the resumed attempt" test -s resumed
+  touch stop
+  completes_in_attempt 2
+}
+
+submitit_map_array() {
+  timeout 150 python "$programs/sweep.py" >"$work/job.out" 2>&1 || fail "submitit: $(tail -n 5 logs/*.err)"
+}
+
+(($#)) || set -- lightning_default_launcher lightning_sbatch lightning_srun_requeue torchrun_elastic \
+  torchrun_save_and_requeue submitit_map_array
+for check; do
+  echo "-- $check (at $SECONDS s)"
+  mkdir "$work/$check"
+  cd "$work/$check"
+  "$check"
+done
+echo "all passed after $SECONDS s"
