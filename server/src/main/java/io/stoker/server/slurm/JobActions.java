@@ -3,6 +3,7 @@ package io.stoker.server.slurm;
 import io.stoker.control.Outcome;
 import io.stoker.model.Command;
 import io.stoker.model.JobImage;
+import io.stoker.model.JobState;
 import io.stoker.model.Rejection;
 import io.stoker.server.access.NotAllowedException;
 import io.stoker.server.port.Controller;
@@ -43,6 +44,13 @@ record JobActions(Controller controller, Question question) {
         if (!job.spec().user().equals(question.user())) {
             throw new IllegalArgumentException("Access/permission denied for job " + job.id());
         }
+    }
+
+    /// {@return the job if it runs; of an array, the tasks that run}
+    List<JobImage> running(JobImage job) {
+        return new JobIds(controller.views()).rows(List.of(Long.toString(job.id()))).stream()
+                .filter(one -> one.spec().array().isEmpty() && one.state() == JobState.RUNNING)
+                .toList();
     }
 
     void act(JobImage job, LongFunction<Command> commandAt) {

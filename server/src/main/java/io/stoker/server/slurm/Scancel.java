@@ -2,25 +2,34 @@ package io.stoker.server.slurm;
 
 import io.stoker.model.Command;
 import io.stoker.model.JobImage;
+import io.stoker.model.LaunchRules;
+import io.stoker.server.port.JobSignals;
+import io.stoker.server.port.JobSignals.Target;
 import io.stoker.server.port.ScriptCommands.Question;
 import io.stoker.server.port.ScriptCommands.Reply.Answer;
 import io.stoker.server.view.Views;
+import io.stoker.spec.sbatch.SignalNames;
 import java.util.List;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// `scancel`: cancels the asker's own jobs, by id or by filter.
+/// `scancel`: cancels or signals the asker's own jobs, by id or by filter.
 record Scancel(Views views, Question question, JobActions actions) {
+    private static final int KILL = 9;
 
     Answer answer() {
         List<String> ids = JobIds.split(question.words());
-        for (String id : ids) {
-            if (JobIds.namesStep(id) && !id.endsWith(".batch")) {
-                throw new IllegalArgumentException(
-                        "%s: a step cannot be cancelled alone; end its srun, or cancel the job"
-                                .formatted(id));
+        int signal = signal();
+        boolean filters = JobFilter.OPTIONS.stream().anyMatch(question.options()::containsKey);
+        if (ids.stream().anyMatch(JobIds::namesStep)) {
+            if (filters) {
+                throw new IllegalArgumentException("expected a step or filters, found both");
             }
+            List<Answer> answers = ids.stream().map(id -> actions.each(List.of(id), job -> act(job, id, signal))).toList();
+            String errors = answers.stream().map(Answer::errors).collect(Collectors.joining());
+            return new Answer(errors.isEmpty() ? 0 : 1, "", errors);
         }
-        if (JobFilter.OPTIONS.stream().anyMatch(question.options()::containsKey)) {
+        if (filters) {
             var filter = new JobFilter(views, question.options(), question.user());
             var finder = new JobIds(views);
             Stream<JobImage> rows =
@@ -43,14 +52,53 @@ record Scancel(Views views, Question question, JobActions actions) {
         } else if (ids.isEmpty()) {
             throw new IllegalArgumentException("No job identification provided");
         }
-        return actions.each(ids, this::cancel);
+        return actions.each(ids, job -> act(job, "", signal));
+    }
+
+    private int signal() {
+        String text = question.options().getOrDefault("signal", "KILL");
+        return SignalNames.number(text)
+                .orElseThrow(() -> new IllegalArgumentException("--signal: expected a name such as USR1 or a number, found " + text));
+    }
+
+    /// @param id as it was given, which may name a step
+    private void act(JobImage job, String id, int signal) {
+        String step = JobIds.namesStep(id) ? id.substring(id.indexOf('.') + 1) : "";
+        if (step.matches("\\d{1,9}")) {
+            signal(job, new JobSignals.Signal(signal, Target.STEP, Integer.parseInt(step)));
+        } else if (!step.isEmpty() && !step.equals("batch")) {
+            throw JobIds.invalid(id);
+        } else if (signal == KILL) {
+            cancel(job);
+        } else if (step.isEmpty() && question.options().containsKey("full")) {
+            signal(job, new JobSignals.Signal(signal, Target.FULL, 0));
+        } else {
+            boolean batch = !step.isEmpty() || question.options().containsKey("batch");
+            signal(job, new JobSignals.Signal(signal, batch ? Target.BATCH : Target.ALL_STEPS, 0));
+        }
+    }
+
+    private void signal(JobImage job, JobSignals.Signal signal) {
+        actions.requireOwn(job);
+        if (job.spec().launch().launcher() != LaunchRules.Launcher.BATCH) {
+            throw new IllegalArgumentException(
+                    "job %d is no batch script; `stoker checkpoint` asks it to save".formatted(job.id()));
+        }
+        List<JobImage> running = actions.running(job);
+        if (running.isEmpty()) {
+            throw new IllegalArgumentException("job %d is not running, so it gets no signal".formatted(job.id()));
+        }
+        boolean delivered = true;
+        for (JobImage one : running) {
+            delivered &= actions.controller().tell(one.id(), signal);
+        }
+        if (!delivered) {
+            throw new IllegalArgumentException(
+                    "job %d: a node is not connected, and did not get the signal".formatted(job.id()));
+        }
     }
 
     private void cancel(JobImage job) {
-        if (question.options().containsKey("signal")) {
-            throw new IllegalArgumentException(
-                    "--signal is not supported; `stoker checkpoint` asks a job to save");
-        }
         // A job may have ended meanwhile, perhaps with its array.
         if (views.job(job.id()).filter(now -> !now.state().terminal()).isPresent()) {
             actions.act(job, at -> new Command.CancelJob(at, job.id(), question.user(), "scancel"));

@@ -6,6 +6,7 @@ import io.stoker.model.HostList;
 import io.stoker.model.JobImage;
 import io.stoker.model.JobSpec;
 import io.stoker.model.QueueSpec;
+import io.stoker.server.port.JobSignals;
 import io.stoker.server.port.ScriptCommands.Question;
 import io.stoker.server.port.ScriptCommands.Reply.Answer;
 import io.stoker.server.view.Views;
@@ -79,6 +80,8 @@ record Scontrol(Views views, long now, Question question, JobActions actions) {
     private void act(String verb, JobImage job) {
         String by = question.user();
         if (verb.startsWith("requeue")) {
+            actions.requireOwn(job);
+            actions.running(job).forEach(one -> actions.controller().tell(one.id(), new JobSignals.Requeue()));
             actions.act(job, at -> new Command.RequeueJob(at, job.id(), by, "scontrol"));
         }
         if (verb.endsWith("hold")) {

@@ -109,11 +109,19 @@ class EverydayOptionsTest {
     }
 
     @Test
+    void aSignalThatCannotBeSentCancelsNothing() {
+        assertThat(run("scancel --signal=odd 1")).contains("--signal: expected a name");
+        assertThat(run("scancel --signal=usr1 1")).contains("job 1 is no batch script");
+        assertThat(run("scancel 1.0")).contains("job 1 is no batch script");
+        assertThat(run("scancel --me 1.0")).contains("expected a step or filters");
+        assertThat(run("squeue --jobs=1 --format=%T")).isEqualTo("RUNNING");
+    }
+
+    @Test
     void scancelTakesRangesAndGoesOnAfterAnUnknownJob() {
         assertThat(run("scancel 99 2_[0-1,4],2_5"))
                 .isEqualTo("scancel: error: Invalid job id specified: 99");
         assertThat(run("squeue --jobs=2 --format=%i")).isEqualTo("2_[2-3]");
-        assertThat(run("scancel 1.0")).contains("a step cannot be cancelled alone");
         assertThat(run("scancel --quiet 99 2_*")).isEmpty();
         assertThat(run("squeue --format=%i")).isEqualTo("1");
     }
