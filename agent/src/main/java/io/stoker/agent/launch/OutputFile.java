@@ -87,6 +87,9 @@ public final class OutputFile {
         fields.put("SLURMD_NODENAME", node);
         fields.put("SLURM_NODEID", Integer.toString(place));
         fields.put("SLURM_PROCID", Integer.toString(place));
+        if (SlurmVariables.fromJobFile(order)) {
+            fields.putIfAbsent("SLURM_ARRAY_TASK_ID", "0");
+        }
         return FilePattern.fill(pattern, fields);
     }
 }

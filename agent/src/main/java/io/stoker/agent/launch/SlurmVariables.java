@@ -71,14 +71,14 @@ public record SlurmVariables(
         return all;
     }
 
-    private boolean fromJobFile() {
+    static boolean fromJobFile(Order.StartWorker order) {
         return !order.spec().environment().containsKey(OptionVariables.SUBMIT_DIR);
     }
 
     private void ofJob(Map<String, String> all, String directory) {
         JobSpec spec = order.spec();
         all.putAll(identity(order));
-        if (fromJobFile()) {
+        if (fromJobFile(order)) {
             all.putIfAbsent("SLURM_RESTART_COUNT", "0");
             if (INTERACTIVE.contains(spec.name())) {
                 all.put("SLURM_JOB_NAME", spec.name() + "-job");
@@ -107,7 +107,7 @@ public record SlurmVariables(
         all.put("SLURM_JOB_NUM_NODES", nodes);
         all.put("SLURM_NNODES", nodes);
         // Lightning takes SLURM_NTASKS as a sign that its ranks are started for it.
-        if (fromJobFile() || order.spec().launch().ranksPerWorker() > 0) {
+        if (fromJobFile(order) || order.spec().launch().ranksPerWorker() > 0) {
             all.put("SLURM_NTASKS", tasks);
             all.put("SLURM_NPROCS", tasks);
         }
@@ -117,7 +117,7 @@ public record SlurmVariables(
         all.put(
                 "SLURM_JOB_CPUS_PER_NODE",
                 counts(Collections.nCopies(place.workers(), Integer.toString(cores))));
-        if (fromJobFile()) {
+        if (fromJobFile(order)) {
             all.put("SLURM_NTASKS_PER_NODE", Integer.toString(perNode));
             all.put("SLURM_CPUS_PER_TASK", Integer.toString(Math.max(1, cores / perNode)));
             all.put("SLURM_GPUS_PER_NODE", Integer.toString(order.allocation().gpuCount()));
@@ -133,7 +133,7 @@ public record SlurmVariables(
         String host = hosts.get(place.place());
         all.put("SLURMD_NODENAME", host);
         all.put("SLURM_CPUS_ON_NODE", Integer.toString(cores));
-        if (fromJobFile() || order.allocation().gpuCount() > 0) {
+        if (fromJobFile(order) || order.allocation().gpuCount() > 0) {
             all.put("SLURM_GPUS_ON_NODE", Integer.toString(order.allocation().gpuCount()));
             all.put("SLURM_JOB_GPUS", all.getOrDefault("CUDA_VISIBLE_DEVICES", ""));
         }

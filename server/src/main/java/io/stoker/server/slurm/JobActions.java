@@ -48,9 +48,11 @@ record JobActions(Controller controller, Question question) {
 
     /// {@return the job if it runs; of an array, the tasks that run}
     List<JobImage> running(JobImage job) {
-        return new JobIds(controller.views()).rows(List.of(Long.toString(job.id()))).stream()
-                .filter(one -> one.spec().array().isEmpty() && one.state() == JobState.RUNNING)
-                .toList();
+        return new JobIds(controller.views())
+                .rows(List.of(Long.toString(job.id()))).stream()
+                        .filter(one ->
+                                one.spec().array().isEmpty() && one.state() == JobState.RUNNING)
+                        .toList();
     }
 
     void act(JobImage job, LongFunction<Command> commandAt) {

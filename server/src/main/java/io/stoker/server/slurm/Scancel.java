@@ -25,7 +25,10 @@ record Scancel(Views views, Question question, JobActions actions) {
             if (filters) {
                 throw new IllegalArgumentException("expected a step or filters, found both");
             }
-            List<Answer> answers = ids.stream().map(id -> actions.each(List.of(id), job -> act(job, id, signal))).toList();
+            List<Answer> answers =
+                    ids.stream()
+                            .map(id -> actions.each(List.of(id), job -> act(job, id, signal)))
+                            .toList();
             String errors = answers.stream().map(Answer::errors).collect(Collectors.joining());
             return new Answer(errors.isEmpty() ? 0 : 1, "", errors);
         }
@@ -58,7 +61,10 @@ record Scancel(Views views, Question question, JobActions actions) {
     private int signal() {
         String text = question.options().getOrDefault("signal", "KILL");
         return SignalNames.number(text)
-                .orElseThrow(() -> new IllegalArgumentException("--signal: expected a name such as USR1 or a number, found " + text));
+                .orElseThrow(() ->
+                        new IllegalArgumentException(
+                                "--signal: expected a name such as USR1 or a number, found "
+                                        + text));
     }
 
     /// @param id as it was given, which may name a step
@@ -82,11 +88,13 @@ record Scancel(Views views, Question question, JobActions actions) {
         actions.requireOwn(job);
         if (job.spec().launch().launcher() != LaunchRules.Launcher.BATCH) {
             throw new IllegalArgumentException(
-                    "job %d is no batch script; `stoker checkpoint` asks it to save".formatted(job.id()));
+                    "job %d is no batch script; `stoker checkpoint` asks it to save"
+                            .formatted(job.id()));
         }
         List<JobImage> running = actions.running(job);
         if (running.isEmpty()) {
-            throw new IllegalArgumentException("job %d is not running, so it gets no signal".formatted(job.id()));
+            throw new IllegalArgumentException(
+                    "job %d is not running, so it gets no signal".formatted(job.id()));
         }
         boolean delivered = true;
         for (JobImage one : running) {
@@ -94,7 +102,8 @@ record Scancel(Views views, Question question, JobActions actions) {
         }
         if (!delivered) {
             throw new IllegalArgumentException(
-                    "job %d: a node is not connected, and did not get the signal".formatted(job.id()));
+                    "job %d: a node is not connected, and did not get the signal"
+                            .formatted(job.id()));
         }
     }
 

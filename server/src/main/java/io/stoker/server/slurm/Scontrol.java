@@ -81,7 +81,8 @@ record Scontrol(Views views, long now, Question question, JobActions actions) {
         String by = question.user();
         if (verb.startsWith("requeue")) {
             actions.requireOwn(job);
-            actions.running(job).forEach(one -> actions.controller().tell(one.id(), new JobSignals.Requeue()));
+            actions.running(job)
+                    .forEach(one -> actions.controller().tell(one.id(), new JobSignals.Requeue()));
             actions.act(job, at -> new Command.RequeueJob(at, job.id(), by, "scontrol"));
         }
         if (verb.endsWith("hold")) {
