@@ -46,13 +46,21 @@ class ImportTest {
                         name: file
                         workers: 2
                         gpus: "H100:8"
-                        retries: 0
-                        workdir: %s
+                        workdir: %1$s
+                        env:
+                          SLURM_GPUS_PER_NODE: "h100:8"
+                          SLURM_SUBMIT_DIR: %1$s
                         launcher: batch
                         run: |
                           #!/bin/bash
                           #SBATCH -N 2 --gpus-per-node=h100:8 --exclude=n17
                           srun python train.py
+                        retries:
+                          max: 0
+                          exitCodes:
+                            requeue: []
+                            hold: []
+                            fail: []
                         """
                                 .formatted(folder));
     }
@@ -428,7 +436,7 @@ class ImportTest {
         Shell.Ran ran = run("k8s", "kind: Pod\nspec: {containers: [{name: a, image: nginx}]}\n");
 
         assertThat(ran.out()).contains("write in `run` what the image's own entry point does");
-        assertThat(ran.err()).contains("to do: run: expected what job job runs");
+        assertThat(ran.err()).contains("to do: run: expected what the job runs");
     }
 
     @Test

@@ -301,8 +301,9 @@ class SubmitTest {
                         queue: gpu
                         workers: 2
                         cpus: 1
-                        retries: 0
-                        workdir: %s
+                        workdir: %1$s
+                        env:
+                          SLURM_SUBMIT_DIR: %1$s
                         launcher: batch
                         run: |
                           #!/bin/bash
@@ -310,6 +311,12 @@ class SubmitTest {
                           #SBATCH --export=NONE
 
                           srun x
+                        retries:
+                          max: 0
+                          exitCodes:
+                            requeue: []
+                            hold: []
+                            fail: []
                         """
                                 .formatted(folder));
     }

@@ -13,7 +13,7 @@ public final class SbatchOptions {
     private static final String TABLE =
             """
             J job-name=            JOB_NAME         mapped       `name`; without it the script's file name
-            p partition=           PARTITION        mapped       `queue`; the first of a list
+            p partition=           PARTITION        mapped       `queue`
             N nodes=               -                mapped       `workers`; the least of a range
             n ntasks=              -                mapped       `ranksPerWorker`, and `workers` where nodes are not given
             - ntasks-per-node=     -                mapped       `ranksPerWorker`
