@@ -16,12 +16,7 @@ public interface Verb {
             List<String> examples,
             Consumer<CommandSpec> options,
             Action action) {
-        return new SimpleVerb(
-                new SimpleVerb.Text(name, summary, examples),
-                Group.TOOLS,
-                options,
-                action,
-                List::of);
+        return new SimpleVerb(name, summary, examples, options, action);
     }
 
     /// {@return a word with verbs below it, which are made only when it is typed}
@@ -31,14 +26,20 @@ public interface Verb {
             String summary,
             List<String> examples,
             Supplier<List<Verb>> verbs) {
-        // The start-up cache cannot hold a lambda that names a class of picocli.
-        Consumer<Object> noOptions = _ -> {};
-        return new SimpleVerb(
-                new SimpleVerb.Text(name, summary, examples),
-                group,
-                noOptions,
-                (_, _) -> ExitCode.USAGE,
-                verbs);
+        return new NamedVerb(name, group, summary, examples) {
+            @Override
+            public void declare(CommandSpec spec) {}
+
+            @Override
+            public int run(Arguments arguments, Session session) {
+                return ExitCode.USAGE;
+            }
+
+            @Override
+            public List<Verb> verbs() {
+                return verbs.get();
+            }
+        };
     }
 
     /// What a verb does.

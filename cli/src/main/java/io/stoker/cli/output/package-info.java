@@ -1,4 +1,4 @@
-/// How the CLI prints: tables, JSON, YAML, CSV, names, colours, times and progress.
+/// How the CLI prints: lists in each format, tables, and times.
 @NullMarked
 package io.stoker.cli.output;
 

@@ -3,10 +3,9 @@ package io.stoker.cli.verb;
 import io.stoker.cli.core.Arguments;
 import io.stoker.cli.core.ExitCode;
 import io.stoker.cli.core.Ink;
+import io.stoker.cli.core.NamedVerb;
 import io.stoker.cli.core.Options;
 import io.stoker.cli.core.Session;
-import io.stoker.cli.core.SimpleVerb;
-import io.stoker.cli.core.Verb;
 import io.stoker.cli.output.Listing;
 import io.stoker.client.Items;
 import io.stoker.client.Query;
@@ -15,16 +14,14 @@ import java.util.List;
 import java.util.function.Function;
 import picocli.CommandLine.Model.CommandSpec;
 
-/// A verb that lists one kind of resource.
-///
-/// @param filters its options beside `--grep`
-public record ListVerb<T>(
-        SimpleVerb.Text text,
-        Source<T> source,
-        Function<Ink, Listing<T>> listing,
-        List<Filter> filters)
-        implements Verb {
+/// A verb that lists one kind of resource. It takes no lambda for its options: the start-up cache
+/// cannot hold one that names a class of picocli.
+public final class ListVerb<T> extends NamedVerb {
     private static final int MAX_ITEMS = 1_000_000;
+
+    private final Source<T> source;
+    private final Function<Ink, Listing<T>> listing;
+    private final List<Filter> filters;
 
     /// Where the items come from.
     @FunctionalInterface
@@ -39,35 +36,17 @@ public record ListVerb<T>(
         REALM
     }
 
-    public static <T> Verb of(
+    public ListVerb(
             String name,
             String summary,
             List<String> examples,
             Source<T> source,
             Function<Ink, Listing<T>> listing,
             Filter... filters) {
-        return new ListVerb<>(
-                new SimpleVerb.Text(name, summary, examples), source, listing, List.of(filters));
-    }
-
-    @Override
-    public String name() {
-        return text.name();
-    }
-
-    @Override
-    public String summary() {
-        return text.summary();
-    }
-
-    @Override
-    public List<String> examples() {
-        return text.examples();
-    }
-
-    @Override
-    public Group group() {
-        return Group.NODES;
+        super(name, Group.NODES, summary, examples);
+        this.source = source;
+        this.listing = listing;
+        this.filters = List.of(filters);
     }
 
     @Override

@@ -5,9 +5,9 @@ import io.stoker.cli.config.SettingsLoader;
 import io.stoker.cli.config.TokenFiles;
 import io.stoker.cli.core.Arguments;
 import io.stoker.cli.core.ExitCode;
+import io.stoker.cli.core.NamedVerb;
 import io.stoker.cli.core.Options;
 import io.stoker.cli.core.Session;
-import io.stoker.cli.core.Verb;
 import io.stoker.cli.output.Cells;
 import io.stoker.cli.verb.Servers;
 import io.stoker.client.StokerClient;
@@ -19,25 +19,13 @@ import java.util.Optional;
 import picocli.CommandLine.Model.CommandSpec;
 
 /// `stoker dashboard`: opens the dashboard, signed in.
-public final class DashboardVerb implements Verb {
-    @Override
-    public String name() {
-        return "dashboard";
-    }
-
-    @Override
-    public String summary() {
-        return "Open the dashboard in your browser, signed in.";
-    }
-
-    @Override
-    public List<String> examples() {
-        return List.of("stoker dashboard", "stoker dashboard --print");
-    }
-
-    @Override
-    public Group group() {
-        return Group.CLUSTER;
+public final class DashboardVerb extends NamedVerb {
+    public DashboardVerb() {
+        super(
+                "dashboard",
+                Group.CLUSTER,
+                "Open the dashboard in your browser, signed in.",
+                List.of("stoker dashboard", "stoker dashboard --print"));
     }
 
     @Override

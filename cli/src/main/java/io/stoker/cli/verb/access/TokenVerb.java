@@ -50,7 +50,7 @@ public final class TokenVerb {
     private static List<Verb> verbs() {
         return List.of(
                 createVerb(),
-                ListVerb.of(
+                new ListVerb<>(
                         "list",
                         "List tokens: all for administrators, else your own.",
                         List.of("stoker token list", "stoker token list -o json"),

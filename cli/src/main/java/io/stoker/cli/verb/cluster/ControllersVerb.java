@@ -7,9 +7,9 @@ import io.stoker.api.cluster.ControllerMember;
 import io.stoker.cli.core.Arguments;
 import io.stoker.cli.core.CliFailure;
 import io.stoker.cli.core.ExitCode;
+import io.stoker.cli.core.NamedVerb;
 import io.stoker.cli.core.Options;
 import io.stoker.cli.core.Session;
-import io.stoker.cli.core.Verb;
 import io.stoker.cli.output.Listing;
 import io.stoker.cli.verb.Servers;
 import io.stoker.client.Query;
@@ -19,28 +19,16 @@ import java.util.Locale;
 import picocli.CommandLine.Model.CommandSpec;
 
 /// `stoker controllers`: who the controllers are, and how one of them is removed.
-public final class ControllersVerb implements Verb {
+public final class ControllersVerb extends NamedVerb {
 
     private static final double MAX_SILENT_SECONDS = 3;
 
-    @Override
-    public String name() {
-        return "controllers";
-    }
-
-    @Override
-    public String summary() {
-        return "List the controllers, which of them leads and how far each is, or remove one.";
-    }
-
-    @Override
-    public List<String> examples() {
-        return List.of("stoker controllers", "stoker controllers remove c3");
-    }
-
-    @Override
-    public Group group() {
-        return Group.CLUSTER;
+    public ControllersVerb() {
+        super(
+                "controllers",
+                Group.CLUSTER,
+                "List the controllers, which of them leads and how far each is, or remove one.",
+                List.of("stoker controllers", "stoker controllers remove c3"));
     }
 
     @Override

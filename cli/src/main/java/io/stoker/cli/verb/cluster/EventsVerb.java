@@ -7,10 +7,10 @@ import io.stoker.api.stream.EventBatch;
 import io.stoker.cli.core.Arguments;
 import io.stoker.cli.core.CliFailure;
 import io.stoker.cli.core.ExitCode;
+import io.stoker.cli.core.NamedVerb;
 import io.stoker.cli.core.Options;
 import io.stoker.cli.core.OutputFormat;
 import io.stoker.cli.core.Session;
-import io.stoker.cli.core.Verb;
 import io.stoker.cli.output.Cells;
 import io.stoker.cli.output.Listing;
 import io.stoker.cli.verb.Servers;
@@ -27,29 +27,17 @@ import java.util.Optional;
 import picocli.CommandLine.Model.CommandSpec;
 
 /// `stoker events`: what happened, and with `-f` what happens.
-public final class EventsVerb implements Verb {
-    @Override
-    public String name() {
-        return "events";
-    }
-
-    @Override
-    public String summary() {
-        return "Show what happened in the cluster; -f goes on.";
-    }
-
-    @Override
-    public List<String> examples() {
-        return List.of(
-                "stoker events",
-                "stoker events -f",
-                "stoker events --job 12",
-                "stoker events -o jsonl --limit 1000");
-    }
-
-    @Override
-    public Group group() {
-        return Group.NODES;
+public final class EventsVerb extends NamedVerb {
+    public EventsVerb() {
+        super(
+                "events",
+                Group.NODES,
+                "Show what happened in the cluster; -f goes on.",
+                List.of(
+                        "stoker events",
+                        "stoker events -f",
+                        "stoker events --job 12",
+                        "stoker events -o jsonl --limit 1000"));
     }
 
     @Override

@@ -45,7 +45,7 @@ public final class FaultVerb {
     private static List<Verb> verbs() {
         return List.of(
                 injectVerb(),
-                ListVerb.of(
+                new ListVerb<>(
                         "ls",
                         "List faults, newest first.",
                         List.of("stoker fault ls", "stoker fault ls --open"),

@@ -3,34 +3,22 @@ package io.stoker.cli.verb.cluster;
 import io.stoker.cli.core.Arguments;
 import io.stoker.cli.core.CliFailure;
 import io.stoker.cli.core.ExitCode;
+import io.stoker.cli.core.NamedVerb;
 import io.stoker.cli.core.Options;
 import io.stoker.cli.core.Session;
-import io.stoker.cli.core.Verb;
 import io.stoker.cli.verb.Servers;
 import io.stoker.client.StokerClient;
 import java.util.List;
 import picocli.CommandLine.Model.CommandSpec;
 
 /// `mark-lost`: the operator's word for a node whose death no witnesses can confirm.
-public final class MarkLostVerb implements Verb {
-    @Override
-    public String name() {
-        return "mark-lost";
-    }
-
-    @Override
-    public String summary() {
-        return "Declare silent nodes dead, so that their jobs run elsewhere.";
-    }
-
-    @Override
-    public List<String> examples() {
-        return List.of("stoker mark-lost n01");
-    }
-
-    @Override
-    public Group group() {
-        return Group.NODES;
+public final class MarkLostVerb extends NamedVerb {
+    public MarkLostVerb() {
+        super(
+                "mark-lost",
+                Group.NODES,
+                "Declare silent nodes dead, so that their jobs run elsewhere.",
+                List.of("stoker mark-lost n01"));
     }
 
     @Override

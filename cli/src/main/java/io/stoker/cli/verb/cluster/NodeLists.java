@@ -22,7 +22,7 @@ public final class NodeLists {
     private NodeLists() {}
 
     public static Verb nodes() {
-        return ListVerb.of(
+        return new ListVerb<>(
                 "nodes",
                 "List nodes: their state, GPUs (allocated/idle/faulted/total) and jobs.",
                 List.of("stoker nodes", "stoker nodes -o wide", "stoker nodes -o name"),
@@ -32,7 +32,7 @@ public final class NodeLists {
     }
 
     public static Verb gpus() {
-        return ListVerb.of(
+        return new ListVerb<>(
                 "gpus",
                 "List GPUs, all or those of some nodes.",
                 List.of("stoker gpus", "stoker gpus n01", "stoker gpus -o csv"),

@@ -4,9 +4,9 @@ import io.stoker.chaos.journal.Group;
 import io.stoker.cli.core.Arguments;
 import io.stoker.cli.core.CliFailure;
 import io.stoker.cli.core.ExitCode;
+import io.stoker.cli.core.NamedVerb;
 import io.stoker.cli.core.Options;
 import io.stoker.cli.core.Session;
-import io.stoker.cli.core.Verb;
 import io.stoker.cli.output.Listing;
 import io.stoker.cli.verb.Servers;
 import io.stoker.spec.document.Quantities;
@@ -20,29 +20,17 @@ import picocli.CommandLine.Model.CommandSpec;
 
 /// `stoker policy`: what the scheduler goes by, shown and changed while it runs. Which keys and
 /// choices there are the controller says, so a new policy needs no word here.
-public final class PolicyVerb implements Verb {
+public final class PolicyVerb extends NamedVerb {
 
-    @Override
-    public String name() {
-        return "policy";
-    }
-
-    @Override
-    public String summary() {
-        return "Show the scheduler's policies, or change them: KEY=VALUE.";
-    }
-
-    @Override
-    public List<String> examples() {
-        return List.of(
-                "stoker policy",
-                "stoker policy order=fair place=fgd",
-                "stoker policy backfill=easy preemption=priority");
-    }
-
-    @Override
-    public Group group() {
-        return Group.NODES;
+    public PolicyVerb() {
+        super(
+                "policy",
+                Group.NODES,
+                "Show the scheduler's policies, or change them: KEY=VALUE.",
+                List.of(
+                        "stoker policy",
+                        "stoker policy order=fair place=fgd",
+                        "stoker policy backfill=easy preemption=priority"));
     }
 
     @Override

@@ -57,7 +57,7 @@ public final class QueueVerb {
 
     /// {@return `stoker queue list`, which is also `stoker queues`}
     public static Verb listVerb(String name) {
-        return ListVerb.of(
+        return new ListVerb<>(
                 name,
                 "List queues and what waits in them.",
                 List.of("stoker queues", "stoker queues -o json"),

@@ -41,7 +41,7 @@ public final class ReservationVerb {
     private static List<Verb> verbs() {
         return List.of(
                 createVerb(),
-                ListVerb.of(
+                new ListVerb<>(
                         "list",
                         "List reservations and maintenance windows.",
                         List.of("stoker reservation list", "stoker reservation list -o json"),

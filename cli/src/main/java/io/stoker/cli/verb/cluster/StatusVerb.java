@@ -5,9 +5,9 @@ import io.stoker.api.cluster.ControllerMember;
 import io.stoker.api.explain.PolicySummary;
 import io.stoker.cli.core.Arguments;
 import io.stoker.cli.core.ExitCode;
+import io.stoker.cli.core.NamedVerb;
 import io.stoker.cli.core.Options;
 import io.stoker.cli.core.Session;
-import io.stoker.cli.core.Verb;
 import io.stoker.cli.output.Listing;
 import io.stoker.cli.output.Spans;
 import io.stoker.cli.verb.Servers;
@@ -20,25 +20,13 @@ import java.util.Locale;
 import picocli.CommandLine.Model.CommandSpec;
 
 /// `stoker status`: the whole cluster in a few lines.
-public final class StatusVerb implements Verb {
-    @Override
-    public String name() {
-        return "status";
-    }
-
-    @Override
-    public String summary() {
-        return "Show the cluster in a few lines.";
-    }
-
-    @Override
-    public List<String> examples() {
-        return List.of("stoker status", "stoker status -o json | jq .gpus");
-    }
-
-    @Override
-    public Group group() {
-        return Group.NODES;
+public final class StatusVerb extends NamedVerb {
+    public StatusVerb() {
+        super(
+                "status",
+                Group.NODES,
+                "Show the cluster in a few lines.",
+                List.of("stoker status", "stoker status -o json | jq .gpus"));
     }
 
     @Override

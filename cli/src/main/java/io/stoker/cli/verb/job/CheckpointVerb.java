@@ -4,9 +4,9 @@ import io.stoker.api.job.Job;
 import io.stoker.api.job.JobStatus;
 import io.stoker.cli.core.Arguments;
 import io.stoker.cli.core.ExitCode;
+import io.stoker.cli.core.NamedVerb;
 import io.stoker.cli.core.Options;
 import io.stoker.cli.core.Session;
-import io.stoker.cli.core.Verb;
 import io.stoker.cli.output.Cells;
 import io.stoker.cli.verb.Servers;
 import io.stoker.client.Reply;
@@ -18,26 +18,14 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
 
 /// `stoker checkpoint`: asks a running job to save, and waits for what becomes of it.
-public final class CheckpointVerb implements Verb {
+public final class CheckpointVerb extends NamedVerb {
 
-    @Override
-    public String name() {
-        return "checkpoint";
-    }
-
-    @Override
-    public String summary() {
-        return "Ask a running job to save and go on, and wait until it has.";
-    }
-
-    @Override
-    public List<String> examples() {
-        return List.of("stoker checkpoint 12", "stoker checkpoint 12 --timeout 10m");
-    }
-
-    @Override
-    public Group group() {
-        return Group.JOBS;
+    public CheckpointVerb() {
+        super(
+                "checkpoint",
+                Group.JOBS,
+                "Ask a running job to save and go on, and wait until it has.",
+                List.of("stoker checkpoint 12", "stoker checkpoint 12 --timeout 10m"));
     }
 
     @Override

@@ -10,10 +10,10 @@ import io.stoker.api.explain.SchedulingPlan;
 import io.stoker.cli.core.Arguments;
 import io.stoker.cli.core.CliFailure;
 import io.stoker.cli.core.ExitCode;
+import io.stoker.cli.core.NamedVerb;
 import io.stoker.cli.core.Options;
 import io.stoker.cli.core.OutputFormat;
 import io.stoker.cli.core.Session;
-import io.stoker.cli.core.Verb;
 import io.stoker.cli.output.Cells;
 import io.stoker.cli.output.Listing;
 import io.stoker.cli.verb.Servers;
@@ -26,30 +26,18 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
 
 /// `stoker decision`: what the scheduler decided, and what it decided it from.
-public final class DecisionVerb implements Verb {
+public final class DecisionVerb extends NamedVerb {
 
-    @Override
-    public String name() {
-        return "decision";
-    }
-
-    @Override
-    public String summary() {
-        return "Show a decision of the scheduler and what it was made from; without an id, the newest.";
-    }
-
-    @Override
-    public List<String> examples() {
-        return List.of(
-                "stoker decision 1234.5",
-                "stoker decision 1234",
-                "stoker decision --job 12",
-                "stoker decision");
-    }
-
-    @Override
-    public Group group() {
-        return Group.JOBS;
+    public DecisionVerb() {
+        super(
+                "decision",
+                Group.JOBS,
+                "Show a decision of the scheduler and what it was made from; without an id, the newest.",
+                List.of(
+                        "stoker decision 1234.5",
+                        "stoker decision 1234",
+                        "stoker decision --job 12",
+                        "stoker decision"));
     }
 
     @Override

@@ -4,9 +4,9 @@ import io.stoker.api.job.Job;
 import io.stoker.cli.core.Arguments;
 import io.stoker.cli.core.CliFailure;
 import io.stoker.cli.core.ExitCode;
+import io.stoker.cli.core.NamedVerb;
 import io.stoker.cli.core.Options;
 import io.stoker.cli.core.Session;
-import io.stoker.cli.core.Verb;
 import io.stoker.cli.output.Cells;
 import io.stoker.cli.verb.Servers;
 import io.stoker.client.Reply;
@@ -14,28 +14,16 @@ import java.util.List;
 import picocli.CommandLine.Model.CommandSpec;
 
 /// `stoker depend`: changes what a pending job waits for.
-public final class DependVerb implements Verb {
-    @Override
-    public String name() {
-        return "depend";
-    }
-
-    @Override
-    public String summary() {
-        return "Change which jobs a waiting job waits for.";
-    }
-
-    @Override
-    public List<String> examples() {
-        return List.of(
-                "stoker depend 12 afterok:9",
-                "stoker depend 12 \"after:9+5m,singleton\"",
-                "stoker depend 12 none");
-    }
-
-    @Override
-    public Group group() {
-        return Group.JOBS;
+public final class DependVerb extends NamedVerb {
+    public DependVerb() {
+        super(
+                "depend",
+                Group.JOBS,
+                "Change which jobs a waiting job waits for.",
+                List.of(
+                        "stoker depend 12 afterok:9",
+                        "stoker depend 12 \"after:9+5m,singleton\"",
+                        "stoker depend 12 none"));
     }
 
     @Override

@@ -3,10 +3,10 @@ package io.stoker.cli.verb.job;
 import io.stoker.api.job.Efficiency;
 import io.stoker.cli.core.Arguments;
 import io.stoker.cli.core.ExitCode;
+import io.stoker.cli.core.NamedVerb;
 import io.stoker.cli.core.Options;
 import io.stoker.cli.core.OutputFormat;
 import io.stoker.cli.core.Session;
-import io.stoker.cli.core.Verb;
 import io.stoker.cli.output.Listing;
 import io.stoker.cli.output.Spans;
 import io.stoker.cli.verb.Servers;
@@ -18,25 +18,13 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
 
 /// `stoker eff`: what a job used of what it held.
-public final class EffVerb implements Verb {
-    @Override
-    public String name() {
-        return "eff";
-    }
-
-    @Override
-    public String summary() {
-        return "Show what a job used of its GPUs, cores and memory, and where its time went.";
-    }
-
-    @Override
-    public List<String> examples() {
-        return List.of("stoker eff 12", "stoker eff 12 -o json");
-    }
-
-    @Override
-    public Group group() {
-        return Group.JOBS;
+public final class EffVerb extends NamedVerb {
+    public EffVerb() {
+        super(
+                "eff",
+                Group.JOBS,
+                "Show what a job used of its GPUs, cores and memory, and where its time went.",
+                List.of("stoker eff 12", "stoker eff 12 -o json"));
     }
 
     @Override

@@ -3,10 +3,10 @@ package io.stoker.cli.verb.job;
 import io.stoker.api.explain.Estimate;
 import io.stoker.cli.core.Arguments;
 import io.stoker.cli.core.ExitCode;
+import io.stoker.cli.core.NamedVerb;
 import io.stoker.cli.core.Options;
 import io.stoker.cli.core.OutputFormat;
 import io.stoker.cli.core.Session;
-import io.stoker.cli.core.Verb;
 import io.stoker.cli.output.Listing;
 import io.stoker.cli.verb.Servers;
 import io.stoker.client.Reply;
@@ -16,25 +16,15 @@ import java.util.List;
 import picocli.CommandLine.Model.CommandSpec;
 
 /// `stoker estimate`: what would happen to a job, without submitting it.
-public final class EstimateVerb implements Verb {
-    @Override
-    public String name() {
-        return "estimate";
-    }
-
-    @Override
-    public String summary() {
-        return "Say when a job would start, and what would help; submits nothing.";
-    }
-
-    @Override
-    public List<String> examples() {
-        return List.of("stoker estimate job.yaml", "stoker estimate --gpus 8 --workers 4 -- true");
-    }
-
-    @Override
-    public Group group() {
-        return Group.JOBS;
+public final class EstimateVerb extends NamedVerb {
+    public EstimateVerb() {
+        super(
+                "estimate",
+                Group.JOBS,
+                "Say when a job would start, and what would help; submits nothing.",
+                List.of(
+                        "stoker estimate job.yaml",
+                        "stoker estimate --gpus 8 --workers 4 -- true"));
     }
 
     @Override

@@ -3,9 +3,9 @@ package io.stoker.cli.verb.job;
 import io.stoker.cli.core.Arguments;
 import io.stoker.cli.core.CliFailure;
 import io.stoker.cli.core.ExitCode;
+import io.stoker.cli.core.NamedVerb;
 import io.stoker.cli.core.Options;
 import io.stoker.cli.core.Session;
-import io.stoker.cli.core.Verb;
 import io.stoker.spec.document.FileProblem;
 import io.stoker.spec.document.Format;
 import io.stoker.spec.document.MalformedException;
@@ -29,32 +29,20 @@ import java.util.Map;
 import picocli.CommandLine.Model.CommandSpec;
 
 /// `stoker import`: prints a job file made of another system's.
-public final class ImportVerb implements Verb {
+public final class ImportVerb extends NamedVerb {
     private static final String SLURM = "slurm";
 
-    @Override
-    public String name() {
-        return "import";
-    }
-
-    @Override
-    public String summary() {
-        return "Print a job file made of one for Slurm, SkyPilot, Kubernetes, TorchX or Ray.";
-    }
-
-    @Override
-    public List<String> examples() {
-        return List.of(
-                "stoker import slurm train.sh > train.yaml",
-                "stoker import skypilot task.yaml",
-                "stoker import k8s job.yaml   # Job, CronJob, Pod, PyTorchJob, TrainJob, RayJob",
-                "torchx run --dryrun dist.ddp -j 2x8 --script train.py 2>&1 | stoker import torchx -",
-                "stoker import ray rayjob.yaml | stoker submit -");
-    }
-
-    @Override
-    public Group group() {
-        return Group.JOBS;
+    public ImportVerb() {
+        super(
+                "import",
+                Group.JOBS,
+                "Print a job file made of one for Slurm, SkyPilot, Kubernetes, TorchX or Ray.",
+                List.of(
+                        "stoker import slurm train.sh > train.yaml",
+                        "stoker import skypilot task.yaml",
+                        "stoker import k8s job.yaml   # Job, CronJob, Pod, PyTorchJob, TrainJob, RayJob",
+                        "torchx run --dryrun dist.ddp -j 2x8 --script train.py 2>&1 | stoker import torchx -",
+                        "stoker import ray rayjob.yaml | stoker submit -"));
     }
 
     @Override

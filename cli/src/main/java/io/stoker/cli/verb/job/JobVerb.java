@@ -8,9 +8,9 @@ import io.stoker.api.job.JobStatus;
 import io.stoker.cli.core.Arguments;
 import io.stoker.cli.core.ExitCode;
 import io.stoker.cli.core.Ink;
+import io.stoker.cli.core.NamedVerb;
 import io.stoker.cli.core.Options;
 import io.stoker.cli.core.Session;
-import io.stoker.cli.core.Verb;
 import io.stoker.cli.output.Cells;
 import io.stoker.cli.output.Spans;
 import io.stoker.cli.output.Table;
@@ -27,30 +27,18 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
 
 /// `stoker job`: everything about one job.
-public final class JobVerb implements Verb {
+public final class JobVerb extends NamedVerb {
     private static final int MAX_EVENTS = 10;
 
-    @Override
-    public String name() {
-        return "job";
-    }
-
-    @Override
-    public String summary() {
-        return "Show one job: summary, why it waits, ranks, attempts, events.";
-    }
-
-    @Override
-    public List<String> examples() {
-        return List.of(
-                "stoker job 12",
-                "stoker job 12 -o yaml",
-                "stoker job 12 -o json | jq .status.workers");
-    }
-
-    @Override
-    public Group group() {
-        return Group.JOBS;
+    public JobVerb() {
+        super(
+                "job",
+                Group.JOBS,
+                "Show one job: summary, why it waits, ranks, attempts, events.",
+                List.of(
+                        "stoker job 12",
+                        "stoker job 12 -o yaml",
+                        "stoker job 12 -o json | jq .status.workers"));
     }
 
     @Override

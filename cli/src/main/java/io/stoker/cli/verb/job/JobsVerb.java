@@ -3,10 +3,10 @@ package io.stoker.cli.verb.job;
 import io.stoker.api.job.Job;
 import io.stoker.cli.core.Arguments;
 import io.stoker.cli.core.ExitCode;
+import io.stoker.cli.core.NamedVerb;
 import io.stoker.cli.core.Options;
 import io.stoker.cli.core.OutputFormat;
 import io.stoker.cli.core.Session;
-import io.stoker.cli.core.Verb;
 import io.stoker.cli.output.Listing;
 import io.stoker.cli.verb.Servers;
 import io.stoker.client.Items;
@@ -19,29 +19,17 @@ import java.util.Map;
 import picocli.CommandLine.Model.CommandSpec;
 
 /// `stoker jobs`: who runs, who waits.
-public final class JobsVerb implements Verb {
-    @Override
-    public String name() {
-        return "jobs";
-    }
-
-    @Override
-    public String summary() {
-        return "List jobs that wait or run; -a shows finished ones too.";
-    }
-
-    @Override
-    public List<String> examples() {
-        return List.of(
-                "stoker jobs",
-                "stoker jobs -a --queue research/nlp",
-                "stoker jobs --state FAILED,TIMED_OUT -o wide",
-                "stoker jobs -o json | jq '.items[].metadata.id'");
-    }
-
-    @Override
-    public Group group() {
-        return Group.JOBS;
+public final class JobsVerb extends NamedVerb {
+    public JobsVerb() {
+        super(
+                "jobs",
+                Group.JOBS,
+                "List jobs that wait or run; -a shows finished ones too.",
+                List.of(
+                        "stoker jobs",
+                        "stoker jobs -a --queue research/nlp",
+                        "stoker jobs --state FAILED,TIMED_OUT -o wide",
+                        "stoker jobs -o json | jq '.items[].metadata.id'"));
     }
 
     @Override

@@ -4,10 +4,10 @@ import io.stoker.chaos.journal.Group;
 import io.stoker.cli.core.Arguments;
 import io.stoker.cli.core.CliFailure;
 import io.stoker.cli.core.ExitCode;
+import io.stoker.cli.core.NamedVerb;
 import io.stoker.cli.core.Options;
 import io.stoker.cli.core.OutputFormat;
 import io.stoker.cli.core.Session;
-import io.stoker.cli.core.Verb;
 import io.stoker.cli.output.Listing;
 import io.stoker.cli.verb.Servers;
 import io.stoker.client.StokerClient;
@@ -20,30 +20,18 @@ import java.util.OptionalLong;
 import picocli.CommandLine.Model.CommandSpec;
 
 /// `stoker logs`: what a job's workers wrote.
-public final class LogsVerb implements Verb {
-    @Override
-    public String name() {
-        return "logs";
-    }
-
-    @Override
-    public String summary() {
-        return "Show what a job's workers wrote.";
-    }
-
-    @Override
-    public List<String> examples() {
-        return List.of(
-                "stoker logs 12",
-                "stoker logs 12 -f",
-                "stoker logs 12 --rank 3 --tail 20",
-                "stoker logs 12 --since 10m --grep 'nan|error' --times",
-                "stoker logs 12 --attempt 1");
-    }
-
-    @Override
-    public Group group() {
-        return Group.JOBS;
+public final class LogsVerb extends NamedVerb {
+    public LogsVerb() {
+        super(
+                "logs",
+                Group.JOBS,
+                "Show what a job's workers wrote.",
+                List.of(
+                        "stoker logs 12",
+                        "stoker logs 12 -f",
+                        "stoker logs 12 --rank 3 --tail 20",
+                        "stoker logs 12 --since 10m --grep 'nan|error' --times",
+                        "stoker logs 12 --attempt 1"));
     }
 
     @Override

@@ -2,9 +2,9 @@ package io.stoker.cli.verb.job;
 
 import io.stoker.cli.core.Arguments;
 import io.stoker.cli.core.CliFailure;
+import io.stoker.cli.core.NamedVerb;
 import io.stoker.cli.core.Options;
 import io.stoker.cli.core.Session;
-import io.stoker.cli.core.Verb;
 import io.stoker.cli.verb.Servers;
 import io.stoker.client.StokerClient;
 import io.stoker.client.wire.ClientException;
@@ -20,28 +20,16 @@ import picocli.CommandLine.Model.CommandSpec;
 
 /// `stoker run`: submits a command, shows its output, ends with its exit code. Ctrl-C cancels the
 /// job.
-public final class RunVerb implements Verb {
-    @Override
-    public String name() {
-        return "run";
-    }
-
-    @Override
-    public String summary() {
-        return "Run a command as a job, show its output, exit with its code.";
-    }
-
-    @Override
-    public List<String> examples() {
-        return List.of(
-                "stoker run -- nvidia-smi",
-                "stoker run --gpus 1 -- python3 train.py --epochs 3",
-                "stoker run --workers 4 --gpus 1 -- sh -c 'echo rank $RANK of $WORLD_SIZE'");
-    }
-
-    @Override
-    public Group group() {
-        return Group.JOBS;
+public final class RunVerb extends NamedVerb {
+    public RunVerb() {
+        super(
+                "run",
+                Group.JOBS,
+                "Run a command as a job, show its output, exit with its code.",
+                List.of(
+                        "stoker run -- nvidia-smi",
+                        "stoker run --gpus 1 -- python3 train.py --epochs 3",
+                        "stoker run --workers 4 --gpus 1 -- sh -c 'echo rank $RANK of $WORLD_SIZE'"));
     }
 
     @Override

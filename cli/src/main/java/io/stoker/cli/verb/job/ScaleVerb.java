@@ -4,34 +4,22 @@ import io.stoker.api.job.Job;
 import io.stoker.cli.core.Arguments;
 import io.stoker.cli.core.CliFailure;
 import io.stoker.cli.core.ExitCode;
+import io.stoker.cli.core.NamedVerb;
 import io.stoker.cli.core.Options;
 import io.stoker.cli.core.Session;
-import io.stoker.cli.core.Verb;
 import io.stoker.cli.verb.Servers;
 import io.stoker.client.Reply;
 import java.util.List;
 import picocli.CommandLine.Model.CommandSpec;
 
 /// `stoker scale`: chooses how many workers an elastic job has.
-public final class ScaleVerb implements Verb {
-    @Override
-    public String name() {
-        return "scale";
-    }
-
-    @Override
-    public String summary() {
-        return "Change how many workers an elastic job has while it runs.";
-    }
-
-    @Override
-    public List<String> examples() {
-        return List.of("stoker scale 12 8", "stoker scale 12 auto");
-    }
-
-    @Override
-    public Group group() {
-        return Group.JOBS;
+public final class ScaleVerb extends NamedVerb {
+    public ScaleVerb() {
+        super(
+                "scale",
+                Group.JOBS,
+                "Change how many workers an elastic job has while it runs.",
+                List.of("stoker scale 12 8", "stoker scale 12 auto"));
     }
 
     @Override

@@ -40,7 +40,7 @@ public final class ScheduleVerb {
 
     private static List<Verb> verbs() {
         return List.of(
-                ListVerb.of(
+                new ListVerb<>(
                         "list",
                         "List schedules, when each is due next and its last job.",
                         List.of("stoker schedule list", "stoker schedule list -o json"),

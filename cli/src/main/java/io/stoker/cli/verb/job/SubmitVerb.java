@@ -9,10 +9,10 @@ import io.stoker.api.job.SubmittedWorkflow;
 import io.stoker.cli.core.Arguments;
 import io.stoker.cli.core.CliFailure;
 import io.stoker.cli.core.ExitCode;
+import io.stoker.cli.core.NamedVerb;
 import io.stoker.cli.core.Options;
 import io.stoker.cli.core.OutputFormat;
 import io.stoker.cli.core.Session;
-import io.stoker.cli.core.Verb;
 import io.stoker.cli.output.Cells;
 import io.stoker.cli.output.Listing;
 import io.stoker.cli.verb.Servers;
@@ -27,36 +27,24 @@ import java.util.List;
 import picocli.CommandLine.Model.CommandSpec;
 
 /// `stoker submit`: hands a job in, from a file or from the command line.
-public final class SubmitVerb implements Verb {
-    @Override
-    public String name() {
-        return "submit";
-    }
-
-    @Override
-    public String summary() {
-        return "Submit a job: a job file, a batch script, or a command after --.";
-    }
-
-    @Override
-    public List<String> examples() {
-        return List.of(
-                "stoker submit job.yaml",
-                "stoker submit --gpus 1 --name train -- python3 train.py",
-                "stoker submit job.yaml --workers 8 --priority high --time 2h",
-                "stoker submit job.yaml --dependency afterok:12:13,afterany:14",
-                "stoker submit job.yaml --array 0-99%8",
-                "stoker submit workflow.yaml   # a file with `jobs`: all or none",
-                "stoker submit train.sh -- --epochs 3   # a script for Slurm, with its #SBATCH lines",
-                "stoker submit train.sh --explain",
-                "stoker submit job.yaml --dry-run",
-                "id=$(stoker submit job.yaml --parsable); stoker logs $id -f",
-                "cat job.yaml | stoker submit - --wait");
-    }
-
-    @Override
-    public Group group() {
-        return Group.JOBS;
+public final class SubmitVerb extends NamedVerb {
+    public SubmitVerb() {
+        super(
+                "submit",
+                Group.JOBS,
+                "Submit a job: a job file, a batch script, or a command after --.",
+                List.of(
+                        "stoker submit job.yaml",
+                        "stoker submit --gpus 1 --name train -- python3 train.py",
+                        "stoker submit job.yaml --workers 8 --priority high --time 2h",
+                        "stoker submit job.yaml --dependency afterok:12:13,afterany:14",
+                        "stoker submit job.yaml --array 0-99%8",
+                        "stoker submit workflow.yaml   # a file with `jobs`: all or none",
+                        "stoker submit train.sh -- --epochs 3   # a script for Slurm, with its #SBATCH lines",
+                        "stoker submit train.sh --explain",
+                        "stoker submit job.yaml --dry-run",
+                        "id=$(stoker submit job.yaml --parsable); stoker logs $id -f",
+                        "cat job.yaml | stoker submit - --wait"));
     }
 
     @Override

@@ -4,9 +4,9 @@ import io.stoker.api.explain.WaitReason;
 import io.stoker.api.explain.Why;
 import io.stoker.cli.core.Arguments;
 import io.stoker.cli.core.ExitCode;
+import io.stoker.cli.core.NamedVerb;
 import io.stoker.cli.core.Options;
 import io.stoker.cli.core.Session;
-import io.stoker.cli.core.Verb;
 import io.stoker.cli.output.Cells;
 import io.stoker.cli.output.Listing;
 import io.stoker.cli.output.Spans;
@@ -18,25 +18,13 @@ import java.util.Locale;
 import picocli.CommandLine.Model.CommandSpec;
 
 /// `stoker why`: why a job waits, with the number that would change it.
-public final class WhyVerb implements Verb {
-    @Override
-    public String name() {
-        return "why";
-    }
-
-    @Override
-    public String summary() {
-        return "Say why a job waits, or where it stands.";
-    }
-
-    @Override
-    public List<String> examples() {
-        return List.of("stoker why 12", "stoker why 12 --priority", "stoker why 12 -o json");
-    }
-
-    @Override
-    public Group group() {
-        return Group.JOBS;
+public final class WhyVerb extends NamedVerb {
+    public WhyVerb() {
+        super(
+                "why",
+                Group.JOBS,
+                "Say why a job waits, or where it stands.",
+                List.of("stoker why 12", "stoker why 12 --priority", "stoker why 12 -o json"));
     }
 
     @Override

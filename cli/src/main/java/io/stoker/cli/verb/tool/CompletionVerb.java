@@ -4,6 +4,7 @@ import io.stoker.cli.core.Arguments;
 import io.stoker.cli.core.CliFailure;
 import io.stoker.cli.core.CommandTree;
 import io.stoker.cli.core.ExitCode;
+import io.stoker.cli.core.NamedVerb;
 import io.stoker.cli.core.Options;
 import io.stoker.cli.core.Session;
 import io.stoker.cli.core.Verb;
@@ -16,7 +17,7 @@ import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
 
 /// `stoker completion`: scripts that complete verbs, options, job ids and node names.
-public final class CompletionVerb implements Verb {
+public final class CompletionVerb extends NamedVerb {
     private static final List<String> SHELLS = List.of("bash", "zsh", "fish");
     private static final List<String> OF_JOBS =
             List.of("job", "why", "logs", "cancel", "hold", "release", "requeue");
@@ -25,30 +26,15 @@ public final class CompletionVerb implements Verb {
 
     /// @param verbs all verbs
     public CompletionVerb(Supplier<List<Verb>> verbs) {
+        super(
+                "completion",
+                Group.TOOLS,
+                "Print a completion script for bash, zsh or fish.",
+                List.of(
+                        "source <(stoker completion bash)",
+                        "stoker completion zsh > ~/.zfunc/_stoker",
+                        "stoker completion fish > ~/.config/fish/completions/stoker.fish"));
         this.verbs = () -> verbs.get().stream().filter(verb -> !verb.hidden()).toList();
-    }
-
-    @Override
-    public String name() {
-        return "completion";
-    }
-
-    @Override
-    public String summary() {
-        return "Print a completion script for bash, zsh or fish.";
-    }
-
-    @Override
-    public List<String> examples() {
-        return List.of(
-                "source <(stoker completion bash)",
-                "stoker completion zsh > ~/.zfunc/_stoker",
-                "stoker completion fish > ~/.config/fish/completions/stoker.fish");
-    }
-
-    @Override
-    public Group group() {
-        return Group.TOOLS;
     }
 
     @Override

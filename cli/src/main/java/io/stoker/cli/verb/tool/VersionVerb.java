@@ -3,9 +3,9 @@ package io.stoker.cli.verb.tool;
 import io.stoker.cli.core.Arguments;
 import io.stoker.cli.core.CliFailure;
 import io.stoker.cli.core.ExitCode;
+import io.stoker.cli.core.NamedVerb;
 import io.stoker.cli.core.Options;
 import io.stoker.cli.core.Session;
-import io.stoker.cli.core.Verb;
 import io.stoker.cli.core.Version;
 import io.stoker.cli.output.Cells;
 import io.stoker.cli.verb.Servers;
@@ -15,25 +15,13 @@ import java.util.List;
 import picocli.CommandLine.Model.CommandSpec;
 
 /// `stoker version`.
-public final class VersionVerb implements Verb {
-    @Override
-    public String name() {
-        return "version";
-    }
-
-    @Override
-    public String summary() {
-        return "Print the version of this command, and of the controller if one answers.";
-    }
-
-    @Override
-    public List<String> examples() {
-        return List.of("stoker version", "stoker version --client");
-    }
-
-    @Override
-    public Group group() {
-        return Group.TOOLS;
+public final class VersionVerb extends NamedVerb {
+    public VersionVerb() {
+        super(
+                "version",
+                Group.TOOLS,
+                "Print the version of this command, and of the controller if one answers.",
+                List.of("stoker version", "stoker version --client"));
     }
 
     @Override

@@ -6,9 +6,9 @@ import io.stoker.cli.config.SettingsLoader;
 import io.stoker.cli.core.Arguments;
 import io.stoker.cli.core.CliFailure;
 import io.stoker.cli.core.ExitCode;
+import io.stoker.cli.core.NamedVerb;
 import io.stoker.cli.core.Options;
 import io.stoker.cli.core.Session;
-import io.stoker.cli.core.Verb;
 import io.stoker.dist.assembly.AgentProcess;
 import io.stoker.dist.assembly.Lifetime;
 import java.util.List;
@@ -16,28 +16,16 @@ import java.util.concurrent.CompletableFuture;
 import picocli.CommandLine.Model.CommandSpec;
 
 /// `stoker agent`: this machine as a node of a controller elsewhere.
-public final class AgentVerb implements Verb {
-    @Override
-    public String name() {
-        return "agent";
-    }
-
-    @Override
-    public String summary() {
-        return "Make this machine a node of a running controller.";
-    }
-
-    @Override
-    public List<String> examples() {
-        return List.of(
-                "stoker agent --agents 127.0.0.1:8002",
-                "stoker agent --join TOKEN",
-                "stoker agent --node-name n02 --gpus 4 --data-dir /var/lib/stoker-n02");
-    }
-
-    @Override
-    public Group group() {
-        return Group.CLUSTER;
+public final class AgentVerb extends NamedVerb {
+    public AgentVerb() {
+        super(
+                "agent",
+                Group.CLUSTER,
+                "Make this machine a node of a running controller.",
+                List.of(
+                        "stoker agent --agents 127.0.0.1:8002",
+                        "stoker agent --join TOKEN",
+                        "stoker agent --node-name n02 --gpus 4 --data-dir /var/lib/stoker-n02"));
     }
 
     @Override

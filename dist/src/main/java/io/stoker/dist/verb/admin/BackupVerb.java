@@ -3,9 +3,9 @@ package io.stoker.dist.verb.admin;
 import io.stoker.cli.core.Arguments;
 import io.stoker.cli.core.CliFailure;
 import io.stoker.cli.core.ExitCode;
+import io.stoker.cli.core.NamedVerb;
 import io.stoker.cli.core.Options;
 import io.stoker.cli.core.Session;
-import io.stoker.cli.core.Verb;
 import io.stoker.cli.output.Spans;
 import io.stoker.cli.verb.Servers;
 import io.stoker.model.StateImage;
@@ -27,28 +27,16 @@ import java.util.concurrent.atomic.AtomicReference;
 import picocli.CommandLine.Model.CommandSpec;
 
 /// `stoker backup`: the state of a cluster, running or stopped, in one file.
-public final class BackupVerb implements Verb {
+public final class BackupVerb extends NamedVerb {
 
-    @Override
-    public String name() {
-        return "backup";
-    }
-
-    @Override
-    public String summary() {
-        return "Save the state of the cluster into a file, while it runs or from a stopped controller.";
-    }
-
-    @Override
-    public List<String> examples() {
-        return List.of(
-                "stoker backup cluster.backup",
-                "stoker backup cluster.backup --data-dir ~/.local/share/stoker   # of a stopped controller");
-    }
-
-    @Override
-    public Group group() {
-        return Group.CLUSTER;
+    public BackupVerb() {
+        super(
+                "backup",
+                Group.CLUSTER,
+                "Save the state of the cluster into a file, while it runs or from a stopped controller.",
+                List.of(
+                        "stoker backup cluster.backup",
+                        "stoker backup cluster.backup --data-dir ~/.local/share/stoker   # of a stopped controller"));
     }
 
     @Override

@@ -3,9 +3,9 @@ package io.stoker.dist.verb.admin;
 import io.stoker.cli.core.Arguments;
 import io.stoker.cli.core.CliFailure;
 import io.stoker.cli.core.ExitCode;
+import io.stoker.cli.core.NamedVerb;
 import io.stoker.cli.core.Options;
 import io.stoker.cli.core.Session;
-import io.stoker.cli.core.Verb;
 import io.stoker.cli.output.Listing;
 import io.stoker.cli.output.Spans;
 import io.stoker.raft.JournalReplay;
@@ -19,26 +19,14 @@ import java.util.Map;
 import picocli.CommandLine.Model.CommandSpec;
 
 /// `stoker replay`: applies a stopped controller's journal again and compares the states.
-public final class ReplayVerb implements Verb {
+public final class ReplayVerb extends NamedVerb {
 
-    @Override
-    public String name() {
-        return "replay";
-    }
-
-    @Override
-    public String summary() {
-        return "Apply a stopped controller's journal again, and compare the state at each snapshot.";
-    }
-
-    @Override
-    public List<String> examples() {
-        return List.of("stoker replay ~/.local/share/stoker", "stoker replay backup -o json");
-    }
-
-    @Override
-    public Group group() {
-        return Group.WHAT_IF;
+    public ReplayVerb() {
+        super(
+                "replay",
+                Group.WHAT_IF,
+                "Apply a stopped controller's journal again, and compare the state at each snapshot.",
+                List.of("stoker replay ~/.local/share/stoker", "stoker replay backup -o json"));
     }
 
     @Override

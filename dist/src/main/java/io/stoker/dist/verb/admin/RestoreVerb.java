@@ -3,9 +3,9 @@ package io.stoker.dist.verb.admin;
 import io.stoker.cli.core.Arguments;
 import io.stoker.cli.core.CliFailure;
 import io.stoker.cli.core.ExitCode;
+import io.stoker.cli.core.NamedVerb;
 import io.stoker.cli.core.Options;
 import io.stoker.cli.core.Session;
-import io.stoker.cli.core.Verb;
 import io.stoker.dist.logging.Logging;
 import io.stoker.model.StateImage;
 import io.stoker.raft.Backup;
@@ -18,26 +18,14 @@ import java.util.List;
 import picocli.CommandLine.Model.CommandSpec;
 
 /// `stoker restore`: makes the data directory of a new cluster that begins with a backup.
-public final class RestoreVerb implements Verb {
+public final class RestoreVerb extends NamedVerb {
 
-    @Override
-    public String name() {
-        return "restore";
-    }
-
-    @Override
-    public String summary() {
-        return "Make a data directory from a backup, for the first controller of a new cluster.";
-    }
-
-    @Override
-    public List<String> examples() {
-        return List.of("stoker restore cluster.backup --data-dir /var/lib/stoker");
-    }
-
-    @Override
-    public Group group() {
-        return Group.CLUSTER;
+    public RestoreVerb() {
+        super(
+                "restore",
+                Group.CLUSTER,
+                "Make a data directory from a backup, for the first controller of a new cluster.",
+                List.of("stoker restore cluster.backup --data-dir /var/lib/stoker"));
     }
 
     @Override

@@ -12,10 +12,10 @@ import io.stoker.chaos.edge.Tally;
 import io.stoker.cli.core.Arguments;
 import io.stoker.cli.core.CliFailure;
 import io.stoker.cli.core.ExitCode;
+import io.stoker.cli.core.NamedVerb;
 import io.stoker.cli.core.Options;
 import io.stoker.cli.core.OutputFormat;
 import io.stoker.cli.core.Session;
-import io.stoker.cli.core.Verb;
 import io.stoker.cli.output.Listing;
 import java.util.ArrayDeque;
 import java.util.List;
@@ -25,32 +25,20 @@ import java.util.regex.Pattern;
 import picocli.CommandLine.Model.CommandSpec;
 
 /// `stoker chaos`: the shipped brain and agent in a simulated world that goes wrong.
-public final class ChaosVerb implements Verb {
+public final class ChaosVerb extends NamedVerb {
     private static final Pattern RANGE = Pattern.compile("(\\d{1,18})\\.\\.(\\d{1,18})");
     private static final int LAST_LINES = 40;
 
-    @Override
-    public String name() {
-        return "chaos";
-    }
-
-    @Override
-    public String summary() {
-        return "Run the cluster's own code through seeded faults, and check what it promises.";
-    }
-
-    @Override
-    public List<String> examples() {
-        return List.of(
-                "stoker chaos --seeds 1..100",
-                "stoker chaos --seed 17",
-                "stoker chaos --bug-bank",
-                "stoker chaos --seeds 1..1000 -o json");
-    }
-
-    @Override
-    public Group group() {
-        return Group.WHAT_IF;
+    public ChaosVerb() {
+        super(
+                "chaos",
+                Group.WHAT_IF,
+                "Run the cluster's own code through seeded faults, and check what it promises.",
+                List.of(
+                        "stoker chaos --seeds 1..100",
+                        "stoker chaos --seed 17",
+                        "stoker chaos --bug-bank",
+                        "stoker chaos --seeds 1..1000 -o json"));
     }
 
     @Override

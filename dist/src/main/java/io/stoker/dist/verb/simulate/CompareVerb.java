@@ -3,9 +3,9 @@ package io.stoker.dist.verb.simulate;
 import io.stoker.cli.core.Arguments;
 import io.stoker.cli.core.CliFailure;
 import io.stoker.cli.core.ExitCode;
+import io.stoker.cli.core.NamedVerb;
 import io.stoker.cli.core.Options;
 import io.stoker.cli.core.Session;
-import io.stoker.cli.core.Verb;
 import io.stoker.cli.output.Listing;
 import io.stoker.simulator.edge.experiment.Comparison;
 import io.stoker.simulator.edge.experiment.ExperimentException;
@@ -22,7 +22,7 @@ import java.util.stream.Stream;
 import picocli.CommandLine.Model.CommandSpec;
 
 /// `stoker compare`: the same experiment under several settings and seeds, side by side.
-public final class CompareVerb implements Verb {
+public final class CompareVerb extends NamedVerb {
     private static final int MAX_SEEDS = 1_000;
     private static final int MAX_RUNS = 10_000;
     private static final List<String> MEASURES =
@@ -36,27 +36,15 @@ public final class CompareVerb implements Verb {
                     "nodeLoadVariance",
                     "deadlineMissRatio");
 
-    @Override
-    public String name() {
-        return "compare";
-    }
-
-    @Override
-    public String summary() {
-        return "Run an experiment under several settings and seeds; one table with 95 % intervals.";
-    }
-
-    @Override
-    public List<String> examples() {
-        return List.of(
-                "stoker compare experiment.yaml --vary order=fifo,priority --seeds 1..10",
-                "stoker compare experiment.yaml --vary place=best-fit,spread --vary workload.inflate=1,1.3",
-                "stoker compare experiment.yaml --vary order=fifo,priority --measure waitSecondsByPriority.high.mean");
-    }
-
-    @Override
-    public Group group() {
-        return Group.WHAT_IF;
+    public CompareVerb() {
+        super(
+                "compare",
+                Group.WHAT_IF,
+                "Run an experiment under several settings and seeds; one table with 95 % intervals.",
+                List.of(
+                        "stoker compare experiment.yaml --vary order=fifo,priority --seeds 1..10",
+                        "stoker compare experiment.yaml --vary place=best-fit,spread --vary workload.inflate=1,1.3",
+                        "stoker compare experiment.yaml --vary order=fifo,priority --measure waitSecondsByPriority.high.mean"));
     }
 
     @Override

@@ -3,10 +3,10 @@ package io.stoker.dist.verb.simulate;
 import io.stoker.cli.core.Arguments;
 import io.stoker.cli.core.CliFailure;
 import io.stoker.cli.core.ExitCode;
+import io.stoker.cli.core.NamedVerb;
 import io.stoker.cli.core.Options;
 import io.stoker.cli.core.OutputFormat;
 import io.stoker.cli.core.Session;
-import io.stoker.cli.core.Verb;
 import io.stoker.cli.output.Listing;
 import io.stoker.cli.output.Spans;
 import io.stoker.simulator.edge.experiment.Experiment;
@@ -32,7 +32,7 @@ import java.util.OptionalDouble;
 import picocli.CommandLine.Model.CommandSpec;
 
 /// `stoker simulate`: the same brain over virtual time.
-public final class SimulateVerb implements Verb {
+public final class SimulateVerb extends NamedVerb {
     private static final int BAR_CELLS = 24;
     private static final List<String> SHOWN =
             List.of(
@@ -62,27 +62,15 @@ public final class SimulateVerb implements Verb {
                     "wallSeconds",
                     "invariantViolations");
 
-    @Override
-    public String name() {
-        return "simulate";
-    }
-
-    @Override
-    public String summary() {
-        return "Run an experiment over virtual time: same file and seed, same result.";
-    }
-
-    @Override
-    public List<String> examples() {
-        return List.of(
-                "stoker simulate experiment.yaml",
-                "stoker simulate experiment.yaml --set place=spread --seed 7",
-                "stoker simulate experiment.yaml --out results -o json");
-    }
-
-    @Override
-    public Group group() {
-        return Group.WHAT_IF;
+    public SimulateVerb() {
+        super(
+                "simulate",
+                Group.WHAT_IF,
+                "Run an experiment over virtual time: same file and seed, same result.",
+                List.of(
+                        "stoker simulate experiment.yaml",
+                        "stoker simulate experiment.yaml --set place=spread --seed 7",
+                        "stoker simulate experiment.yaml --out results -o json"));
     }
 
     @Override

@@ -2,9 +2,9 @@ package io.stoker.dist.verb.simulate;
 
 import io.stoker.cli.core.Arguments;
 import io.stoker.cli.core.ExitCode;
+import io.stoker.cli.core.NamedVerb;
 import io.stoker.cli.core.Options;
 import io.stoker.cli.core.Session;
-import io.stoker.cli.core.Verb;
 import io.stoker.simulator.edge.trace.PlainTrace;
 import io.stoker.simulator.edge.trace.TraceRead;
 import io.stoker.simulator.workload.PlainRow;
@@ -15,28 +15,16 @@ import java.util.List;
 import picocli.CommandLine.Model.CommandSpec;
 
 /// `stoker trace convert`: any known format as the plain one.
-final class TraceConvert implements Verb {
+final class TraceConvert extends NamedVerb {
 
-    @Override
-    public String name() {
-        return "convert";
-    }
-
-    @Override
-    public String summary() {
-        return "Write the jobs of any known format as a plain CSV trace.";
-    }
-
-    @Override
-    public List<String> examples() {
-        return List.of(
-                "stoker trace convert slurm.txt --out jobs.csv",
-                "stoker trace convert log.swf.gz --gpus-per-node 4 > jobs.csv");
-    }
-
-    @Override
-    public Group group() {
-        return Group.WHAT_IF;
+    TraceConvert() {
+        super(
+                "convert",
+                Group.WHAT_IF,
+                "Write the jobs of any known format as a plain CSV trace.",
+                List.of(
+                        "stoker trace convert slurm.txt --out jobs.csv",
+                        "stoker trace convert log.swf.gz --gpus-per-node 4 > jobs.csv"));
     }
 
     @Override

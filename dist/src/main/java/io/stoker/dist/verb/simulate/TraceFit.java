@@ -6,9 +6,9 @@ import static io.stoker.cli.output.Table.Heading.right;
 import io.stoker.cli.core.Arguments;
 import io.stoker.cli.core.CliFailure;
 import io.stoker.cli.core.ExitCode;
+import io.stoker.cli.core.NamedVerb;
 import io.stoker.cli.core.Options;
 import io.stoker.cli.core.Session;
-import io.stoker.cli.core.Verb;
 import io.stoker.cli.output.Table;
 import io.stoker.simulator.edge.experiment.Experiment;
 import io.stoker.simulator.edge.experiment.Experiments;
@@ -25,28 +25,16 @@ import java.util.Map;
 import picocli.CommandLine.Model.CommandSpec;
 
 /// `stoker trace fit`: an experiment with made-up jobs that are like the recorded ones.
-final class TraceFit implements Verb {
+final class TraceFit extends NamedVerb {
 
-    @Override
-    public String name() {
-        return "fit";
-    }
-
-    @Override
-    public String summary() {
-        return "Write an experiment that draws jobs like those of a trace, and say how near they come.";
-    }
-
-    @Override
-    public List<String> examples() {
-        return List.of(
-                "stoker trace fit slurm.txt --out like-slurm.yaml",
-                "stoker simulate like-slurm.yaml --set workload.jobs=100000 --seed 7");
-    }
-
-    @Override
-    public Group group() {
-        return Group.WHAT_IF;
+    TraceFit() {
+        super(
+                "fit",
+                Group.WHAT_IF,
+                "Write an experiment that draws jobs like those of a trace, and say how near they come.",
+                List.of(
+                        "stoker trace fit slurm.txt --out like-slurm.yaml",
+                        "stoker simulate like-slurm.yaml --set workload.jobs=100000 --seed 7"));
     }
 
     @Override

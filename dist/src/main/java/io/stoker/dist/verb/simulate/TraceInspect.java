@@ -3,10 +3,9 @@ package io.stoker.dist.verb.simulate;
 import io.stoker.cli.core.Arguments;
 import io.stoker.cli.core.CliFailure;
 import io.stoker.cli.core.ExitCode;
+import io.stoker.cli.core.NamedVerb;
 import io.stoker.cli.core.Options;
-import io.stoker.cli.core.OutputFormat;
 import io.stoker.cli.core.Session;
-import io.stoker.cli.core.Verb;
 import io.stoker.cli.output.Listing;
 import io.stoker.simulator.edge.page.TracePage;
 import io.stoker.simulator.edge.trace.RequestTrace;
@@ -15,8 +14,6 @@ import io.stoker.simulator.edge.trace.TraceRead;
 import io.stoker.simulator.profile.TraceProfile;
 import io.stoker.simulator.workload.PlainRow;
 import io.stoker.spec.json.Json;
-import io.stoker.spec.json.JsonWriter;
-import io.stoker.spec.json.YamlWriter;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -26,29 +23,17 @@ import java.util.function.Supplier;
 import picocli.CommandLine.Model.CommandSpec;
 
 /// `stoker trace inspect`: what recorded jobs are like.
-final class TraceInspect implements Verb {
+final class TraceInspect extends NamedVerb {
 
-    @Override
-    public String name() {
-        return "inspect";
-    }
-
-    @Override
-    public String summary() {
-        return "Sum up a trace: sizes, run times, rates, offered load, users, rows that cannot be used.";
-    }
-
-    @Override
-    public List<String> examples() {
-        return List.of(
-                "stoker trace inspect slurm.txt",
-                "stoker trace inspect itp-cluster02 --html trace.html",
-                "stoker trace inspect jobs.csv.gz -o json");
-    }
-
-    @Override
-    public Group group() {
-        return Group.WHAT_IF;
+    TraceInspect() {
+        super(
+                "inspect",
+                Group.WHAT_IF,
+                "Sum up a trace: sizes, run times, rates, offered load, users, rows that cannot be used.",
+                List.of(
+                        "stoker trace inspect slurm.txt",
+                        "stoker trace inspect itp-cluster02 --html trace.html",
+                        "stoker trace inspect jobs.csv.gz -o json"));
     }
 
     @Override
@@ -104,13 +89,7 @@ final class TraceInspect implements Verb {
 
     private static void print(
             Arguments arguments, Session session, Supplier<Json> json, Runnable text) {
-        OutputFormat format = Listing.format(arguments);
-        switch (format) {
-            case JSON -> session.out().println(JsonWriter.pretty(json.get()));
-            case JSONL -> session.out().println(JsonWriter.line(json.get()));
-            case YAML -> session.out().print(YamlWriter.write(json.get()));
-            case TABLE, WIDE, NAME, CSV -> text.run();
-        }
+        Listing.printDocument(session, Listing.format(arguments), json.get(), text);
     }
 
     private static void page(Optional<Path> file, Session session, Supplier<String> page)

@@ -4,9 +4,9 @@ import io.stoker.chaos.journal.Group;
 import io.stoker.cli.core.Arguments;
 import io.stoker.cli.core.CliFailure;
 import io.stoker.cli.core.ExitCode;
+import io.stoker.cli.core.NamedVerb;
 import io.stoker.cli.core.Options;
 import io.stoker.cli.core.Session;
-import io.stoker.cli.core.Verb;
 import io.stoker.cli.output.Listing;
 import io.stoker.model.ArrayTask;
 import io.stoker.model.StateImage;
@@ -24,33 +24,21 @@ import java.util.TreeMap;
 import picocli.CommandLine.Model.CommandSpec;
 
 /// `stoker whatif`: runs a copy of a cluster ahead, as it is and with something changed.
-public final class WhatIfVerb implements Verb {
+public final class WhatIfVerb extends NamedVerb {
 
     private static final long MOST_GPUS = 1_000_000_000;
 
-    @Override
-    public String name() {
-        return "whatif";
-    }
-
-    @Override
-    public String summary() {
-        return "Run a copy of the cluster ahead, as it is and with something changed; compare.";
-    }
-
-    @Override
-    public List<String> examples() {
-        return List.of(
-                "stoker whatif --set order=fair --set backfill=easy",
-                "stoker whatif --add-nodes 16 --gpus 8 --type H100 --load forecast --job 12",
-                "stoker whatif --lose-node rack:r7 --quota research=64 --together",
-                "stoker whatif --failures llama3 --failure-factor 2 --checkpoint 30m",
-                "stoker whatif --data-dir backup --since 24h --set place=fgd");
-    }
-
-    @Override
-    public Group group() {
-        return Group.WHAT_IF;
+    public WhatIfVerb() {
+        super(
+                "whatif",
+                Group.WHAT_IF,
+                "Run a copy of the cluster ahead, as it is and with something changed; compare.",
+                List.of(
+                        "stoker whatif --set order=fair --set backfill=easy",
+                        "stoker whatif --add-nodes 16 --gpus 8 --type H100 --load forecast --job 12",
+                        "stoker whatif --lose-node rack:r7 --quota research=64 --together",
+                        "stoker whatif --failures llama3 --failure-factor 2 --checkpoint 30m",
+                        "stoker whatif --data-dir backup --since 24h --set place=fgd"));
     }
 
     @Override

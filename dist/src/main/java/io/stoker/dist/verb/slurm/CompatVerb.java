@@ -3,6 +3,7 @@ package io.stoker.dist.verb.slurm;
 import io.stoker.cli.core.Arguments;
 import io.stoker.cli.core.CliFailure;
 import io.stoker.cli.core.ExitCode;
+import io.stoker.cli.core.NamedVerb;
 import io.stoker.cli.core.Options;
 import io.stoker.cli.core.Session;
 import io.stoker.cli.core.Verb;
@@ -34,28 +35,16 @@ public final class CompatVerb {
     }
 
     /// `stoker compat slurm`.
-    static final class Slurm implements Verb {
-        @Override
-        public String name() {
-            return "slurm";
-        }
-
-        @Override
-        public String summary() {
-            return "Run one of Slurm's commands against this cluster, or link them into a directory.";
-        }
-
-        @Override
-        public List<String> examples() {
-            return List.of(
-                    "stoker compat slurm --install ~/slurm; export PATH=~/slurm:$PATH",
-                    "stoker compat slurm -- squeue --me",
-                    "stoker compat slurm -- sacct -X --parsable2 --format=JobID,State");
-        }
-
-        @Override
-        public Group group() {
-            return Group.TOOLS;
+    static final class Slurm extends NamedVerb {
+        Slurm() {
+            super(
+                    "slurm",
+                    Group.TOOLS,
+                    "Run one of Slurm's commands against this cluster, or link them into a directory.",
+                    List.of(
+                            "stoker compat slurm --install ~/slurm; export PATH=~/slurm:$PATH",
+                            "stoker compat slurm -- squeue --me",
+                            "stoker compat slurm -- sacct -X --parsable2 --format=JobID,State"));
         }
 
         @Override

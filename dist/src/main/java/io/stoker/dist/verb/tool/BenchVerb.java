@@ -3,39 +3,27 @@ package io.stoker.dist.verb.tool;
 import io.stoker.cli.core.Arguments;
 import io.stoker.cli.core.CliFailure;
 import io.stoker.cli.core.ExitCode;
+import io.stoker.cli.core.NamedVerb;
 import io.stoker.cli.core.Options;
 import io.stoker.cli.core.OutputFormat;
 import io.stoker.cli.core.Session;
-import io.stoker.cli.core.Verb;
 import java.io.IOException;
 import java.util.List;
 import java.util.ServiceLoader;
 import picocli.CommandLine.Model.CommandSpec;
 
 /// `stoker bench`: measures, with benchmarks that anyone can repeat.
-public final class BenchVerb implements Verb {
+public final class BenchVerb extends NamedVerb {
 
-    @Override
-    public String name() {
-        return "bench";
-    }
-
-    @Override
-    public String summary() {
-        return "Measure: placement, queue, gang, submit, latency, restart and more.";
-    }
-
-    @Override
-    public List<String> examples() {
-        return List.of(
-                "stoker bench",
-                "stoker bench placement",
-                "stoker bench queue --set queued=1000,100000 -o json");
-    }
-
-    @Override
-    public Group group() {
-        return Group.TOOLS;
+    public BenchVerb() {
+        super(
+                "bench",
+                Group.TOOLS,
+                "Measure: placement, queue, gang, submit, latency, restart and more.",
+                List.of(
+                        "stoker bench",
+                        "stoker bench placement",
+                        "stoker bench queue --set queued=1000,100000 -o json"));
     }
 
     @Override

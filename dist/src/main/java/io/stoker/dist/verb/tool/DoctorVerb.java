@@ -5,10 +5,10 @@ import io.stoker.cli.config.SettingsLoader;
 import io.stoker.cli.core.Arguments;
 import io.stoker.cli.core.ExitCode;
 import io.stoker.cli.core.Ink;
+import io.stoker.cli.core.NamedVerb;
 import io.stoker.cli.core.Options;
 import io.stoker.cli.core.OutputFormat;
 import io.stoker.cli.core.Session;
-import io.stoker.cli.core.Verb;
 import io.stoker.cli.output.Listing;
 import io.stoker.dist.doctor.Check;
 import io.stoker.dist.doctor.HostChecks;
@@ -20,28 +20,16 @@ import java.util.Map;
 import picocli.CommandLine.Model.CommandSpec;
 
 /// `stoker doctor`: is this machine fit for Stoker, and if not, what to do.
-public final class DoctorVerb implements Verb {
-    @Override
-    public String name() {
-        return "doctor";
-    }
-
-    @Override
-    public String summary() {
-        return "Check this machine: each finding comes with its fix.";
-    }
-
-    @Override
-    public List<String> examples() {
-        return List.of(
-                "stoker doctor",
-                "stoker doctor --data-dir /var/lib/stoker",
-                "stoker doctor -o json");
-    }
-
-    @Override
-    public Group group() {
-        return Group.TOOLS;
+public final class DoctorVerb extends NamedVerb {
+    public DoctorVerb() {
+        super(
+                "doctor",
+                Group.TOOLS,
+                "Check this machine: each finding comes with its fix.",
+                List.of(
+                        "stoker doctor",
+                        "stoker doctor --data-dir /var/lib/stoker",
+                        "stoker doctor -o json"));
     }
 
     @Override

@@ -14,6 +14,7 @@ import io.stoker.api.policy.Queue;
 import io.stoker.cli.core.Arguments;
 import io.stoker.cli.core.CommandTree;
 import io.stoker.cli.core.ExitCode;
+import io.stoker.cli.core.NamedVerb;
 import io.stoker.cli.core.Options;
 import io.stoker.cli.core.Session;
 import io.stoker.cli.core.Terminal;
@@ -41,7 +42,7 @@ import picocli.CommandLine.Model.CommandSpec;
 
 /// `stoker train`: runs the client verbs once against canned answers, so that the launcher can
 /// record which classes they load. Not shown to people.
-public final class TrainVerb implements Verb {
+public final class TrainVerb extends NamedVerb {
     /// The reply to a request: the first type whose path it contains.
     private static final List<Map.Entry<String, Class<?>>> REPLIES =
             List.of(
@@ -61,27 +62,12 @@ public final class TrainVerb implements Verb {
 
     /// @param verbs all verbs
     public TrainVerb(Supplier<List<Verb>> verbs) {
+        super(
+                "train",
+                Group.TOOLS,
+                "Record which classes verbs load (used by the launcher).",
+                List.of("stoker train verbs", "stoker train server", "stoker train simulator"));
         this.verbs = verbs;
-    }
-
-    @Override
-    public String name() {
-        return "train";
-    }
-
-    @Override
-    public String summary() {
-        return "Record which classes verbs load (used by the launcher).";
-    }
-
-    @Override
-    public List<String> examples() {
-        return List.of("stoker train verbs", "stoker train server", "stoker train simulator");
-    }
-
-    @Override
-    public Group group() {
-        return Group.TOOLS;
     }
 
     @Override
