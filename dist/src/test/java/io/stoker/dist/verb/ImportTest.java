@@ -22,7 +22,13 @@ class ImportTest {
     }
 
     private static void prints(Shell.Ran ran, String yaml) {
-        assertThat(ran.out()).isEqualTo(yaml);
+        // ImportMeaningTest runs the scripts of SkyPilot's tasks.
+        assertThat(
+                        ran.out()
+                                .replaceAll(
+                                        "run:\\n( +)- bash\\n.*\\n.*\\n(\\1  .*\\n)+",
+                                        "run: SCRIPT\n"))
+                .isEqualTo(yaml);
         assertThat(ran.err()).doesNotContain("to do:");
     }
 
@@ -86,6 +92,7 @@ class ImportTest {
                         """),
                 """
                 # approximated:
+                #   line 2   num_nodes        `workers`: in SKYPILOT_NODE_IPS all but the first are names of nodes
                 #   line 10  setup            `run`: it comes first at each start, not once a cluster
                 # left out:
                 #   line 8   resources.ports  workers share the network of their node
@@ -97,14 +104,7 @@ class ImportTest {
                 retries: 0
                 env:
                   MODEL: "13b"
-                run: |
-                  export SKYPILOT_NODE_RANK=$STOKER_RANK SKYPILOT_NUM_NODES=$STOKER_WORLD_SIZE
-                  export SKYPILOT_NODE_IPS=$MASTER_ADDR SKYPILOT_NUM_GPUS_PER_NODE=$STOKER_GPUS
-                  export SKYPILOT_TASK_ID=$STOKER_JOB_ID
-                  (
-                  pip install -r requirements.txt
-                  ) || exit
-                  torchrun --nnodes=$SKYPILOT_NUM_NODES train.py
+                run: SCRIPT
                 """);
     }
 
@@ -138,10 +138,10 @@ class ImportTest {
                         - A100
                       count: 4
                     retries: 0
-                    run: ./train.sh
+                    run: SCRIPT
                   eval:
                     retries: 0
-                    run: ./eval.sh
+                    run: SCRIPT
                     needs:
                       - train
                 """);
@@ -191,8 +191,8 @@ class ImportTest {
                 # approximated:
                 #   line 12  spec.completions                        `workers`: they start together, or none does
                 # left out:
-                #   line 1   kind: ConfigMap                         only CronJob, Job, Pod, PyTorchJob, RayJob, TrainJob are jobs
-                #   line 23  spec.template.spec.tolerations          it has no meaning here
+                #   line 1   ConfigMap of v1                         this kind is not imported
+                #   line 23  spec.template.spec.tolerations          it is not imported
                 #   line 26  spec.template.spec.containers[0].image  workers run in the environment of their nodes
                 name: train
                 queue: research
@@ -263,7 +263,7 @@ class ImportTest {
                           pytorchReplicaSpecs:
                             Master:
                               replicas: 1
-                              template:
+                              template: &pod
                                 spec:
                                   containers:
                                     - name: pytorch
@@ -271,17 +271,18 @@ class ImportTest {
                                       resources: {limits: {nvidia.com/gpu: 8}}
                             Worker:
                               replicas: 3
-                              template: {spec: {containers: []}}
+                              template: *pod
                         """),
                 """
-                # approximated:
-                #   line 16  spec.pytorchReplicaSpecs.Worker  all workers run and need what the master does
                 name: ddp
-                workers: 4
                 launcher: torchrun
                 ranksPerWorker: 8
                 retries: 3
+                workers: 4
                 gpus: 8
+                env:
+                  PYTHONUNBUFFERED: "1"
+                  WORLD_SIZE: "32"
                 run:
                   - torchrun
                   - train.py
@@ -355,7 +356,7 @@ class ImportTest {
                 run: |
                   export TORCHX_RANK0_HOST=$MASTER_ADDR
                   case $STOKER_ROLE in
-                  learner) exec ./learn '--id='"$STOKER_RANK"'' ;;
+                  learner) exec ./learn '--id='"$STOKER_ROLE_RANK"'' ;;
                   actor) exec ./act ;;
                   esac
                 """);
@@ -428,13 +429,24 @@ class ImportTest {
         Shell.Ran ray = run("ray", "{\"entrypoint\": \"./a\", \"entrypoint_num_gpus\": 0.5}");
 
         assertThat(pod.err()).contains("left out spec.containers[0].resources.requests.ephemeral");
-        assertThat(ray.err()).contains("left out entrypoint_num_gpus: expected a whole number");
+        assertThat(ray.out()).contains("gpus: 0.5\n");
+    }
+
+    @Test
+    void foreignTextStaysInItsComment() throws IOException {
+        Shell.Ran ran = run("skypilot", "run: a\n\"x\\nheld: true\\e\": 1\n");
+
+        assertThat(ran.out()).contains("x\\u000aheld: true\\u001b").doesNotContain("\nheld");
     }
 
     @Test
     void saysWhatIsLeftToWrite() throws IOException {
-        Shell.Ran ran = run("k8s", "kind: Pod\nspec: {containers: [{name: a, image: nginx}]}\n");
+        Files.writeString(
+                folder.resolve("file"), "kind: Pod\nspec: {containers: [{image: nginx}]}\n");
 
+        Shell.Ran ran = new Shell(folder).run("import", "k8s", "file");
+
+        assertThat(ran.code()).isEqualTo(ExitCode.USAGE);
         assertThat(ran.out()).contains("write in `run` what the image's own entry point does");
         assertThat(ran.err()).contains("to do: run: expected what the job runs");
     }
@@ -449,7 +461,7 @@ class ImportTest {
                 .contains("expected one of slurm, skypilot, k8s, torchx, ray, found kubernetes");
         Shell.Ran service = shell.run("import", "k8s", "file");
         assertThat(service.code()).isEqualTo(ExitCode.USAGE);
-        assertThat(service.err()).contains("found 0");
+        assertThat(service.err()).contains("found Service");
         assertThat(shell.run("import", "skypilot", "broken").err())
                 .contains("broken: line 4, column 1: not valid YAML");
         assertThat(shell.run("import", "slurm").code()).isEqualTo(ExitCode.USAGE);

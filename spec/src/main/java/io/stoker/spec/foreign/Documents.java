@@ -1,50 +1,34 @@
 package io.stoker.spec.foreign;
 
-import io.stoker.spec.document.Format;
 import io.stoker.spec.document.MalformedException;
 import io.stoker.spec.document.Tree;
 import io.stoker.spec.document.Trees;
-import java.util.ArrayList;
 import java.util.List;
 
-/// Cuts a YAML file into its documents. Each keeps the line numbers of the file.
+/// Reads the documents of a foreign file.
 final class Documents {
     private Documents() {}
 
-    /// {@return the documents that hold something}
-    ///
-    /// @param name of the file, for messages
-    static List<Tree> read(String text, String name) {
-        List<Tree> documents = new ArrayList<>();
-        StringBuilder one = new StringBuilder();
-        int number = 0;
-        for (String line : text.lines().toList()) {
-            number++;
-            if (line.matches("---(\\s.*)?") || line.matches("\\.\\.\\.\\s*")) {
-                add(one, name, documents);
-                one = new StringBuilder("\n".repeat(number));
-            } else {
-                one.append(line).append('\n');
+    /// {@return the documents that hold something; at least one}
+    static List<Tree> read(String text) {
+        try {
+            List<Tree> documents = Trees.documents("", text);
+            if (documents.isEmpty()) {
+                throw new ImportException("expected a description of a job, found an empty file");
             }
+            return documents;
+        } catch (MalformedException malformed) {
+            throw new ImportException(malformed.problem().line());
         }
-        add(one, name, documents);
-        if (documents.isEmpty()) {
-            throw new ImportException(
-                    name + ": expected a description of a job, found an empty file");
-        }
-        return documents;
     }
 
-    private static void add(StringBuilder text, String name, List<Tree> documents) {
-        boolean empty =
-                text.toString().lines().allMatch(line -> line.isBlank() || line.matches("\\s*#.*"));
-        if (empty) {
-            return;
+    /// {@return the document of a system whose files hold one}
+    static Tree single(List<Tree> documents) {
+        if (documents.size() > 1) {
+            throw new ImportException(
+                    "expected one document, found %d; import them one by one"
+                            .formatted(documents.size()));
         }
-        try {
-            documents.add(Trees.read(text.toString(), Format.YAML));
-        } catch (MalformedException malformed) {
-            throw new ImportException(name + ": " + malformed.problem().line());
-        }
+        return documents.getFirst();
     }
 }

@@ -1,6 +1,7 @@
 package io.stoker.spec.foreign;
 
 import io.stoker.spec.sbatch.Note;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -20,14 +21,16 @@ public enum ForeignSystem {
 
     /// {@return the job file that says the same}
     ///
-    /// @param name of the file, for messages
-    public Imported read(String text, String name) {
+    /// @param directory where relative paths of the file begin
+    /// @param home what `~` means in them
+    /// @throws ImportException when no job file can say the same
+    public Imported read(String text, Path directory, Path home) {
         Imported read =
                 switch (this) {
-                    case SKYPILOT -> SkyPilotTask.read(Documents.read(text, name));
-                    case K8S -> KubernetesJob.read(Documents.read(text, name));
-                    case TORCHX -> TorchXApp.read(text, name);
-                    case RAY -> RayJob.read(Documents.read(text, name));
+                    case SKYPILOT -> new SkyPilotTask(directory, home).read(Documents.read(text));
+                    case K8S -> KubernetesJob.read(Documents.read(text));
+                    case TORCHX -> TorchXApp.read(text);
+                    case RAY -> RayJob.read(Documents.read(text));
                 };
         List<Note> byLine = new ArrayList<>(read.notes());
         byLine.sort(Comparator.comparingInt(ForeignSystem::line));

@@ -1,5 +1,6 @@
 package io.stoker.spec.foreign;
 
+import io.stoker.spec.document.GpuNames;
 import io.stoker.spec.json.Json;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -9,6 +10,7 @@ import java.util.Optional;
 /// A job file in the making.
 final class JobDraft {
     private final Map<String, Json> keys = new LinkedHashMap<>();
+    private long limitSeconds = Long.MAX_VALUE;
 
     JobDraft put(String key, Json value) {
         keys.put(key, value);
@@ -45,6 +47,33 @@ final class JobDraft {
     /// Sets a count, unless it is the one that holds anyway.
     JobDraft putCount(String key, long count, long usual) {
         return count == usual ? this : put(key, Json.of(count));
+    }
+
+    /// Sets `time.limit`, unless it is 0 or a shorter one is set.
+    JobDraft putLimit(long seconds) {
+        boolean shorter = seconds > 0 && seconds < limitSeconds;
+        limitSeconds = shorter ? seconds : limitSeconds;
+        return shorter ? putIn("time", "limit", Json.of(seconds + "s")) : this;
+    }
+
+    /// Sets `gpus` to so many of any of these types, which are spelled as other systems do.
+    JobDraft putGpus(List<String> names, Json count) {
+        List<String> types =
+                names.stream()
+                        .map(GpuNames::model)
+                        .filter(type -> !type.isEmpty())
+                        .distinct()
+                        .toList();
+        long memoryMib = names.stream().mapToLong(GpuNames::minMemoryMib).min().orElse(0);
+        if (types.size() <= 1 && memoryMib == 0) {
+            return put(
+                    "gpus",
+                    types.isEmpty() ? count : Json.of(types.getFirst() + ":" + count.text()));
+        }
+        List<Json> all = types.stream().map(Json::of).toList();
+        putIn("gpus", "type", all.size() == 1 ? all.getFirst() : new Json.Arr(all));
+        putIn("gpus", "count", count);
+        return memoryMib == 0 ? this : putIn("gpus", "memory", Json.of(memoryMib + "MiB"));
     }
 
     Json build() {

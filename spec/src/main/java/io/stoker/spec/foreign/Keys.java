@@ -1,7 +1,9 @@
 package io.stoker.spec.foreign;
 
 import io.stoker.spec.document.Mark;
+import io.stoker.spec.document.Quantities;
 import io.stoker.spec.document.Tree;
+import io.stoker.spec.json.Json;
 import io.stoker.spec.sbatch.Fate;
 import io.stoker.spec.sbatch.Note;
 import java.util.ArrayList;
@@ -16,17 +18,18 @@ import java.util.Set;
 final class Keys {
     private static final Mark NOWHERE = new Mark(1, 1);
     private static final Tree NO_ITEMS = new Tree.Items(List.of(), NOWHERE);
-    private static final Tree NO_ENTRIES = new Tree.Entries(List.of(), NOWHERE);
 
     private final Map<String, Tree.Entry> entries = new LinkedHashMap<>();
     private final Set<String> known = new LinkedHashSet<>();
     private final Map<String, Keys> maps = new LinkedHashMap<>();
     private final List<Keys> listed = new ArrayList<>();
     private final String path;
+    private final Mark mark;
     private final List<Note> notes;
 
     private Keys(Tree tree, String path, List<Note> notes) {
         this.path = path;
+        this.mark = tree.mark();
         this.notes = notes;
         if (tree instanceof Tree.Entries map) {
             map.values().forEach(entry -> entries.put(entry.key(), entry));
@@ -63,14 +66,64 @@ final class Keys {
         return Optional.empty();
     }
 
-    /// {@return the whole number under the key, `otherwise` when there is none}
+    /// {@return the whole number under the key, `otherwise` when there is none or it is negative}
     long whole(String key, long otherwise) {
-        Optional<String> text = text(key);
-        if (text.isPresent() && !text.get().matches("\\d{1,9}")) {
+        if (!has(key)) {
+            return otherwise;
+        }
+        long number =
+                Quantities.whole(text(key).orElse(""), Integer.MIN_VALUE, Integer.MAX_VALUE)
+                        .orElseThrow(() -> wrong(key, "a whole number"));
+        if (number < 0) {
             leftOut(key, "expected a whole number from 0 on");
             return otherwise;
         }
-        return text.map(Long::parseLong).orElse(otherwise);
+        return number;
+    }
+
+    /// {@return the number under the key, as JSON writes it}
+    Optional<Json> number(String key) {
+        return tree(key)
+                .map(_ ->
+                        text(key)
+                                .flatMap(Keys::asNumber)
+                                .orElseThrow(() -> wrong(key, "a number")));
+    }
+
+    static Optional<Json> asNumber(String text) {
+        return Quantities.number(text)
+                .map(number -> new Json.Num(number.stripTrailingZeros().toPlainString()));
+    }
+
+    /// {@return the boolean under the key, false when there is none}
+    boolean truth(String key) {
+        return has(key)
+                && text(key)
+                        .flatMap(Quantities::truth)
+                        .orElseThrow(() -> wrong(key, "true or false"));
+    }
+
+    /// {@return the text of a key without which there is no job}
+    String required(String key, String expected) {
+        return text(key).filter(text -> !text.isBlank()).orElseThrow(() -> wrong(key, expected));
+    }
+
+    /// {@return the refusal of a value that cannot be left out without changing the job}
+    ImportException wrong(String key, String expected) {
+        Optional<Tree> value = tree(key);
+        return new ImportException(
+                "line %d: %s%s: expected %s, found %s"
+                        .formatted(
+                                value.map(Tree::mark).orElse(mark).line(),
+                                path,
+                                key,
+                                expected,
+                                value.map(Tree::described).orElse("nothing")));
+    }
+
+    /// {@return all keys, in the order of the file}
+    List<String> names() {
+        return List.copyOf(entries.keySet());
     }
 
     /// {@return the texts of a list, or one text as a list of one}
@@ -79,8 +132,14 @@ final class Keys {
             case Tree.Scalar scalar -> List.of(scalar.text());
             case Tree.Items items ->
                     items.values().stream()
-                            .filter(Tree.Scalar.class::isInstance)
-                            .map(value -> ((Tree.Scalar) value).text())
+                            .map(value -> {
+                                if (value instanceof Tree.Scalar one) {
+                                    return one.text();
+                                }
+                                throw wrong(
+                                        key,
+                                        "texts in the list (put one that holds \": \" or brackets in quotes)");
+                            })
                             .toList();
             case Tree.Entries map -> map.values().stream().map(Tree.Entry::key).toList();
         };
@@ -103,17 +162,21 @@ final class Keys {
 
     /// {@return the map under the key, one without keys when there is none}
     Keys at(String key) {
-        Tree value = tree(key).orElse(NO_ENTRIES);
+        Tree value = tree(key).orElseGet(() -> new Tree.Entries(List.of(), mark));
+        if (!(value instanceof Tree.Entries)) {
+            throw wrong(key, "a map");
+        }
         return maps.computeIfAbsent(key, _ -> new Keys(value, path + key + ".", notes));
     }
 
     /// {@return the maps in the list under the key}
     List<Keys> each(String key) {
         List<Keys> all = new ArrayList<>();
-        if (tree(key).orElse(NO_ITEMS) instanceof Tree.Items items) {
-            for (Tree item : items.values()) {
-                all.add(new Keys(item, "%s%s[%d].".formatted(path, key, all.size()), notes));
-            }
+        if (!(tree(key).orElse(NO_ITEMS) instanceof Tree.Items items)) {
+            throw wrong(key, "a list");
+        }
+        for (Tree item : items.values()) {
+            all.add(new Keys(item, "%s%s[%d].".formatted(path, key, all.size()), notes));
         }
         listed.addAll(all);
         return all;
@@ -126,6 +189,11 @@ final class Keys {
     /// Passes over keys that mean nothing one would miss.
     void meaningless(String... keys) {
         known.addAll(List.of(keys));
+    }
+
+    /// Passes over all keys.
+    void meaninglessRest() {
+        known.addAll(entries.keySet());
     }
 
     /// Notes that a key, if it is there, has no place in the job file.
@@ -150,7 +218,7 @@ final class Keys {
     void finish() {
         for (String key : entries.keySet()) {
             if (!known.contains(key)) {
-                note(Fate.REFUSED, key, "it has no meaning here");
+                note(Fate.REFUSED, key, "it is not imported");
             }
         }
         maps.values().forEach(Keys::finish);

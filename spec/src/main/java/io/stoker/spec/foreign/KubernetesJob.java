@@ -5,18 +5,41 @@ import io.stoker.spec.json.Json;
 import io.stoker.spec.sbatch.Fate;
 import io.stoker.spec.sbatch.Note;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiConsumer;
 
-/// Jobs of Kubernetes and of Kubeflow's trainer.
+/// Finds the job among Kubernetes objects, and reads Kubernetes' own kinds.
 final class KubernetesJob {
-    private static final Set<String> KINDS =
-            Set.of("Job", "CronJob", "Pod", "PyTorchJob", "TrainJob", "RayJob");
-    private static final String INDEX = "export JOB_COMPLETION_INDEX=$%s";
-    private static final String QUEUE = "kueue.x-k8s.io/queue-name";
-    private static final Map<String, String> LEVELS =
-            Map.of("hostname", "node", "rack", "rack", "block", "block", "zone", "cluster");
+    private static final List<Kind> KINDS =
+            List.of(
+                    new Kind("Job", "batch/v1", KubernetesJob::job),
+                    new Kind("CronJob", "batch/v1(beta1)?", KubernetesJob::cron),
+                    new Kind("Pod", "v1", KubernetesJob::pod),
+                    new Kind("JobSet", "jobset.x-k8s.io/v1alpha[12]", OperatorJobs::jobSet),
+                    new Kind("PyTorchJob", "kubeflow.org/v1(beta[12])?", OperatorJobs::pytorch),
+                    new Kind(
+                            "TrainJob",
+                            "(trainer.)?kubeflow.org/v[12]alpha1",
+                            OperatorJobs::trainer),
+                    new Kind("RayJob", "ray.io/v1(alpha1)?", KubernetesJob::ray),
+                    new Kind("Job", "batch.volcano.sh/v1alpha1", OperatorJobs::volcano));
+
+    private static final String READ =
+            "Job (also Volcano's), CronJob, Pod, JobSet, PyTorchJob, TrainJob and RayJob";
+
+    /// @param versions a regular expression for `apiVersion`
+    /// @param reader gets the whole object
+    private record Kind(String name, String versions, BiConsumer<Keys, JobDraft> reader) {
+        boolean matches(Keys object) {
+            return object.text("kind").equals(Optional.of(name))
+                    && object.text("apiVersion")
+                            .map(version -> version.matches(versions))
+                            .orElse(true);
+        }
+    }
 
     private KubernetesJob() {}
 
@@ -24,116 +47,138 @@ final class KubernetesJob {
     static Imported read(List<Tree> documents) {
         List<Note> notes = new ArrayList<>();
         List<Keys> jobs = new ArrayList<>();
+        Set<String> others = new LinkedHashSet<>();
         for (Tree document : documents) {
-            Keys keys = Keys.of(document, notes);
-            String kind = keys.text("kind").orElse("no kind");
-            if (KINDS.contains(kind)) {
-                jobs.add(keys);
-            } else {
-                String why =
-                        "only " + String.join(", ", KINDS.stream().sorted().toList()) + " are jobs";
-                notes.add(
-                        new Note(
-                                Fate.REFUSED,
-                                "line " + document.mark().line(),
-                                "kind: " + kind,
-                                why));
+            Keys whole = Keys.of(document, notes);
+            boolean list = whole.text("kind").orElse("").endsWith("List") && whole.has("items");
+            for (Keys object : list ? whole.each("items") : List.of(whole)) {
+                if (KINDS.stream().anyMatch(kind -> kind.matches(object))) {
+                    jobs.add(object);
+                } else {
+                    String kind =
+                            object.text("kind").orElse("a document without a kind")
+                                    + object.text("apiVersion")
+                                            .map(version -> " of " + version)
+                                            .orElse("");
+                    others.add(kind);
+                    notes.add(
+                            new Note(
+                                    Fate.REFUSED,
+                                    "line " + document.mark().line(),
+                                    kind,
+                                    "this kind is not imported"));
+                }
             }
         }
-        if (jobs.size() != 1) {
+        if (jobs.isEmpty()) {
             throw new ImportException(
-                    "expected one %s, found %d; import them one by one"
+                    "expected a job, found %s; only %s are imported"
                             .formatted(
-                                    String.join(", ", KINDS.stream().sorted().toList()),
-                                    jobs.size()));
+                                    others.isEmpty()
+                                            ? "none"
+                                            : String.join(", ", others.stream().limit(10).toList()),
+                                    READ));
         }
-        Keys document = jobs.getFirst();
-        JobDraft job = new JobDraft();
-        metadata(document.at("metadata"), job);
-        Keys spec = document.at("spec");
-        switch (document.text("kind").orElse("")) {
-            case "Job" -> job(spec, job);
-            case "CronJob" -> cron(spec, job);
-            case "PyTorchJob" -> pytorch(spec, job);
-            case "TrainJob" -> trainer(spec, job);
-            case "RayJob" -> RayJob.put(spec, job);
-            default -> {
-                PodTemplate.put(spec, "", job);
-                // A pod that fails is not replaced.
-                job.put("retries", Json.of(0));
-            }
+        if (jobs.size() > 1) {
+            throw new ImportException(
+                    "expected one job, found %d; import them one by one".formatted(jobs.size()));
         }
-        document.meaningless("apiVersion", "status");
-        document.finish();
-        return new Imported(job.build(), notes);
+        Keys object = jobs.getFirst();
+        Keys metadata = object.at("metadata");
+        JobDraft job =
+                new JobDraft()
+                        .put("name", metadata.text("name").or(() -> metadata.text("generateName")));
+        job.putPairs("labels", SchedulerLabels.put(metadata, job));
+        KINDS.stream()
+                .filter(kind -> kind.matches(object))
+                .limit(1)
+                .forEach(kind -> kind.reader().accept(object, job));
+        object.meaningless("status");
+        object.finish();
+        return new Imported(job.build(), notes.stream().distinct().toList());
     }
 
-    private static void metadata(Keys metadata, JobDraft job) {
-        job.put("name", metadata.text("name").or(() -> metadata.text("generateName")));
-        Keys labels = metadata.at("labels");
-        job.put("queue", labels.text(QUEUE));
-        Map<String, String> others = metadata.pairs("labels");
-        others.keySet().removeIf(name -> name.startsWith("kueue.x-k8s.io/"));
-        job.putPairs("labels", others);
-        topology(metadata.at("annotations"), job);
-        metadata.meaningless("namespace", "uid", "creationTimestamp", "resourceVersion");
+    /// {@return the object's name, empty when the cluster would choose it}
+    static String name(Keys object) {
+        return object.at("metadata").text("name").orElse("");
     }
 
-    /// Kueue's and KAI's wishes for workers that stand together name a node label for each level.
-    private static void topology(Keys annotations, JobDraft job) {
-        for (String mode : List.of("required", "preferred")) {
-            annotations
-                    .text("kueue.x-k8s.io/podset-" + mode + "-topology")
-                    .or(() -> annotations.text("kai.scheduler/topology-" + mode + "-placement"))
-                    .ifPresent(label ->
-                            LEVELS.forEach((word, level) -> {
-                                if (label.endsWith(word)) {
-                                    job.putIn("topology", mode, Json.of(level));
-                                }
-                            }));
+    /// Reads `suspend`, which under Kueue only lets Kueue decide when the job starts.
+    static void suspend(Keys object, Keys spec, JobDraft job) {
+        if (!spec.truth("suspend")) {
+            return;
+        }
+        if (object.at("metadata").at("labels").has(SchedulerLabels.KUEUE_QUEUE)) {
+            spec.approximated("suspend", "`queue`: the job waits there, as it would for Kueue");
+        } else {
+            job.put("held", Json.of(true));
         }
     }
 
-    private static void job(Keys spec, JobDraft job) {
-        long parallel = spec.whole("parallelism", 1);
-        long completions = spec.whole("completions", parallel);
+    private static void pod(Keys object, JobDraft job) {
+        PodTemplate.read(object, new PodCommand(), job).put(job);
+        Keys spec = object.at("spec");
+        if (spec.text("restartPolicy").orElse("Never").equals("Never")) {
+            job.put("retries", Json.of(0));
+        } else {
+            spec.approximated(
+                    "restartPolicy", "`retries`: a few times after a failure, not for ever");
+        }
+    }
+
+    private static void ray(Keys object, JobDraft job) {
+        suspend(object, object.at("spec"), job);
+        RayJob.put(object.at("spec"), job);
+    }
+
+    private static void job(Keys object, JobDraft job) {
+        Keys spec = object.at("spec");
+        long asked = spec.whole("parallelism", 1);
+        long completions = spec.whole("completions", Math.max(1, asked));
+        if (completions == 0) {
+            throw spec.wrong("completions", "at least 1");
+        }
+        long parallel = Math.clamp(asked, 1, completions);
         boolean indexed = spec.text("completionMode").orElse("").equals("Indexed");
-        String before = "";
-        if (indexed && completions == parallel && completions > 1) {
-            job.put("workers", Json.of(completions));
-            spec.approximated("completions", "`workers`: they start together, or none does");
-            before = INDEX.formatted("STOKER_RANK");
+        PodCommand command = new PodCommand();
+        if (indexed && completions == parallel) {
+            job.putCount("workers", completions, 1);
+            if (completions > 1) {
+                spec.approximated("completions", "`workers`: they start together, or none does");
+            }
+            command.export(PodGroups.INDEX, "$STOKER_RANK");
+            spec.at("template")
+                    .at("spec")
+                    .text("subdomain")
+                    .ifPresent(domain -> command.firstHost(name(object) + "-0." + domain));
+            spec.at("template").at("spec").approximated("subdomain", OperatorJobs.HOSTS);
         } else if (completions > 1) {
             job.put("array", "0-%d%%%d".formatted(completions - 1, parallel));
             spec.approximated(
                     spec.has("completions") ? "completions" : "parallelism",
                     "`array`: one task for each");
-            before = indexed ? INDEX.formatted("STOKER_ARRAY_TASK_ID") : "";
+            if (indexed) {
+                command.export(PodGroups.INDEX, "$STOKER_ARRAY_TASK_ID");
+            }
         }
-        job.put("retries", Json.of(spec.whole("backoffLimit", 6)));
-        limit(spec, job);
-        if (spec.text("suspend").orElse("").equals("true")) {
+        job.put(
+                "retries",
+                Json.of(spec.whole("backoffLimitPerIndex", spec.whole("backoffLimit", 6))));
+        job.putLimit(spec.whole("activeDeadlineSeconds", 0));
+        suspend(object, spec, job);
+        if (asked == 0) {
             job.put("held", Json.of(true));
+            spec.approximated("parallelism", "`held`: no pod starts until it is released");
         }
         spec.meaningless("ttlSecondsAfterFinished", "manualSelector", "selector");
-        Keys template = spec.at("template");
-        Keys metadata = template.at("metadata");
-        topology(metadata.at("annotations"), job);
-        metadata.meaningless("name", "labels", "creationTimestamp");
-        PodTemplate.put(template.at("spec"), before, job);
+        PodTemplate.read(spec.at("template"), command, job).put(job);
     }
 
-    private static void limit(Keys spec, JobDraft job) {
-        long seconds = spec.whole("activeDeadlineSeconds", 0);
-        if (seconds > 0) {
-            job.putIn("time", "limit", Json.of(seconds + "s"));
-        }
-    }
-
-    private static void cron(Keys spec, JobDraft job) {
-        job.putIn("schedule", "cron", Json.of(spec.text("schedule").orElse("@daily")));
+    private static void cron(Keys object, JobDraft job) {
+        Keys spec = object.at("spec");
+        job.putIn("schedule", "cron", Json.of(spec.required("schedule", "a cron rule")));
         spec.text("timeZone").ifPresent(zone -> job.putIn("schedule", "zone", Json.of(zone)));
-        if (spec.text("suspend").orElse("").equals("true")) {
+        if (spec.truth("suspend")) {
             job.putIn("schedule", "paused", Json.of(true));
         }
         String policy = spec.text("concurrencyPolicy").orElse("Allow");
@@ -144,55 +189,7 @@ final class KubernetesJob {
         }
         spec.meaningless("successfulJobsHistoryLimit", "failedJobsHistoryLimit");
         Keys template = spec.at("jobTemplate");
-        template.meaningless("metadata");
-        job(template.at("spec"), job);
-    }
-
-    private static void pytorch(Keys spec, JobDraft job) {
-        Keys replicas = spec.at("pytorchReplicaSpecs");
-        Keys master = replicas.at("Master");
-        Keys worker = replicas.at("Worker");
-        long workers = master.isEmpty() ? 0 : master.whole("replicas", 1);
-        workers += worker.isEmpty() ? 0 : worker.whole("replicas", 1);
-        job.put("workers", Json.of(Math.max(1, workers)));
-        Keys elastic = spec.at("elasticPolicy");
-        if (elastic.has("minReplicas")) {
-            job.putIn("elastic", "min", Json.of(elastic.whole("minReplicas", 1)));
-            job.putIn("elastic", "max", Json.of(elastic.whole("maxReplicas", workers)));
-        }
-        elastic.meaningless("rdzvBackend", "rdzvId", "maxRestarts");
-        ranks(elastic, "nProcPerNode", job);
-        ranks(spec, "nprocPerNode", job);
-        Keys policy = spec.at("runPolicy");
-        job.put("retries", Json.of(policy.whole("backoffLimit", 0)));
-        limit(policy, job);
-        policy.meaningless("cleanPodPolicy", "ttlSecondsAfterFinished");
-        job.put("queue", policy.at("schedulingPolicy").text("queue"));
-        for (Keys group : List.of(master, worker)) {
-            group.meaningless("restartPolicy");
-            group.at("template").meaningless("metadata");
-        }
-        Keys first = master.isEmpty() ? worker : master;
-        PodTemplate.put(first.at("template").at("spec"), "", job);
-        if (!master.isEmpty() && !worker.isEmpty()) {
-            replicas.approximated("Worker", "all workers run and need what the master does");
-            worker.at("template").meaningless("spec");
-        }
-    }
-
-    private static void ranks(Keys keys, String name, JobDraft job) {
-        String ranks = keys.text(name).orElse("");
-        if (ranks.matches("\\d+")) {
-            job.put("launcher", "torchrun").put("ranksPerWorker", new Json.Num(ranks));
-        }
-    }
-
-    private static void trainer(Keys spec, JobDraft job) {
-        Keys trainer = spec.at("trainer");
-        job.putCount("workers", trainer.whole("numNodes", 1), 1);
-        ranks(trainer, "numProcPerNode", job);
-        job.put("retries", Json.of(0));
-        spec.leftOut("runtimeRef", "what the runtime adds must be on the nodes");
-        PodTemplate.putContainer(trainer, "resourcesPerNode", job);
+        SchedulerLabels.put(template.at("metadata"), job);
+        job(template, job);
     }
 }

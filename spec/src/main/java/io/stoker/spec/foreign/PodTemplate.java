@@ -1,150 +1,171 @@
 package io.stoker.spec.foreign;
 
+import io.stoker.spec.document.Quantities;
 import io.stoker.spec.json.Json;
-import io.stoker.spec.sbatch.AskedGpus;
-import java.util.ArrayList;
-import java.util.LinkedHashMap;
+import java.math.BigDecimal;
+import java.math.RoundingMode;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /// What a Kubernetes pod runs and needs, as a worker. Its first container counts.
-final class PodTemplate {
-    private static final String GPU = "nvidia.com/gpu";
+///
+/// @param needs `gpus`, `cpus` and `memory`
+/// @param directory where the command starts
+record PodTemplate(JobDraft needs, PodCommand command, Optional<String> directory) {
     private static final String MIG = "nvidia.com/mig-";
-    private static final String PRODUCT = "nvidia.com/gpu.product";
-
     private static final String HOST = "workers run in the environment of their nodes";
+    private static final Pattern DECIMAL_SIZE = Pattern.compile("(.*[\\d.])([kMGTP]?)");
+    private static final List<String> GPU_LABELS =
+            List.of("nvidia.com/gpu.product", "cloud.google.com/gke-accelerator");
 
-    private final Map<String, String> variables = new LinkedHashMap<>();
-    private final Keys pod;
-    private final Keys container;
-    private final JobDraft job;
-
-    /// @param container what a container, or something like it, says
-    private PodTemplate(Keys pod, Keys container, JobDraft job) {
-        this.pod = pod;
-        this.container = container;
-        this.job = job;
-    }
-
-    /// Adds what the pod says to the job.
+    /// Reads a map with `metadata` and `spec`. What holds for the whole gang goes to the job.
     ///
-    /// @param pod the pod's `spec`
-    /// @param before what a shell does before it starts the program, empty for nothing
-    static void put(Keys pod, String before, JobDraft job) {
+    /// @param command with the variables that the pod's operator adds
+    static PodTemplate read(Keys template, PodCommand command, JobDraft job) {
+        Keys pod = template.at("spec");
         List<Keys> containers = pod.each("containers");
         if (containers.isEmpty()) {
-            return;
+            throw pod.wrong("containers", "a container");
         }
-        PodTemplate template = new PodTemplate(pod, containers.getFirst(), job);
-        template.resources("resources");
-        template.environment();
-        template.run(before);
         for (Keys other : containers.subList(1, containers.size())) {
-            other.leftOut("name", "a worker has one program; start others in `run`");
-            other.meaningless(
-                    "image", "command", "args", "env", "resources", "volumeMounts", "ports");
+            other.meaninglessRest();
+            other.leftOut(
+                    other.has("name") ? "name" : "image",
+                    "a worker has one program; start others in `run`");
         }
-        template.rest();
+        Keys metadata = template.at("metadata");
+        SchedulerLabels.put(metadata, job);
+        rest(pod, containers.getFirst(), job);
+        List<String> types =
+                GPU_LABELS.stream()
+                        .flatMap(label -> pod.at("nodeSelector").text(label).stream())
+                        .limit(1)
+                        .toList();
+        JobDraft needs = needs(containers.getFirst().at("resources"), types);
+        SchedulerLabels.putGpuShare(metadata.at("annotations"), types, needs);
+        return container(containers.getFirst(), needs, command);
     }
 
-    /// Adds what a container says that stands alone, as that of a `TrainJob` does.
-    static void putContainer(Keys container, String resources, JobDraft job) {
-        PodTemplate template = new PodTemplate(container, container, job);
-        template.resources(resources);
-        template.environment();
-        template.run("");
+    /// Reads a container that stands alone, as that of a `TrainJob` does.
+    static PodTemplate ofContainer(Keys container, String resources, PodCommand command) {
+        return container(container, needs(container.at(resources), List.of()), command);
     }
 
     /// Adds what a pod needs, where another program than its own will run.
-    static void putNeeds(Keys pod, JobDraft job) {
-        for (Keys container : pod.each("containers")) {
-            PodTemplate template = new PodTemplate(pod, container, job);
-            template.resources("resources");
-            template.environment();
-            container.leftOut("image", HOST);
-            template.rest();
-            return;
+    static void putNeeds(Keys template, JobDraft job) {
+        if (template.at("spec").has("containers")) {
+            PodTemplate pod = read(template, new PodCommand(), job);
+            pod.needs.build().fields().forEach(job::put);
+            job.putPairs("env", pod.command.variables());
         }
     }
 
-    private void environment() {
-        for (Keys variable : container.each("env")) {
-            String name = variable.text("name").orElse("");
-            variable.text("value").ifPresent(value -> variables.put(name, value));
-            variable.leftOut("valueFrom", "set " + name + " in `env` or in `run`");
-        }
-        container.leftOut("envFrom", "set its variables in `env`");
-        job.putPairs("env", variables);
+    /// Makes it what every worker of the job is.
+    JobDraft put(JobDraft job) {
+        needs.build().fields().forEach(job::put);
+        command.put(job);
+        return job.put("workdir", directory);
     }
 
-    private void run(String before) {
-        List<String> words = new ArrayList<>(container.texts("command"));
-        if (words.isEmpty()) {
+    private static PodTemplate container(Keys container, JobDraft needs, PodCommand command) {
+        container.each("env").forEach(variable -> variable(variable, command));
+        container.leftOut("envFrom", "set its variables in `env` or `secrets`");
+        List<String> program = container.texts("command");
+        List<String> arguments = container.texts("args");
+        if (program.isEmpty()) {
             container.leftOut("image", "write in `run` what the image's own entry point does");
         } else {
             container.leftOut("image", HOST);
         }
-        words.addAll(container.texts("args"));
-        words.replaceAll(word -> filled(word, variables));
-        if (!before.isEmpty() && !words.isEmpty()) {
-            job.put("run", before + "\nexec " + ShellText.line(words) + "\n");
-        } else if (!words.isEmpty()) {
-            job.putTexts("run", words);
-        }
-        job.put("workdir", container.text("workingDir"));
-    }
-
-    /// {@return the word with `$(NAME)` replaced, as Kubernetes does it}
-    private static String filled(String word, Map<String, String> variables) {
-        String text = word;
-        for (Map.Entry<String, String> variable : variables.entrySet()) {
-            text = text.replace("$(" + variable.getKey() + ")", variable.getValue());
-        }
-        return text;
-    }
-
-    private void resources(String key) {
-        Keys resources = container.at(key);
-        Map<String, String> asked = new LinkedHashMap<>(resources.pairs("requests"));
-        asked.putAll(resources.pairs("limits"));
-        resources.meaningless("claims");
-        Optional<String> product = pod.at("nodeSelector").text(PRODUCT);
-        String type = product.flatMap(AskedGpus::of).map(AskedGpus::type).orElse("");
-        asked.forEach((name, amount) -> {
-            if (name.equals(GPU)) {
-                job.put(
-                        "gpus",
-                        type.isEmpty() ? new Json.Num(amount) : Json.of(type + ":" + amount));
-            } else if (name.startsWith(MIG)) {
-                job.putIn("gpus", "mig", Json.of(name.substring(MIG.length())));
-                if (!amount.equals("1")) {
-                    resources.at("limits").approximated(name, "`gpus.mig`: one slice a worker");
-                }
-            } else if (name.equals("cpu")) {
-                job.put("cpus", amount);
-            } else if (name.equals("memory")) {
-                job.put("memory", amount.matches("\\d+") ? mebibytes(amount) : amount);
-            } else {
-                resources.at("requests").leftOut(name, "it has no place here");
-                resources.at("limits").leftOut(name, "it has no place here");
+        if (program.isEmpty() && !arguments.isEmpty() && arguments.getFirst().startsWith("-")) {
+            container.leftOut("args", "add them to `run`: " + ShellText.line(arguments));
+        } else {
+            if (program.isEmpty()) {
+                container.approximated("args", "`run`: the first is taken as the program");
             }
-        });
+            command.run(program);
+            command.run(arguments);
+        }
+        return new PodTemplate(needs, command, container.text("workingDir"));
     }
 
-    private static String mebibytes(String bytes) {
-        return (Long.parseLong(bytes) + (1 << 20) - 1 >> 20) + "MiB";
+    private static void variable(Keys variable, PodCommand command) {
+        String name = variable.required("name", "the name of a variable");
+        if (!variable.has("valueFrom")) {
+            command.set(name, variable.text("value").orElse(""));
+            return;
+        }
+        Keys source = variable.at("valueFrom");
+        Keys reference = source.at("fieldRef");
+        String field = reference.text("fieldPath").orElse("");
+        source.meaninglessRest();
+        reference.meaninglessRest();
+        if (field.endsWith("/job-completion-index']") && command.knows(PodGroups.INDEX)) {
+            if (!name.equals(PodGroups.INDEX)) {
+                command.copy(PodGroups.INDEX, name);
+            }
+        } else if (field.equals("spec.nodeName")) {
+            command.export(name, "\"$STOKER_NODE\"");
+        } else if (field.equals("metadata.name")) {
+            command.export(name, "\"$STOKER_JOB_NAME-$STOKER_JOB_ID-$STOKER_RANK\"");
+            variable.approximated("valueFrom", "the job's name and number, and the worker's rank");
+        } else {
+            command.inherit(name);
+            variable.leftOut("valueFrom", "set " + name + " in `env` or `secrets`");
+        }
     }
 
-    private void rest() {
+    private static JobDraft needs(Keys resources, List<String> gpuTypes) {
+        JobDraft needs = new JobDraft();
+        // A limit replaces the request for the same resource.
+        for (Keys amounts : List.of(resources.at("requests"), resources.at("limits"))) {
+            for (String name : amounts.names()) {
+                if (name.equals("nvidia.com/gpu") || name.equals("amd.com/gpu")) {
+                    amounts.number(name).ifPresent(count -> needs.putGpus(gpuTypes, count));
+                } else if (name.startsWith(MIG)) {
+                    needs.putIn("gpus", "mig", Json.of(name.substring(MIG.length())));
+                    if (amounts.whole(name, 1) != 1) {
+                        amounts.approximated(name, "`gpus.mig`: one slice a worker");
+                    }
+                } else if (name.equals("cpu")) {
+                    needs.put("cpus", amounts.text(name));
+                } else if (name.equals("memory")) {
+                    needs.put("memory", amounts.text(name).map(PodTemplate::size));
+                } else {
+                    amounts.leftOut(name, "it has no place here");
+                }
+            }
+        }
+        resources.leftOut("claims", "ask for GPUs with `gpus`");
+        return needs;
+    }
+
+    /// Kubernetes counts plain numbers in bytes, and `G` in powers of ten; `Gi` is as here.
+    private static String size(String amount) {
+        Matcher decimal = DECIMAL_SIZE.matcher(amount);
+        if (!decimal.matches()) {
+            return amount;
+        }
+        int zeros = decimal.group(2).isEmpty() ? 0 : 3 * ("kMGTP".indexOf(decimal.group(2)) + 1);
+        return Quantities.number(decimal.group(1))
+                .map(number ->
+                        number.movePointRight(zeros)
+                                .divide(BigDecimal.valueOf(1 << 20), 0, RoundingMode.UP))
+                .map(mib -> mib.toPlainString() + "MiB")
+                .orElse(amount);
+    }
+
+    private static void rest(Keys pod, Keys container, JobDraft job) {
         long grace = pod.whole("terminationGracePeriodSeconds", 0);
         if (grace > 0) {
             // Kubernetes asks by TERM and gives this time.
             job.putIn("checkpoint", "signal", Json.of("TERM"));
             job.putIn("checkpoint", "grace", Json.of(grace + "s"));
         }
-        pod.leftOut("priorityClassName", "say `priority: high`, `normal` or `low`");
+        job.putLimit(pod.whole("activeDeadlineSeconds", 0));
+        SchedulerLabels.putPriority(pod, "priorityClassName", job);
         pod.leftOut("initContainers", "do it at the start of `run`");
         pod.leftOut("volumes", "workers see the files of their nodes");
         pod.meaningless("restartPolicy", "schedulerName", "dnsPolicy", "enableServiceLinks");

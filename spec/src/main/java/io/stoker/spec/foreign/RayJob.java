@@ -36,12 +36,14 @@ final class RayJob {
                     "expected a RayJob, or a submission with an entrypoint, found neither");
         }
         JobDraft job = new JobDraft().put("name", first.text("submission_id"));
-        long gpus = first.whole("entrypoint_num_gpus", 0);
-        job.putCount("gpus", gpus, 0);
-        job.putCount("cpus", first.whole("entrypoint_num_cpus", 0), 0);
+        Documents.single(documents);
+        first.number("entrypoint_num_gpus").ifPresent(gpus -> job.put("gpus", gpus));
+        first.number("entrypoint_num_cpus")
+                .filter(cores -> !cores.text().equals("0"))
+                .ifPresent(cores -> job.put("cpus", cores));
         environment(first.at("runtime_env"), job);
         job.putPairs("labels", first.pairs("metadata"));
-        job.put("retries", Json.of(0)).put("run", first.text("entrypoint"));
+        job.put("retries", Json.of(0)).put("run", first.required("entrypoint", "a command"));
         first.approximated("entrypoint", "`run`: a cluster of Ray of its own starts with it");
         first.finish();
         return new Imported(job.build(), notes);
@@ -54,14 +56,14 @@ final class RayJob {
         List<Keys> groups = cluster.each("workerGroupSpecs");
         long workers = 0;
         for (Keys group : groups) {
-            workers += group.whole("replicas", 1);
+            workers += group.whole("replicas", 1) * group.whole("numOfHosts", 1);
             group.meaningless("groupName", "minReplicas", "maxReplicas", "rayStartParams");
             group.at("template").meaningless("metadata");
         }
         head.meaningless("serviceType", "rayStartParams");
         head.at("template").meaningless("metadata");
         Keys needs = groups.isEmpty() ? head : groups.getFirst();
-        PodTemplate.putNeeds(needs.at("template").at("spec"), job);
+        PodTemplate.putNeeds(needs.at("template"), job);
         if (!groups.isEmpty()) {
             cluster.approximated("headGroupSpec", "the head shares the first worker's node");
             head.at("template").meaningless("spec");
@@ -75,21 +77,18 @@ final class RayJob {
         job.put("workers", Json.of(Math.max(1, workers)));
         environment(spec.text("runtimeEnvYAML"), spec, job);
         job.put("retries", Json.of(spec.whole("backoffLimit", 0)));
-        long seconds = spec.whole("activeDeadlineSeconds", 0);
-        if (seconds > 0) {
-            job.putIn("time", "limit", Json.of(seconds + "s"));
-        }
+        job.putLimit(spec.whole("activeDeadlineSeconds", 0));
         spec.meaningless("shutdownAfterJobFinishes", "ttlSecondsAfterFinished", "submissionMode");
         cluster.meaningless("rayVersion", "enableInTreeAutoscaling", "autoscalerOptions");
         spec.leftOut("clusterSelector", "each job starts a cluster of its own");
         job.put("launcher", "batch");
-        job.put("run", CLUSTER.formatted(spec.text("entrypoint").orElse("true")));
+        job.put("run", CLUSTER.formatted(spec.required("entrypoint", "a command")));
     }
 
     private static void environment(Optional<String> yaml, Keys spec, JobDraft job) {
-        if (yaml.isPresent()) {
+        if (yaml.isPresent() && !yaml.get().isBlank()) {
             List<Note> inner = new ArrayList<>();
-            Keys keys = Keys.of(Documents.read(yaml.get(), "runtimeEnvYAML").getFirst(), inner);
+            Keys keys = Keys.of(Documents.read(yaml.get()).getFirst(), inner);
             environment(keys, job);
             keys.finish();
             if (!inner.isEmpty()) {

@@ -1,36 +1,64 @@
 package io.stoker.spec.foreign;
 
+import io.stoker.spec.document.Quantities;
 import io.stoker.spec.document.Tree;
 import io.stoker.spec.json.Json;
 import io.stoker.spec.sbatch.Note;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /// SkyPilot's task file. Its `run` runs once on each node, as `run` does here.
 final class SkyPilotTask {
 
-    /// SkyPilot's variables, from ours. Of the nodes' addresses only the first is known.
+    /// SkyPilot's variables, from ours. The file of the gang has the node of each worker.
     private static final String VARIABLES =
             """
             export SKYPILOT_NODE_RANK=$STOKER_RANK SKYPILOT_NUM_NODES=$STOKER_WORLD_SIZE
-            export SKYPILOT_NODE_IPS=$MASTER_ADDR SKYPILOT_NUM_GPUS_PER_NODE=$STOKER_GPUS
-            export SKYPILOT_TASK_ID=$STOKER_JOB_ID
+            export SKYPILOT_NUM_GPUS_PER_NODE=$STOKER_GPUS SKYPILOT_USER=$USER
+            export SKYPILOT_TASK_ID=$STOKER_JOB_ID SKYPILOT_INTERNAL_JOB_ID=$STOKER_JOB_ID
+            export SKYPILOT_CLUSTER_INFO='{"cluster_name": "stoker", "cloud": "Stoker", "region": null, "zone": null}'
+            export SKYPILOT_NODE_IPS=$(echo "$MASTER_ADDR"; sed 's/.*"nodes":.//; s/].*//; s/"//g' "$STOKER_GANG_FILE" | tr , '\\n' | sed 1d)
             """;
 
-    private SkyPilotTask() {}
+    private static final String SETUP_VARIABLES =
+            """
+            export SKYPILOT_SETUP_NODE_RANK=$SKYPILOT_NODE_RANK SKYPILOT_SETUP_NODE_IPS=$SKYPILOT_NODE_IPS
+            export SKYPILOT_SETUP_NUM_GPUS_PER_NODE=$SKYPILOT_NUM_GPUS_PER_NODE
+            """;
+
+    private static final Pattern VARIABLE = Pattern.compile("\\$(?:\\{(\\w+)}|(\\w+))");
+    private static final Pattern GPU_MEMORY =
+            Pattern.compile("(?i)(?:\\w+:)?(\\d+[GM]B)\\+?(?::(.*))?");
+
+    private final Path directory;
+    private final Path home;
+
+    /// @param directory where a relative `workdir` begins
+    SkyPilotTask(Path directory, Path home) {
+        this.directory = directory;
+        this.home = home;
+    }
 
     /// {@return the task, or the pipeline of tasks that several documents are}
-    static Imported read(List<Tree> documents) {
+    Imported read(List<Tree> documents) {
         List<Note> notes = new ArrayList<>();
         List<Json> jobs = new ArrayList<>();
         String pipeline = "pipeline";
         for (Tree document : documents) {
             Keys task = Keys.of(document, notes);
-            boolean nameAlone = documents.size() > 1 && !task.has("run") && !task.has("resources");
-            if (nameAlone) {
+            boolean first = documents.size() > 1 && document.equals(documents.getFirst());
+            if (first && !task.has("run") && !task.has("setup") && !task.has("resources")) {
+                if (!task.text("execution").orElse("serial").equals("serial")) {
+                    throw task.wrong(
+                            "execution", "serial (import tasks that run together one by one)");
+                }
                 pipeline = task.text("name").orElse(pipeline);
             } else {
                 jobs.add(task(task));
@@ -60,32 +88,60 @@ final class SkyPilotTask {
         return new JobDraft().put("name", name).put("jobs", new Json.Obj(all)).build();
     }
 
-    private static Json task(Keys task) {
+    private Json task(Keys task) {
         JobDraft job = new JobDraft().put("name", task.text("name"));
         job.putCount("workers", task.whole("num_nodes", 1), 1);
         resources(task.at("resources"), job);
+        Map<String, String> variables = task.pairs("envs");
         if (task.text("workdir").isPresent()) {
-            job.put("workdir", task.text("workdir"));
+            job.put("workdir", workdir(task, variables));
             task.approximated("workdir", "`workdir`: it is not copied, nodes must see it");
+        } else if (task.has("workdir")) {
+            task.leftOut("workdir", "clone the repository, and name its directory");
         }
-        job.putPairs("env", task.pairs("envs"));
+        job.putPairs("env", variables);
+        for (String name : task.at("envs").names()) {
+            if (!variables.containsKey(name)) {
+                task.at("envs").leftOut(name, "it needs a value: `stoker submit -e NAME`");
+            }
+        }
         task.leftOut("secrets", "pass them on from your shell: `stoker submit -e NAME`");
         task.leftOut("file_mounts", "workers see the files of their nodes; copy others in `run`");
         task.leftOut("volumes", "workers see the files of their nodes");
         task.leftOut("service", "services are jobs with `kind: service`, without replicas");
-        String run = task.text("run").orElse("");
         String setup = task.text("setup").orElse("");
+        String run =
+                setup.isBlank() || task.has("run")
+                        ? task.required("run", "the commands of a task")
+                        : "";
         if (!setup.isBlank()) {
             task.approximated("setup", "`run`: it comes first at each start, not once a cluster");
-            run = "(\n" + ended(setup) + ") || exit\n" + run;
+            run = "(\n" + SETUP_VARIABLES + ended(setup) + ") || exit\n" + run;
         }
-        if (run.contains("SKYPILOT_")) {
-            if (run.contains("SKYPILOT_NODE_IPS")) {
-                task.approximated("run", "SKYPILOT_NODE_IPS holds the first node's address alone");
-            }
-            run = VARIABLES + run;
+        if (task.whole("num_nodes", 1) > 1) {
+            task.approximated(
+                    "num_nodes",
+                    "`workers`: in SKYPILOT_NODE_IPS all but the first are names of nodes");
         }
-        return job.put("run", run).build();
+        return job.putTexts("run", List.of("bash", "-c", VARIABLES + run)).build();
+    }
+
+    /// {@return the directory as its submitter means it: SkyPilot fills in `envs` and `~`}
+    private String workdir(Keys task, Map<String, String> variables) {
+        String text =
+                VARIABLE.matcher(task.required("workdir", "a directory"))
+                        .replaceAll(found -> {
+                            String name = found.group(found.group(1) == null ? 2 : 1);
+                            return Matcher.quoteReplacement(
+                                    variables.getOrDefault(name, found.group()));
+                        });
+        if (text.matches("(?s)~[^/].*|.*\\p{Cntrl}.*")) {
+            throw task.wrong("workdir", "a directory, or one below ~/");
+        }
+        return directory
+                .resolve(text.startsWith("~") ? home + text.substring(1) : text)
+                .normalize()
+                .toString();
     }
 
     private static String ended(String text) {
@@ -104,12 +160,25 @@ final class SkyPilotTask {
             }
         }
         gpus(accelerators, resources, job);
-        amount(resources, "cpus", "").ifPresent(cores -> job.put("cpus", new Json.Num(cores)));
-        amount(resources, "memory", "GiB").ifPresent(size -> job.put("memory", size));
+        resources
+                .text("cpus")
+                .ifPresent(cores ->
+                        job.put(
+                                "cpus",
+                                Keys.asNumber(cores.replaceFirst("\\+$", ""))
+                                        .orElseThrow(() ->
+                                                resources.wrong(
+                                                        "cpus", "a number such as 4 or 4+"))));
+        resources
+                .text("memory")
+                .ifPresent(size -> memory(size.replaceFirst("\\+$", ""), resources, job));
         job.putPairs("labels", resources.pairs("labels"));
-        Keys recovery = resources.at("job_recovery");
-        job.put("retries", Json.of(recovery.whole("max_restarts_on_errors", 0)));
-        recovery.meaningless("strategy");
+        long retries = 0;
+        if (resources.tree("job_recovery").orElse(null) instanceof Tree.Entries) {
+            retries = resources.at("job_recovery").whole("max_restarts_on_errors", 0);
+            resources.at("job_recovery").meaningless("strategy");
+        }
+        job.put("retries", Json.of(retries));
         resources.meaningless("use_spot", "autostop", "infra", "cloud", "region", "zone");
         resources.leftOut("instance_type", "say `gpus`, `cpus` and `memory`");
         resources.leftOut("image_id", "workers run in the environment of their nodes");
@@ -135,34 +204,42 @@ final class SkyPilotTask {
         if (accelerators.isEmpty()) {
             return;
         }
+        Matcher anyType = GPU_MEMORY.matcher(accelerators.getFirst());
+        if (anyType.matches()) {
+            job.putIn(
+                    "gpus",
+                    "count",
+                    count(Objects.requireNonNullElse(anyType.group(2), "1"), resources));
+            job.putIn("gpus", "memory", Json.of(anyType.group(1)));
+            resources.approximated(
+                    "accelerators",
+                    "`gpus.memory`: at least this, of which a card may report less");
+            return;
+        }
         List<String> types = new ArrayList<>();
-        List<String> counts = new ArrayList<>();
+        List<Json> counts = new ArrayList<>();
         for (String one : accelerators) {
             String[] parts = one.split(":", 2);
-            types.add(parts[0].toUpperCase(java.util.Locale.ROOT));
-            counts.add(parts.length > 1 ? parts[1] : "1");
+            types.add(parts[0]);
+            counts.add(count(parts.length > 1 ? parts[1] : "1", resources));
         }
         if (counts.stream().distinct().count() > 1) {
             resources.approximated("accelerators", "`gpus`: as many of each type as of the first");
         }
-        if (types.stream().distinct().count() == 1) {
-            job.put("gpus", types.getFirst() + ":" + counts.getFirst());
-        } else {
-            Json names = new Json.Arr(types.stream().distinct().map(Json::of).toList());
-            job.putIn("gpus", "type", names);
-            job.putIn("gpus", "count", new Json.Num(counts.getFirst()));
-        }
+        job.putGpus(types, counts.getFirst());
     }
 
-    /// {@return the number in `4` or `4+`}
-    private static Optional<String> amount(Keys resources, String key, String unit) {
-        Optional<String> text = resources.text(key);
-        Optional<String> number =
-                text.map(all -> all.replaceFirst("(?i)(\\+|gb)$", ""))
-                        .filter(some -> some.matches("\\d+(\\.\\d+)?"));
-        if (text.isPresent() && number.isEmpty()) {
-            resources.leftOut(key, "expected a number such as 4 or 4+");
+    private static Json count(String text, Keys resources) {
+        return Keys.asNumber(text)
+                .orElseThrow(() -> resources.wrong("accelerators", "GPUs such as H100:8"));
+    }
+
+    /// A number without a unit is gigabytes.
+    private static void memory(String size, Keys resources, JobDraft job) {
+        if (Quantities.memoryMib(size).isEmpty()) {
+            resources.leftOut("memory", "say a size such as 64GiB");
+        } else {
+            job.put("memory", Quantities.number(size).isPresent() ? size + "GiB" : size);
         }
-        return number.map(some -> some + unit);
     }
 }

@@ -15,10 +15,10 @@ final class TorchXApp {
 
     private TorchXApp() {}
 
-    static Imported read(String text, String name) {
+    static Imported read(String text) {
         int begin = text.indexOf(APPLICATION);
         if (begin < 0) {
-            return read(Documents.read(text, name).getFirst());
+            return read(Documents.single(Documents.read(text)));
         }
         int from = begin + APPLICATION.length();
         int end = text.indexOf(REQUEST, from);
@@ -46,7 +46,11 @@ final class TorchXApp {
                 job.putIn("elastic", "min", Json.of(least));
             }
             job.put("retries", Json.of(role.whole("max_retries", 0)));
-            job.put("run", "export TORCHX_RANK0_HOST=$MASTER_ADDR\n" + start(role, name) + "\n");
+            job.put(
+                    "run",
+                    "export TORCHX_RANK0_HOST=$MASTER_ADDR\n"
+                            + start(role, name, "STOKER_RANK")
+                            + "\n");
         } else {
             several(roles, name, job);
         }
@@ -69,7 +73,7 @@ final class TorchXApp {
             all.add(new Json.Obj(keys));
             run.append(ShellText.quoted(called))
                     .append(") ")
-                    .append(start(role, name))
+                    .append(start(role, name, "STOKER_ROLE_RANK"))
                     .append(" ;;\n");
             retries = Math.max(retries, role.whole("max_retries", 0));
             role.leftOut("min_replicas", "a gang with roles keeps its size");
@@ -109,13 +113,15 @@ final class TorchXApp {
     }
 
     /// {@return the role's program with its variables, TorchX's macros replaced}
-    private static String start(Keys role, String app) {
+    ///
+    /// @param rank the variable that counts the replicas of the role
+    private static String start(Keys role, String app, String rank) {
         List<String> words = new ArrayList<>();
         role.pairs("env").forEach((name, value) -> words.add(name + "=" + value));
         if (!words.isEmpty()) {
             words.addFirst("env");
         }
-        words.add(role.text("entrypoint").orElse("true"));
+        words.add(role.required("entrypoint", "a program"));
         words.addAll(role.texts("args"));
         List<String> filled = new ArrayList<>();
         for (String word : words) {
@@ -125,6 +131,6 @@ final class TorchXApp {
                             .replace("${img_root}", ".")
                             .replace("$$", "$"));
         }
-        return "exec " + ShellText.line(filled).replace("${replica_id}", "'\"$STOKER_RANK\"'");
+        return "exec " + ShellText.line(filled).replace("${replica_id}", "'\"$" + rank + "\"'");
     }
 }

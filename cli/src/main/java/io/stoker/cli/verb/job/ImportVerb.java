@@ -1,5 +1,6 @@
 package io.stoker.cli.verb.job;
 
+import io.stoker.chaos.journal.Group;
 import io.stoker.cli.core.Arguments;
 import io.stoker.cli.core.CliFailure;
 import io.stoker.cli.core.ExitCode;
@@ -22,6 +23,7 @@ import io.stoker.spec.json.YamlWriter;
 import io.stoker.spec.sbatch.Fate;
 import io.stoker.spec.sbatch.Note;
 import io.stoker.spec.sbatch.SlurmScript;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -40,7 +42,7 @@ public final class ImportVerb extends NamedVerb {
                 List.of(
                         "stoker import slurm train.sh > train.yaml",
                         "stoker import skypilot task.yaml",
-                        "stoker import k8s job.yaml   # Job, CronJob, Pod, PyTorchJob, TrainJob, RayJob",
+                        "stoker import k8s job.yaml   # Job, CronJob, Pod, JobSet, PyTorchJob, TrainJob, RayJob, Volcano",
                         "torchx run --dryrun dist.ddp -j 2x8 --script train.py 2>&1 | stoker import torchx -",
                         "stoker import ray rayjob.yaml | stoker submit -"));
     }
@@ -83,14 +85,15 @@ public final class ImportVerb extends NamedVerb {
                                         note.becomes()));
             }
         }
-        for (FileProblem problem : problems(yaml)) {
+        List<FileProblem> problems = FileProblem.brief(problems(yaml));
+        for (FileProblem problem : problems) {
             session.say(
                     session.errInk().yellow("to do: ")
                             + problem.field()
                             + ": "
                             + problem.message());
         }
-        return ExitCode.OK;
+        return problems.isEmpty() ? ExitCode.OK : ExitCode.USAGE;
     }
 
     private static Imported read(String system, SubmittedFile file, Session session) {
@@ -103,9 +106,9 @@ public final class ImportVerb extends NamedVerb {
         for (ForeignSystem known : ForeignSystem.values()) {
             if (known.word().equals(system)) {
                 try {
-                    return known.read(file.text(), file.name());
+                    return known.read(file.text(), session.workingDirectory(), home(session));
                 } catch (ImportException wrong) {
-                    throw CliFailure.usage(String.valueOf(wrong.getMessage()));
+                    throw CliFailure.usage(file.name() + ": " + wrong.getMessage());
                 }
             }
         }
@@ -114,6 +117,11 @@ public final class ImportVerb extends NamedVerb {
         throw CliFailure.usage(
                 "expected one of %s, found %s%s"
                         .formatted(String.join(", ", all), system, Suggestions.hint(system, all)));
+    }
+
+    private static Path home(Session session) {
+        return session.path(
+                session.environment().getOrDefault("HOME", System.getProperty("user.home", "/")));
     }
 
     /// {@return what a person must still write or mend}

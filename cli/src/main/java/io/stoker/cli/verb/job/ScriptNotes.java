@@ -10,9 +10,13 @@ import io.stoker.spec.sbatch.Note;
 import io.stoker.spec.sbatch.SlurmScript;
 import java.io.PrintStream;
 import java.util.List;
+import java.util.regex.Pattern;
 
 /// Says what became of the options of a batch script.
 public final class ScriptNotes {
+    private static final Pattern NOT_IN_COMMENTS =
+            Pattern.compile("[\\p{Cc}\\p{Zl}\\p{Zp}\\uFFFE\\uFFFF]");
+
     private ScriptNotes() {}
 
     /// Prints the job file that a script becomes, with a list for each [Fate] as comments.
@@ -40,9 +44,21 @@ public final class ScriptNotes {
             List<Note> some = notes.stream().filter(note -> note.fate() == fate).toList();
             if (!some.isEmpty()) {
                 out.printf("# %s:%n", fate == Fate.REFUSED ? "left out" : fate.word());
-                some.forEach(note -> out.printf(line, note.origin(), note.what(), note.becomes()));
+                some.forEach(note ->
+                        out.printf(
+                                line,
+                                oneLine(note.origin()),
+                                oneLine(note.what()),
+                                oneLine(note.becomes())));
             }
         }
+    }
+
+    /// A line break in a foreign key would end the comment, and its rest would be keys of the job.
+    private static String oneLine(String text) {
+        return NOT_IN_COMMENTS
+                .matcher(text)
+                .replaceAll(found -> "\\\\u%04x".formatted(found.group().codePointAt(0)));
     }
 
     /// Tells who submits a script that not all is as it asks.
