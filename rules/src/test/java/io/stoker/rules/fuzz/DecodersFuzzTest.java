@@ -364,7 +364,7 @@ class DecodersFuzzTest {
                     INPUTS / 2,
                     Trial.text(
                             system.word(),
-                            text -> system.read(text, "file"),
+                            text -> system.read(text, Path.of("/here"), Path.of("/home")),
                             ImportException.class));
         }
     }

@@ -35,7 +35,9 @@ import picocli.CommandLine.Model.CommandSpec;
 /// @param body a job file
 /// @param origin the file it came from, for messages; empty when it came from the command line
 /// @param script what became of a batch script's options, when it came from one
-public record JobRequest(String body, String origin, Optional<SlurmScript.Job> script) {
+/// @param asWritten whether the body is the user's file, so that its lines mean something to them
+public record JobRequest(
+        String body, String origin, Optional<SlurmScript.Job> script, boolean asWritten) {
 
     static void declare(CommandSpec spec) {
         Options.text(spec, "NAME", "The job's name.", "-n", "--name");
@@ -88,9 +90,9 @@ public record JobRequest(String body, String origin, Optional<SlurmScript.Job> s
         Options.text(spec, "DIR", "Where workers start.", "--workdir");
     }
 
-    /// A job that came from no batch script.
+    /// A job that was put together here, and came from no batch script.
     JobRequest(String body, String origin) {
-        this(body, origin, Optional.empty());
+        this(body, origin, Optional.empty(), false);
     }
 
     /// {@return the job of a file, with the flags applied}
@@ -98,7 +100,7 @@ public record JobRequest(String body, String origin, Optional<SlurmScript.Job> s
         Map<String, Json> flags = flags(arguments, session);
 
         if (flags.isEmpty()) {
-            return new JobRequest(file.text(), file.name());
+            return new JobRequest(file.text(), file.name(), Optional.empty(), true);
         }
         Json content = file.json();
         if (!(content instanceof Json.Obj(var members))) {
@@ -111,7 +113,7 @@ public record JobRequest(String body, String origin, Optional<SlurmScript.Job> s
     /// {@return the job of a batch script as it is}
     public static JobRequest ofScript(SlurmScript.Job script, String name) {
         String job = JsonWriter.line(TreeJson.of(script.file()));
-        return new JobRequest(job, name, Optional.of(script));
+        return new JobRequest(job, name, Optional.of(script), false);
     }
 
     /// {@return the job of a batch script, with the flags applied}
@@ -130,7 +132,7 @@ public record JobRequest(String body, String origin, Optional<SlurmScript.Job> s
                     return new Json.Obj(retries);
                 });
         Json job = merged(file, flags);
-        return new JobRequest(JsonWriter.line(job), name, Optional.of(script));
+        return new JobRequest(JsonWriter.line(job), name, Optional.of(script), false);
     }
 
     /// {@return the job that runs a command line}
@@ -168,8 +170,13 @@ public record JobRequest(String body, String origin, Optional<SlurmScript.Job> s
         try {
             return call.get();
         } catch (ClientException failed) {
-            if (failed.kind() == ClientException.Kind.INVALID && !origin.isEmpty()) {
-                throw CliFailure.usage(origin + ": " + failed.getMessage());
+            if (failed.kind() == ClientException.Kind.INVALID) {
+                String message = String.valueOf(failed.getMessage());
+                throw CliFailure.usage(
+                        (origin.isEmpty() ? "" : origin + ": ")
+                                + (asWritten
+                                        ? message
+                                        : message.replaceAll("line 1, column \\d+: ", "")));
             }
             throw failed;
         }
