@@ -89,10 +89,12 @@ final class KubernetesJob {
                 new JobDraft()
                         .put("name", metadata.text("name").or(() -> metadata.text("generateName")));
         job.putPairs("labels", SchedulerLabels.put(metadata, job));
-        KINDS.stream()
-                .filter(kind -> kind.matches(object))
-                .limit(1)
-                .forEach(kind -> kind.reader().accept(object, job));
+        Kind kind = KINDS.stream().filter(one -> one.matches(object)).findFirst().orElseThrow();
+        try {
+            kind.reader().accept(object, job);
+        } catch (ImportException wrong) {
+            throw new ImportException(kind.name() + ": " + wrong.getMessage());
+        }
         object.meaningless("status");
         object.finish();
         return new Imported(job.build(), notes.stream().distinct().toList());
