@@ -68,7 +68,8 @@ final class SrunLines {
                     QUOTED.matcher(text)
                             .replaceAll(
                                     found -> found.group().matches("(?s).*\\s.*") ? "\\$x" : "$0");
-            List<Word> words = Word.cut(plain.replaceAll("[\"']", ""), origin);
+            String command = plain.split("[;|&)`]", 2)[0];
+            List<Word> words = Word.cut(command.replaceAll("[\"']", ""), origin);
             while (!words.isEmpty()) {
                 OptionWords.Read read = SrunOptions.read(words);
                 for (GivenOption given : read.given()) {

@@ -164,6 +164,7 @@ class SlurmMeaningTest {
                 "srun --mpi=none python a.py --pty",
                 "srun --mpi=$MPI --jobid $SLURM_JOB_ID a",
                 "# srun --mpi=pmix a",
+                "srun --version; srun --mpi=none|cat",
                 "srun a # or srun --pty bash",
                 "echo try srun --pty bash",
                 "srun $PROGRAM --unheard-of"

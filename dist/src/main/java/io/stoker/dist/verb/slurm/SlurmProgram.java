@@ -159,6 +159,10 @@ final class SlurmProgram {
         if (line.argv().isEmpty()) {
             return refused("srun", "No command given to execute.");
         }
+        if (!line.has("input") && session.in().available() > 0) {
+            session.say(
+                    "srun: warning: outside of a job, tasks get no standard input; use --input=FILE");
+        }
         List<String> options = new ArrayList<>();
         for (SbatchOption known : SbatchOptions.all()) {
             String value = line.options().get(known.name());
