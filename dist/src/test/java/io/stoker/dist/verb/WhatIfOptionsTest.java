@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.stoker.cli.core.ExitCode;
 import io.stoker.dist.Shell;
+import io.stoker.protocol.net.FreePorts;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -14,7 +15,7 @@ class WhatIfOptionsTest {
     @TempDir private Path folder;
 
     private void refuses(int code, String message, String... words) {
-        Shell.Ran ran = new Shell(folder).run(words);
+        Shell.Ran ran = new Shell(folder).set("STOKER_SERVER", FreePorts.nextAddress()).run(words);
         assertThat(ran.code()).as(ran.err()).isEqualTo(code);
         assertThat(ran.err()).contains(message);
     }

@@ -103,6 +103,7 @@ public final class WhatIfVerb extends NamedVerb {
                             ? List.of(changes)
                             : changes.stream().map(List::of).toList();
             Map<String, String> machines = machines(arguments);
+            arguments.texts("--job").forEach(WhatIfVerb::requireJobName);
             WhatIfSource source = WhatIfSource.of(arguments, session).among(machines, session);
             List<Long> jobs =
                     arguments.texts("--job").stream()
@@ -186,8 +187,15 @@ public final class WhatIfVerb extends NamedVerb {
                 "%s: expected a number of 0 or more, found %s".formatted(option, text));
     }
 
+    /// A typing error is reported before the state is fetched.
+    private static void requireJobName(String text) {
+        if (!text.matches("\\d{1,18}(_\\d{1,9})?")) {
+            throw CliFailure.usage("--job: expected a job's number, found " + text);
+        }
+    }
+
     private static long job(String text, StateImage state) {
-        if (text.matches("\\d{1,18}_\\d{1,9}")) {
+        if (text.contains("_")) {
             long array = Long.parseLong(text.split("_")[0]);
             int index = Integer.parseInt(text.split("_")[1]);
             return state.jobs().stream()
@@ -199,10 +207,6 @@ public final class WhatIfVerb extends NamedVerb {
                     .findFirst()
                     .orElseThrow(() -> CliFailure.usage("--job: no array has the task " + text));
         }
-        try {
-            return Long.parseLong(text);
-        } catch (NumberFormatException notANumber) {
-            throw CliFailure.usage("--job: expected a job's number, found " + text);
-        }
+        return Long.parseLong(text);
     }
 }
