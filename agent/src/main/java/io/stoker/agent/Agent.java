@@ -34,6 +34,7 @@ import io.stoker.protocol.MalformedException;
 import io.stoker.protocol.proto.CheckpointsKept;
 import io.stoker.protocol.proto.FromAgent;
 import io.stoker.protocol.proto.ToAgent;
+import io.stoker.spec.text.OwnEnvironment;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -137,7 +138,7 @@ public final class Agent implements AutoCloseable {
                                 config.rack(),
                                 config.apiUrl(),
                                 spec.gpus(),
-                                System.getenv()),
+                                OwnEnvironment.get()),
                         cgroups,
                         config.confinement(),
                         listener,

@@ -2,6 +2,7 @@ package io.stoker.client;
 
 import io.stoker.client.wire.ServerClient;
 import io.stoker.spec.json.JsonWriter;
+import java.util.function.Consumer;
 
 /// One URL of the API.
 record Endpoint(ServerClient server, String path) {
@@ -27,6 +28,10 @@ record Endpoint(ServerClient server, String path) {
     /// {@return the pages of a list, up to `max` items}
     <T> Items<T> list(Class<T> type, int max) {
         return Items.of(server.list(path, max).whole(), type);
+    }
+
+    <T> void pages(Class<T> type, int max, Consumer<Items<T>> each) {
+        server.pages(path, max, page -> each.accept(Items.of(page, type)));
     }
 
     <T> Reply<T> send(String method, Object body, Class<T> type) {

@@ -1,6 +1,7 @@
 package io.stoker.client;
 
 import java.util.Map;
+import java.util.function.Consumer;
 
 /// The resources of one kind. A subclass adds the kind's own operations.
 public class Resources<T> {
@@ -15,6 +16,11 @@ public class Resources<T> {
     /// {@return those that match the filters, at most `max`}
     public final Items<T> list(Query filters, int max) {
         return collection.with(filters).list(type, max);
+    }
+
+    /// Hands over the same list page by page, in constant memory.
+    public final void pages(Query filters, int max, Consumer<Items<T>> each) {
+        collection.with(filters).pages(type, max, each);
     }
 
     /// {@return the one with this name or id}

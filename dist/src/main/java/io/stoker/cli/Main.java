@@ -5,6 +5,7 @@ import io.stoker.cli.core.ExitCode;
 import io.stoker.cli.core.Session;
 import io.stoker.cli.core.Terminal;
 import io.stoker.dist.Verbs;
+import io.stoker.spec.text.OwnEnvironment;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.PrintStream;
@@ -33,7 +34,7 @@ public final class Main {
         for (String name : PROPERTIES) {
             properties.put(name, System.getProperty(name, ""));
         }
-        Map<String, String> environment = System.getenv();
+        Map<String, String> environment = OwnEnvironment.get();
         Terminal terminal = Terminal.detect(properties, environment);
         Session session =
                 new Session(

@@ -117,7 +117,7 @@ public record LogLineReads(Path workers, Predicate<WorkerKey> silent) {
                     int end = lineEnd(block, from);
                     boolean ends = end > from && block.get(end - 1) == '\n';
                     boolean atEnd = offset + end >= size;
-                    if (!ends && end - from < LONGEST_LINE && !atEnd && from > 0) {
+                    if (!ends && end == block.limit() && !atEnd && from > 0) {
                         break; // The next block has all of it.
                     }
                     if (!ends && atEnd && request.getWhole()) {
@@ -153,7 +153,12 @@ public record LogLineReads(Path workers, Predicate<WorkerKey> silent) {
                     return i + 1;
                 }
             }
-            return last;
+            // A long line is cut before a character, not inside one.
+            int cut = last;
+            while (cut < block.limit() && cut > last - 3 && (block.get(cut) & 0xC0) == 0x80) {
+                cut--;
+            }
+            return cut;
         }
 
         private long lineStart(long near) throws IOException {

@@ -44,6 +44,12 @@ public final class MapProgram {
               printf '%s\\n' "$items" > "$inputs"
             fi
             [ -f "$inputs" ] && [ -r "$inputs" ] || wrong "inputs: expected a file, found none at '$inputs'"
+            cr=$(printf '\\r') mark=$(printf '\\357\\273\\277')
+            case $(od -An -N2 -tx1 "$inputs" 2>/dev/null) in *"ff fe"* | *"fe ff"*)
+              iconv -f UTF-16 -t UTF-8 "$inputs" > "$STOKER_TMPDIR/inputs.$$" ||
+                wrong "inputs: expected UTF-8, found UTF-16 in '$inputs'; save it as UTF-8"
+              inputs=$STOKER_TMPDIR/inputs.$$ ;;
+            esac
             case $output in *"{number}"*) ;; *) output=${output%/}/{number} ;; esac
             before=${output%%"{number}"*}
             after=${output#*"{number}"}
@@ -100,6 +106,7 @@ public final class MapProgram {
                 IFS= read -r item <&9
                 at=$((at + 1))
               done
+              item=${item%"$cr"} item=${item#"$mark"}
               case $item in *[![:space:]]*) ;; *) continue ;; esac
               part=$directory/.$number.$STOKER_NODE.$$.$STOKER_JOB_ID.part
               final=$before$number$after

@@ -123,4 +123,13 @@ class LogLineReadsTest {
         assertThat(reads.read(asked().build()).getKnown()).isTrue();
         assertThat(reads.read(asked().setJobId(8).build()).getKnown()).isFalse();
     }
+
+    @Test
+    void cutsALongLineBetweenCharacters() throws IOException {
+        String line = "語".repeat(70_000);
+        print(1_000, "a\n" + line + "\n");
+
+        assertThat(String.join("", texts(reads.read(asked().build()))).replace("1000 ", ""))
+                .isEqualTo("a" + line);
+    }
 }

@@ -168,4 +168,15 @@ class MapProgramTest {
                         "--items");
         assertThat(directory.resolve("items")).hasContent(items);
     }
+
+    @Test
+    void aListFromWindowsGivesTheSameItems() throws Exception {
+        Files.writeString(directory.resolve("list"), "\uFEFFone\r\n\r\ntwo\r\n");
+
+        assertThat(attempt(1, "echo \"<$STOKER_ITEM>\" | tee $STOKER_OUTPUT >> ran"))
+                .containsOnly(0);
+
+        assertThat(Files.readAllLines(directory.resolve("ran")))
+                .containsExactlyInAnyOrder("<one>", "<two>");
+    }
 }

@@ -7,6 +7,7 @@ import io.stoker.spec.document.Mark;
 import io.stoker.spec.document.Suggestions;
 import io.stoker.spec.document.Tree;
 import io.stoker.spec.document.Trees;
+import io.stoker.spec.text.TextInput;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -31,12 +32,12 @@ final class ConfigFile {
             if (Files.size(path) > MAX_BYTES) {
                 throw CliFailure.usage(path + ": a settings file has at most 1 MiB");
             }
-            Trees.yaml(path.toString(), Files.readString(path))
+            Trees.yaml(path.toString(), TextInput.read(path))
                     .ifPresent(root -> file.walk("", root));
         } catch (MalformedException malformed) {
             throw CliFailure.usage(malformed.problem().located());
         } catch (java.nio.charset.CharacterCodingException binary) {
-            throw CliFailure.usage(path + ": expected UTF-8 text");
+            throw CliFailure.usage(path + ": expected text, found a binary file");
         } catch (IOException unreadable) {
             throw new CliFailure(ExitCode.NOT_FOUND, path + ": cannot be read: " + unreadable);
         }

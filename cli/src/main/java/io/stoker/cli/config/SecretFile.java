@@ -1,6 +1,7 @@
 package io.stoker.cli.config;
 
 import io.stoker.model.edge.AtomicFile;
+import io.stoker.spec.text.TextInput;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -13,7 +14,7 @@ public final class SecretFile {
     /// {@return the file's text, empty when there is none}
     public static Optional<String> read(Path file) throws IOException {
         return Files.exists(file)
-                ? Optional.of(Files.readString(file).strip()).filter(text -> !text.isEmpty())
+                ? Optional.of(TextInput.read(file).strip()).filter(text -> !text.isEmpty())
                 : Optional.empty();
     }
 

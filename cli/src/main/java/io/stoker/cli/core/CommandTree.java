@@ -34,6 +34,7 @@ public final class CommandTree {
                 head.remove("--no-color") || head.remove("--no-colour")
                         ? session.withoutColour()
                         : session;
+        painted = painted.safe();
         try {
             return dispatch(early(head), command, end >= 0, painted);
         } catch (CliFailure failure) {
@@ -44,6 +45,12 @@ public final class CommandTree {
             return misuse(misuse, painted);
         } catch (IOException broken) {
             painted.say(painted.errInk().red("error: ") + broken);
+            return ExitCode.FAILURE;
+        } catch (OutOfMemoryError full) {
+            painted.say(
+                    painted.errInk().red("error: ")
+                            + "this needs more than the %d MiB that Java may use; set STOKER_HEAP, for example to 8g"
+                                    .formatted(Runtime.getRuntime().maxMemory() >> 20));
             return ExitCode.FAILURE;
         } catch (RuntimeException bug) {
             painted.say(

@@ -32,6 +32,28 @@ public record Session(
                 in, out, err, terminal.plain(), environment, properties, workingDirectory);
     }
 
+    /// {@return the same session, in which printed text cannot control the terminal}
+    Session safe() {
+        return new Session(
+                in,
+                new SafeOutput(rawOut(), terminal.outColour()),
+                new SafeOutput(rawErr(), terminal.errColour()),
+                terminal,
+                environment,
+                properties,
+                workingDirectory);
+    }
+
+    /// {@return standard output without that protection, for a job's own log}
+    public PrintStream rawOut() {
+        return out instanceof SafeOutput safe ? safe.raw() : out;
+    }
+
+    /// {@return standard error without that protection, for a progress line}
+    public PrintStream rawErr() {
+        return err instanceof SafeOutput safe ? safe.raw() : err;
+    }
+
     /// {@return colours for standard output}
     public Ink ink() {
         return new Ink(terminal.outColour());

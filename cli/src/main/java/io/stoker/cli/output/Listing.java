@@ -9,6 +9,7 @@ import io.stoker.client.Reply;
 import io.stoker.spec.json.Json;
 import io.stoker.spec.json.JsonWriter;
 import io.stoker.spec.json.YamlWriter;
+import io.stoker.spec.text.CsvText;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -72,6 +73,7 @@ public record Listing<T>(String kind, Function<T, Object> name, List<Column<T>> 
     /// Prints a list that the server sent.
     public void print(Session session, OutputFormat format, Items<T> items) {
         print(session, format, items.json(), items.values(), items.json().at("items").items());
+        noteCut(session, items.values().size(), items.total());
     }
 
     /// Prints one resource that the server sent; as a table it is a list of one.
@@ -94,7 +96,7 @@ public record Listing<T>(String kind, Function<T, Object> name, List<Column<T>> 
             Session session, OutputFormat format, Json whole, List<T> items, List<Json> lines) {
         switch (format) {
             case TABLE, WIDE -> table(session, format == OutputFormat.WIDE, items);
-            case CSV -> csv(session, items);
+            case CSV -> csv(session, items, true);
             case JSON -> session.out().println(JsonWriter.pretty(whole));
             case YAML -> session.out().print(YamlWriter.write(whole));
             case JSONL -> lines.forEach(line -> session.out().println(JsonWriter.line(line)));
@@ -114,7 +116,7 @@ public record Listing<T>(String kind, Function<T, Object> name, List<Column<T>> 
         }
     }
 
-    private void table(Session session, boolean wide, List<T> items) {
+    void table(Session session, boolean wide, List<T> items) {
         List<Column<T>> shown = columns.stream().filter(column -> wide || !column.wide()).toList();
         Table table =
                 new Table(
@@ -131,17 +133,20 @@ public record Listing<T>(String kind, Function<T, Object> name, List<Column<T>> 
         table.print(session.out(), session.ink(), columnsOfTerminal);
     }
 
-    private void csv(Session session, List<T> items) {
+    void csv(Session session, List<T> items, boolean header) {
         List<String> titles = new ArrayList<>();
-        columns.forEach(column -> titles.add(quoted(column.title().toLowerCase(Locale.ROOT))));
-        session.out().println(String.join(",", titles));
+        columns.forEach(
+                column -> titles.add(CsvText.field(column.title().toLowerCase(Locale.ROOT))));
+        if (header) {
+            session.out().println(String.join(",", titles));
+        }
         for (T item : items) {
             session.out()
                     .println(
                             String.join(
                                     ",",
                                     columns.stream()
-                                            .map(column -> quoted(column.text(item)))
+                                            .map(column -> CsvText.field(column.text(item)))
                                             .toList()));
         }
     }
@@ -150,8 +155,12 @@ public record Listing<T>(String kind, Function<T, Object> name, List<Column<T>> 
         return cell.isEmpty() ? "-" : cell;
     }
 
-    private static String quoted(String cell) {
-        boolean plain = cell.chars().noneMatch(c -> c == ',' || c == '"' || c == '\n' || c == '\r');
-        return plain ? cell : '"' + cell.replace("\"", "\"\"") + '"';
+    static void noteCut(Session session, long shown, long total) {
+        if (total > shown) {
+            session.out().flush();
+            session.say(
+                    "note: %d of %d are shown; raise --limit, or narrow the list"
+                            .formatted(shown, total));
+        }
     }
 }

@@ -131,6 +131,36 @@ public final class ServerClient {
         return new Items(first, List.copyOf(items));
     }
 
+    /// Hands over a list page by page. Each page's metadata describes the whole list of at most
+    /// `max` items.
+    public void pages(String path, int max, Consumer<Json> each) {
+        String token = "";
+        int left = max;
+        do {
+            Json page =
+                    get(
+                            path
+                                    + (path.contains("?") ? "&" : "?")
+                                    + "limit="
+                                    + Math.min(left, 1_000)
+                                    + token);
+            Map<String, Json> metadata = new LinkedHashMap<>(page.at("metadata").fields());
+            token =
+                    page.at("metadata.continue")
+                            .words()
+                            .map(next -> "&continue=" + encode(next))
+                            .orElse("");
+            metadata.put("continue", Json.NULL);
+            metadata.put(
+                    "remainingItemCount",
+                    Json.of(Math.max(0, page.at("metadata.total").whole() - max)));
+            Map<String, Json> members = new LinkedHashMap<>(page.fields());
+            members.put("metadata", new Json.Obj(metadata));
+            left -= page.at("items").items().size();
+            each.accept(new Json.Obj(members));
+        } while (left > 0 && !token.isEmpty());
+    }
+
     /// A list, all pages in one.
     ///
     /// @param first the first page, for its kind and metadata

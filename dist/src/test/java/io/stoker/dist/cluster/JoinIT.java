@@ -192,7 +192,7 @@ class JoinIT {
             // What is revoked of others reaches every node by itself.
             Path known = folder.resolve("n1/keys/node/revoked");
             assertThat(shell().run("certs", "revoke", "n8").code()).isZero();
-            for (int i = 0; i < 100 && !Files.readString(known).contains("n8"); i++) {
+            for (int i = 0; i < 100 && !Files.readString(known).contains("node/n8"); i++) {
                 LockSupport.parkNanos(100_000_000);
             }
             assertThat(known).content().contains("stoker://node/n8");

@@ -11,6 +11,7 @@ import io.stoker.spec.document.Tree;
 import io.stoker.spec.document.Trees;
 import io.stoker.spec.jobfile.JobFile;
 import io.stoker.spec.jobfile.WorkflowFile;
+import io.stoker.spec.text.TextInput;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
@@ -144,6 +145,9 @@ public final class Bodies {
 
     private static String text(Request request) {
         try {
+            if (TextInput.hasMark(request.body())) {
+                return TextInput.decode(request.body());
+            }
             return StandardCharsets.UTF_8
                     .newDecoder()
                     .decode(ByteBuffer.wrap(request.body()))

@@ -2,7 +2,7 @@ package io.stoker.simulator.profile;
 
 import io.stoker.simulator.workload.PlainRow;
 import java.util.ArrayList;
-import java.util.Comparator;
+import java.util.Arrays;
 import java.util.List;
 
 /// GPUs that would work if every job could start at once: what a trace asks of a cluster.
@@ -56,22 +56,18 @@ public record Demand(double slotSeconds, List<Double> gpus, double peakGpus) {
     }
 
     private static double peak(List<PlainRow> jobs) {
-        // Jobs of no length aside, whoever has ended by a start has started before it.
-        List<PlainRow> byStart =
-                jobs.stream()
-                        .filter(job -> job.durationMillis() > 0)
-                        .sorted(Comparator.comparingLong(PlainRow::submitMillis))
-                        .toList();
-        List<PlainRow> byEnd =
-                byStart.stream().sorted(Comparator.comparingLong(Demand::endMillis)).toList();
+        // The demand rises only at a submission, so it is enough to know it there.
+        long[] starts = jobs.stream().mapToLong(PlainRow::submitMillis).sorted().toArray();
+        long[] change = new long[starts.length + 1];
+        for (PlainRow job : jobs) {
+            int end = Arrays.binarySearch(starts, endMillis(job));
+            change[Arrays.binarySearch(starts, job.submitMillis())] += job.totalMilli();
+            change[end < 0 ? -end - 1 : end] -= job.totalMilli();
+        }
         long now = 0;
         long most = 0;
-        int ended = 0;
-        for (PlainRow job : byStart) {
-            while (endMillis(byEnd.get(ended)) <= job.submitMillis()) {
-                now -= byEnd.get(ended++).totalMilli();
-            }
-            now += job.totalMilli();
+        for (long step : change) {
+            now += step;
             most = Math.max(most, now);
         }
         return most / 1_000.0;

@@ -5,10 +5,12 @@ import io.stoker.simulator.workload.PlainRow;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
+import java.util.DoubleSummaryStatistics;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.stream.DoubleStream;
 
 /// A trace in numbers.
 ///
@@ -108,18 +110,33 @@ public record TraceProfile(
 
     private static List<Group> groups(
             List<PlainRow> jobs, Comparator<PlainRow> order, Function<PlainRow, String> name) {
-        Map<String, List<PlainRow>> members = new TreeMap<>();
-        jobs.forEach(
-                job -> members.computeIfAbsent(name.apply(job), _ -> new ArrayList<>()).add(job));
-        List<Map.Entry<String, List<PlainRow>>> sorted = new ArrayList<>(members.entrySet());
-        sorted.sort(Comparator.comparing(entry -> entry.getValue().getFirst(), order));
-        return sorted.stream()
-                .map(entry ->
-                        new Group(
-                                entry.getKey(),
-                                entry.getValue().size(),
-                                entry.getValue().stream().mapToDouble(TraceProfile::gpuHours).sum(),
-                                Distribution.of(runTimes(entry.getValue()))))
-                .toList();
+        Map<String, Members> members = new TreeMap<>();
+        for (PlainRow job : jobs) {
+            Members group =
+                    members.computeIfAbsent(
+                            name.apply(job),
+                            _ ->
+                                    new Members(
+                                            job,
+                                            new DoubleSummaryStatistics(),
+                                            DoubleStream.builder()));
+            group.gpuHours().accept(gpuHours(job));
+            group.runSeconds().add(job.durationMillis() / 1_000.0);
+        }
+        List<Map.Entry<String, Members>> sorted = new ArrayList<>(members.entrySet());
+        sorted.sort(Comparator.comparing(entry -> entry.getValue().first(), order));
+        return sorted.stream().map(entry -> entry.getValue().group(entry.getKey())).toList();
+    }
+
+    /// Holds numbers and no rows, of which there may be millions.
+    private record Members(
+            PlainRow first, DoubleSummaryStatistics gpuHours, DoubleStream.Builder runSeconds) {
+        Group group(String name) {
+            return new Group(
+                    name,
+                    (int) gpuHours.getCount(),
+                    gpuHours.getSum(),
+                    Distribution.of(runSeconds.build().toArray()));
+        }
     }
 }

@@ -1,6 +1,5 @@
 package io.stoker.cli.verb.job;
 
-import io.stoker.api.job.Job;
 import io.stoker.cli.core.Arguments;
 import io.stoker.cli.core.ExitCode;
 import io.stoker.cli.core.NamedVerb;
@@ -8,8 +7,8 @@ import io.stoker.cli.core.Options;
 import io.stoker.cli.core.OutputFormat;
 import io.stoker.cli.core.Session;
 import io.stoker.cli.output.Listing;
+import io.stoker.cli.output.PagedListing;
 import io.stoker.cli.verb.Servers;
-import io.stoker.client.Items;
 import io.stoker.client.Query;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -66,38 +65,42 @@ public final class JobsVerb extends NamedVerb {
                         .with("labelSelector", arguments.textOrNull("-l"))
                         .with("q", arguments.textOrNull("--grep"));
         int most = arguments.whole("--limit", 1, 1_000_000).orElse(1_000L).intValue();
-        Items<Job> jobs =
-                Servers.client(arguments, session)
-                        .jobs()
-                        .list(filters.with("sort", "metadata.id"), most);
         OutputFormat format = Listing.format(arguments);
         format = arguments.has("-w") && format == OutputFormat.TABLE ? OutputFormat.WIDE : format;
-        if (format.forPeople() && jobs.values().isEmpty()) {
+        var list = new PagedListing<>(JobColumns.listing(session.ink()), session, format);
+        Map<String, Integer> counts = new LinkedHashMap<>();
+        Servers.client(arguments, session)
+                .jobs()
+                .pages(
+                        filters.with("sort", "metadata.id"),
+                        most,
+                        list.andThen(page ->
+                                page.values()
+                                        .forEach(job ->
+                                                counts.merge(
+                                                        job.status()
+                                                                .state()
+                                                                .toLowerCase(Locale.ROOT),
+                                                        1,
+                                                        Integer::sum))));
+        list.finish();
+        if (format.forPeople() && counts.isEmpty()) {
             session.say(
                     arguments.has("-a") || filters.text().contains("&")
                             ? "No such jobs."
                             : "No job waits or runs. `stoker jobs -a` shows finished ones.");
             return ExitCode.OK;
         }
-        JobColumns.listing(session.ink()).print(session, format, jobs);
         if (format.forPeople() && session.terminal().outInteractive()) {
-            session.say(session.errInk().dim(summary(jobs)));
+            session.say(session.errInk().dim(summary(counts)));
         }
         return ExitCode.OK;
     }
 
-    private static String summary(Items<Job> jobs) {
-        Map<String, Integer> counts = new LinkedHashMap<>();
-        for (Job job : jobs.values()) {
-            counts.merge(job.status().state().toLowerCase(Locale.ROOT), 1, Integer::sum);
-        }
+    private static String summary(Map<String, Integer> counts) {
         List<String> parts = new ArrayList<>();
         counts.forEach((state, count) -> parts.add(count + " " + state.replace('_', ' ')));
-        long total = jobs.total();
-        String shown =
-                total > jobs.values().size()
-                        ? jobs.values().size() + " of " + total
-                        : Long.toString(total);
-        return shown + (total == 1 ? " job: " : " jobs: ") + String.join(", ", parts);
+        int total = counts.values().stream().mapToInt(Integer::intValue).sum();
+        return total + (total == 1 ? " job: " : " jobs: ") + String.join(", ", parts);
     }
 }

@@ -122,11 +122,11 @@ final class LinePages {
         String time = choice.form() == LineChoice.Form.TIMED && !open ? time(line) : "";
         if (several) {
             String rank = rank(line.rank());
-            session.out().println(time + rank + newestOfLine(text));
+            session.rawOut().println(time + rank + newestOfLine(text));
             return;
         }
         open = line.open();
-        session.out().print(time + text + (open ? "" : "\n"));
+        session.rawOut().print(time + text + (open ? "" : "\n"));
     }
 
     /// A progress bar writes over itself: only what stood there last is worth a line.

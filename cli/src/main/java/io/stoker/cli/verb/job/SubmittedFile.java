@@ -9,10 +9,9 @@ import io.stoker.spec.document.Trees;
 import io.stoker.spec.json.Json;
 import io.stoker.spec.json.TreeJson;
 import io.stoker.spec.sbatch.SlurmScript;
+import io.stoker.spec.text.TextInput;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.ZoneId;
@@ -126,9 +125,9 @@ public record SubmittedFile(String name, String text) {
             throw CliFailure.usage(name + ": expected a job file of at most 1 MiB");
         }
         try {
-            return StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes)).toString();
+            return TextInput.decode(bytes);
         } catch (CharacterCodingException binary) {
-            throw CliFailure.usage(name + ": expected UTF-8 text");
+            throw CliFailure.usage(name + ": expected text, found a binary file");
         }
     }
 }

@@ -90,7 +90,7 @@ public final class ChaosVerb extends NamedVerb {
             var watch = new Watch(last - first + 1, shows, interruption, session);
             Tally tally = Campaign.run(first, last, threads, watch);
             if (shows) {
-                session.err().print("\r\u001b[K");
+                session.rawErr().print("\r\u001b[K");
             }
             new ChaosReport(tally, bank).print(format, session);
             session.out().flush();
@@ -117,7 +117,7 @@ public final class ChaosVerb extends NamedVerb {
         public void ended(long seed, Verdict verdict) {
             long count = done.incrementAndGet();
             if (shows) {
-                session.err().print("\r\u001b[K%d of %d trials".formatted(count, all));
+                session.rawErr().print("\r\u001b[K%d of %d trials".formatted(count, all));
             }
         }
 

@@ -88,7 +88,7 @@ public final class CompareVerb extends NamedVerb {
                                     threads,
                                     watching(bar, interruption, session));
             if (bar) {
-                session.err().print("\r\u001b[K");
+                session.rawErr().print("\r\u001b[K");
             }
             if (interruption.asked()) {
                 session.say("note: interrupted: these are the runs that had ended by then");
@@ -123,7 +123,7 @@ public final class CompareVerb extends NamedVerb {
             @Override
             public void progressed(Comparison.Standing standing) {
                 if (bar) {
-                    session.err().print("\r\u001b[K" + line(standing));
+                    session.rawErr().print("\r\u001b[K" + line(standing));
                 }
             }
 

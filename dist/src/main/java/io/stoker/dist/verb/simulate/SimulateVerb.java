@@ -111,7 +111,7 @@ public final class SimulateVerb extends NamedVerb {
                     out.map(folder -> Simulation.record(experiment, listener, folder, keeping))
                             .orElseGet(() -> Simulation.run(experiment, listener));
             if (bar) {
-                session.err().print("\r\u001b[K");
+                session.rawErr().print("\r\u001b[K");
             }
             print(result, Listing.format(arguments), session);
             out.ifPresent(folder -> session.say("report: " + folder.resolve("report.html")));
@@ -168,7 +168,7 @@ public final class SimulateVerb extends NamedVerb {
             @Override
             public void progressed(Progress progress) {
                 if (bar) {
-                    session.err().print("\r\u001b[K" + line(progress));
+                    session.rawErr().print("\r\u001b[K" + line(progress));
                 }
             }
 

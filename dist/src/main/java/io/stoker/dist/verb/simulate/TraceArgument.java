@@ -19,6 +19,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
+import java.util.function.BiFunction;
 import picocli.CommandLine.Model.CommandSpec;
 
 /// The trace that a command line names, and how it is to be read.
@@ -110,10 +111,19 @@ record TraceArgument(String name, TraceSource source, int gpusPerNode, String gp
     ///
     /// @throws CliFailure when there is none
     TraceRead<PlainRow> read() {
+        return read(source::rows);
+    }
+
+    /// {@return its jobs with as little as statistics need}
+    TraceRead<PlainRow> outline() {
+        return read(source::outline);
+    }
+
+    private TraceRead<PlainRow> read(BiFunction<Integer, String, TraceRead<PlainRow>> reader) {
         try {
             return source.format() == TraceFormat.JOURNAL
                     ? JournalJobs.read(source.file())
-                    : source.rows(gpusPerNode, gpuType);
+                    : reader.apply(gpusPerNode, gpuType);
         } catch (TraceException | JournalException wrong) {
             throw CliFailure.usage(String.valueOf(wrong.getMessage()));
         }

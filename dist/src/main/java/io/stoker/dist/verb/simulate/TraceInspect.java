@@ -58,7 +58,8 @@ final class TraceInspect extends NamedVerb {
             page(html, session, () -> TracePage.html(trace.name(), facts, requests));
             return ExitCode.OK;
         }
-        TraceRead<PlainRow> read = trace.read();
+        TraceRead<PlainRow> read = trace.outline();
+        read.notes().forEach(note -> session.say("note: " + note));
         TraceProfile profile = TraceProfile.of(read.rows(), read.originAt());
         String format = trace.source().format().word();
         print(

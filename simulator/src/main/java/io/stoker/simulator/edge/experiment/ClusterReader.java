@@ -54,7 +54,7 @@ final class ClusterReader {
                             ? LingjunTopology.nodes(traces.file(LingjunTopology.FILE))
                             : OpenbTrace.nodes(file(scalar));
             notices.addAll(read.notices());
-            return read.rows();
+            return read.requireRows().rows();
         } catch (TraceException wrong) {
             throw new ExperimentException(scalar.mark(), "cluster: " + wrong.getMessage());
         }

@@ -8,6 +8,7 @@ import io.stoker.simulator.report.HeatMap;
 import io.stoker.simulator.report.HeldShare;
 import io.stoker.simulator.report.Interruption;
 import io.stoker.simulator.report.PowerPoint;
+import io.stoker.spec.text.CsvText;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -42,7 +43,7 @@ final class DetailFiles {
             for (HeatMap.Row row : detail.heat().rows()) {
                 for (int i = 0; i < row.heldRatios().size(); i++) {
                     csv.writeRecord(
-                            row.name(),
+                            CsvText.guard(row.name()),
                             ResultFiles.text(i * detail.heat().columnSeconds()),
                             ResultFiles.text(row.heldRatios().get(i)));
                 }
@@ -65,7 +66,7 @@ final class DetailFiles {
                 for (GangLine.Run run : gang.attempts()) {
                     csv.writeRecord(
                             Long.toString(gang.jobId()),
-                            gang.name(),
+                            CsvText.guard(gang.name()),
                             ResultFiles.text(gang.gpus()),
                             ResultFiles.text(run.placedSeconds()),
                             ResultFiles.orEmpty(run.startedSeconds()),

@@ -13,9 +13,9 @@ import io.stoker.simulator.workload.CheckpointedArrivals;
 import io.stoker.simulator.workload.QueuedArrivals;
 import io.stoker.spec.document.Quantities;
 import io.stoker.spec.document.Tree;
+import io.stoker.spec.text.TextInput;
 import java.io.IOException;
 import java.nio.charset.MalformedInputException;
-import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -110,11 +110,11 @@ public final class Experiments {
     public Experiment load(Path file, Map<String, String> overrides) {
         String text;
         try {
-            text = Files.readString(file);
+            text = TextInput.read(file);
         } catch (NoSuchFileException missing) {
             throw new ExperimentException("%s: there is no such file".formatted(file));
         } catch (MalformedInputException binary) {
-            throw new ExperimentException("%s: expected UTF-8 text".formatted(file));
+            throw new ExperimentException("%s: expected text, found a binary file".formatted(file));
         } catch (IOException unreadable) {
             throw new ExperimentException(
                     "%s cannot be read: %s".formatted(file, unreadable.getMessage()));

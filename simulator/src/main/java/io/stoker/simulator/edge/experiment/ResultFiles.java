@@ -8,6 +8,7 @@ import de.siegmar.fastcsv.writer.CsvWriter;
 import io.stoker.simulator.report.ArrivalPoint;
 import io.stoker.simulator.report.JobRow;
 import io.stoker.simulator.report.TimelineRow;
+import io.stoker.spec.text.CsvText;
 import java.io.IOException;
 import java.math.BigDecimal;
 import java.math.RoundingMode;
@@ -105,8 +106,8 @@ public final class ResultFiles {
                                 : job.startedSeconds() - job.submittedSeconds();
                 csv.writeRecord(
                         Long.toString(job.id()),
-                        job.name(),
-                        job.user(),
+                        CsvText.guard(job.name()),
+                        CsvText.guard(job.user()),
                         Integer.toString(job.priority()),
                         Integer.toString(job.workers()),
                         text(job.gpus()),

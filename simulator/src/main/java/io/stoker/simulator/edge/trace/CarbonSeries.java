@@ -2,10 +2,6 @@ package io.stoker.simulator.edge.trace;
 
 import io.stoker.simulator.physics.CarbonIntensity;
 import java.nio.file.Path;
-import java.time.LocalDateTime;
-import java.time.ZoneOffset;
-import java.time.format.DateTimeFormatter;
-import java.time.format.DateTimeParseException;
 import java.util.List;
 
 /// Reader of a grid's carbon intensity over time.
@@ -22,9 +18,6 @@ public final class CarbonSeries {
     /// Where it lies in the folder of traces.
     public static final String FILE = "surf/carbon_NL_2022.csv.gz";
 
-    private static final DateTimeFormatter TIME =
-            DateTimeFormatter.ofPattern("uuuu-MM-dd HH:mm:ss");
-
     private record Reading(long at, double gramsPerKwh) {}
 
     private CarbonSeries() {}
@@ -38,10 +31,7 @@ public final class CarbonSeries {
                 CsvRows.read(
                         file,
                         List.of("timestamp", "carbon_intensity"),
-                        row ->
-                                new Reading(
-                                        time(row.text("timestamp")),
-                                        row.decimal("carbon_intensity")));
+                        row -> new Reading(row.time("timestamp"), row.decimal("carbon_intensity")));
         if (!read.broken().isEmpty()) {
             throw new TraceException(String.join("; ", read.notices()));
         }
@@ -60,16 +50,5 @@ public final class CarbonSeries {
         }
         return new CarbonIntensity(
                 startAt, step, rows.stream().mapToDouble(Reading::gramsPerKwh).toArray());
-    }
-
-    private static long time(String text) {
-        try {
-            return LocalDateTime.parse(text, TIME).toInstant(ZoneOffset.UTC).toEpochMilli();
-        } catch (DateTimeParseException wrong) {
-            throw new IllegalArgumentException(
-                    "timestamp: expected a time such as 2022-01-01 00:15:00, found \"%s\""
-                            .formatted(text),
-                    wrong);
-        }
     }
 }

@@ -4,13 +4,16 @@ import io.stoker.model.GpuRequest;
 import io.stoker.model.JobSpec;
 import io.stoker.model.PriorityClass;
 import io.stoker.simulator.workload.PlainRow;
+import io.stoker.spec.text.CsvText;
 import java.io.IOException;
 import java.math.BigDecimal;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.function.Consumer;
 
 /// Reader of Stoker's own plain trace, a CSV file with the header
 /// `submit_s,name,workers,gpus,gpu_type,duration_s,priority,deadline_s`.
@@ -37,7 +40,14 @@ public final class PlainTrace {
 
     /// Reads a file.
     public static TraceRead<PlainRow> read(Path file) {
-        return CsvRows.read(file, COLUMNS, PlainTrace::row);
+        List<PlainRow> rows = new ArrayList<>();
+        return scan(file, rows::add).result(rows);
+    }
+
+    static CsvRows scan(Path file, Consumer<PlainRow> each) {
+        return new CsvRows(file, TraceFormat.PLAIN.columns())
+                .scan(row -> each.accept(row(row)))
+                .namingUnused();
     }
 
     /// {@return the priority that a word or a number means, when it means one}
@@ -50,7 +60,7 @@ public final class PlainTrace {
             return OptionalInt.of(known.get().priority());
         }
         try {
-            int value = Integer.parseInt(text);
+            int value = Integer.parseInt(text.replaceFirst("[.,]0+$", ""));
             return Math.abs((long) value) <= 1_000_000
                     ? OptionalInt.of(value)
                     : OptionalInt.empty();
@@ -65,7 +75,7 @@ public final class PlainTrace {
     public static void write(List<PlainRow> rows, List<String> about, Appendable out)
             throws IOException {
         for (String line : about) {
-            out.append("# ").append(line.replace('\n', ' ')).append('\n');
+            out.append("# ").append(line.replaceAll("[\\r\\n]", " ")).append('\n');
         }
         out.append(String.join(",", COLUMNS)).append(",user,expected_s\n");
         for (PlainRow row : rows) {
@@ -83,18 +93,13 @@ public final class PlainTrace {
                             row.deadlineMillis() == 0 ? "" : seconds(row.deadlineMillis()),
                             row.user(),
                             row.expectedMillis() == 0 ? "" : seconds(row.expectedMillis()));
-            out.append(String.join(",", fields.stream().map(PlainTrace::quoted).toList()));
+            out.append(String.join(",", fields.stream().map(CsvText::field).toList()));
             out.append('\n');
         }
     }
 
     private static String seconds(long millis) {
         return BigDecimal.valueOf(millis, 3).stripTrailingZeros().toPlainString();
-    }
-
-    private static String quoted(String field) {
-        boolean plain = field.indexOf(',') < 0 && field.indexOf('"') < 0 && !field.startsWith("#");
-        return plain ? field : '"' + field.replace("\"", "\"\"") + '"';
     }
 
     private static PlainRow row(CsvRows.Row row) {
@@ -113,7 +118,8 @@ public final class PlainTrace {
         String user = row.text("user");
         return new PlainRow(
                 millis(row.decimal("submit_s")),
-                JobSpec.requireText("name", row.text("name"), 128),
+                JobSpec.requireText(
+                        "name", row.text("name").isEmpty() ? "job" : row.text("name"), 128),
                 (int) row.number("workers", 1, JobSpec.MAX_WORKERS),
                 count,
                 milli,

@@ -2,9 +2,6 @@ package io.stoker.simulator.edge.trace;
 
 import io.stoker.simulator.report.Distribution;
 import java.nio.file.Path;
-import java.time.LocalDateTime;
-import java.time.ZoneOffset;
-import java.time.format.DateTimeParseException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -119,21 +116,9 @@ public record RequestTrace(
     }
 
     private static Request request(CsvRows.Row row) {
-        String text = row.text("TIMESTAMP");
-        try {
-            long at =
-                    LocalDateTime.parse(text.replace(' ', 'T'))
-                            .toInstant(ZoneOffset.UTC)
-                            .toEpochMilli();
-            return new Request(
-                    at,
-                    row.number("ContextTokens", 0, 1_000_000_000),
-                    row.number("GeneratedTokens", 0, 1_000_000_000));
-        } catch (DateTimeParseException notATime) {
-            throw new IllegalArgumentException(
-                    "TIMESTAMP: expected a time such as 2023-11-16 18:17:03.97, found \"%s\""
-                            .formatted(text),
-                    notATime);
-        }
+        return new Request(
+                row.time("TIMESTAMP"),
+                row.number("ContextTokens", 0, 1_000_000_000),
+                row.number("GeneratedTokens", 0, 1_000_000_000));
     }
 }

@@ -3,11 +3,11 @@ package io.stoker.simulator.edge.trace;
 import io.stoker.model.JobSpec;
 import io.stoker.simulator.workload.RecordedJob;
 import java.nio.file.Path;
-import java.time.LocalDateTime;
-import java.time.ZoneOffset;
-import java.time.format.DateTimeParseException;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -18,11 +18,24 @@ import java.util.regex.Pattern;
 ///   --format JobID,User,Submit,Elapsed,Timelimit,State,AllocTRES
 /// ```
 ///
-/// Further columns do no harm. A job holds the GPUs that `AllocTRES` names as `gres/gpu`, for
-/// `Elapsed`. Each task of an array (`12_7`) and each part of a heterogeneous job (`12+1`) is a
-/// job; steps (`12.batch`, `12.0`) are parts of a job's own row and are passed over. Left out, and
-/// reported, are jobs that never started, that had not ended yet, and that held no GPU.
+/// Other separators, fixed widths, the `Raw` columns, `Start` with `End`, and `ReqTRES` are read
+/// too. A job holds the GPUs that `AllocTRES` names as `gres/gpu`, for `Elapsed`. Each task of an
+/// array (`12_7`) and each part of a heterogeneous job (`12+1`) is a job; steps (`12.batch`,
+/// `12.0`) are parts of a job's own row and are passed over. Left out, and reported, are jobs that
+/// never started, that had not ended yet, and that held no GPU.
 public final class SlurmTrace {
+
+    /// How to get a dump that can be read.
+    static final String COMMAND =
+            "dump the jobs with `SLURM_TIME_FORMAT=standard sacct --allusers --allocations --parsable2 --format JobID,User,Submit,Elapsed,Timelimit,State,AllocTRES`";
+
+    private static final List<String> COLUMNS =
+            List.of(
+                    "JobID/JobIDRaw",
+                    "Submit",
+                    "Elapsed/ElapsedRaw/End",
+                    "State",
+                    "AllocTRES/ReqTRES");
 
     private static final String GPU = "gres/gpu";
     private static final Pattern SPAN =
@@ -32,30 +45,32 @@ public final class SlurmTrace {
 
     /// Reads a file.
     public static TraceRead<RecordedJob> read(Path file) {
-        TraceRead<Optional<RecordedJob>> lines =
-                CsvRows.readUnquoted(
-                        file,
-                        '|',
-                        List.of("JobID", "Submit", "Elapsed", "State", "AllocTRES"),
-                        SlurmTrace::job);
-        return new TraceRead<>(
-                lines.source(),
-                lines.rows().stream().flatMap(Optional::stream).toList(),
-                lines.broken());
+        List<RecordedJob> jobs = new ArrayList<>();
+        return scan(file, jobs::add).result(jobs);
+    }
+
+    static CsvRows scan(Path file, Consumer<RecordedJob> each) {
+        try {
+            return new CsvRows(file, COLUMNS).scan(row -> job(row).ifPresent(each)).namingUnused();
+        } catch (TraceException wrong) {
+            throw new TraceException(wrong.getMessage() + "; " + COMMAND, wrong);
+        }
     }
 
     /// {@return the job of a line, none for a step}
     private static Optional<RecordedJob> job(CsvRows.Row row) {
-        String id = row.text("JobID");
+        String id = row.text(row.has("JobID") ? "JobID" : "JobIDRaw");
         if (id.indexOf('.') >= 0) {
             return Optional.empty();
         }
-        long run = spanMillis("Elapsed", row.text("Elapsed"));
-        String state = row.text("State");
+        long run = runMillis(row);
+        String state = row.text("State").toUpperCase(Locale.ROOT);
         if (state.equals("PENDING") || run == 0) {
             throw new IllegalArgumentException(
                     "State: expected a job that ran, found %s after %s"
-                            .formatted(state, row.text("Elapsed")));
+                            .formatted(
+                                    row.text("State"),
+                                    row.has("Elapsed") ? row.text("Elapsed") : run / 1_000 + " s"));
         }
         if (List.of("RUNNING", "SUSPENDED", "COMPLETING").contains(state)) {
             throw new IllegalArgumentException(
@@ -65,25 +80,14 @@ public final class SlurmTrace {
         String user = row.text("User");
         return Optional.of(
                 new RecordedJob(
-                        submitted(row.text("Submit")),
+                        submitted(row),
                         JobSpec.requireText("JobID", "job-" + id, 128),
                         user.isEmpty() ? "unknown" : JobSpec.requireText("User", user, 64),
-                        gpus(row.text("AllocTRES")),
+                        gpus(row.text(row.has("AllocTRES") ? "AllocTRES" : "ReqTRES")),
                         run,
                         0,
                         "",
-                        limitMillis(row.text("Timelimit"))));
-    }
-
-    private static long submitted(String text) {
-        try {
-            return LocalDateTime.parse(text).toInstant(ZoneOffset.UTC).toEpochMilli();
-        } catch (DateTimeParseException notATime) {
-            throw new IllegalArgumentException(
-                    "Submit: expected a time such as 2026-01-31T09:30:00, found \"%s\""
-                            .formatted(text),
-                    notATime);
-        }
+                        limitMillis(row)));
     }
 
     /// {@return the GPUs in a list such as `cpu=8,gres/gpu=2,gres/gpu:a100=2,node=1`: the total, or
@@ -119,11 +123,6 @@ public final class SlurmTrace {
         }
     }
 
-    /// {@return the limit, 0 for `UNLIMITED`, `Partition_Limit` and nothing}
-    private static long limitMillis(String text) {
-        return SPAN.matcher(text).matches() ? spanMillis("Timelimit", text) : 0;
-    }
-
     /// {@return a span of Slurm's: `D-HH:MM:SS`, `HH:MM:SS` or `MM:SS`}
     private static long spanMillis(String column, String text) {
         Matcher span = SPAN.matcher(text);
@@ -138,5 +137,38 @@ public final class SlurmTrace {
 
     private static long part(Matcher span, int group) {
         return Optional.ofNullable(span.group(group)).map(Long::parseLong).orElse(0L);
+    }
+
+    private static long submitted(CsvRows.Row row) {
+        try {
+            return row.time("Submit");
+        } catch (IllegalArgumentException wrong) {
+            throw new IllegalArgumentException(
+                    wrong.getMessage() + "; run sacct with SLURM_TIME_FORMAT=standard", wrong);
+        }
+    }
+
+    private static long runMillis(CsvRows.Row row) {
+        if (row.has("Elapsed")) {
+            return spanMillis("Elapsed", row.text("Elapsed"));
+        }
+        if (row.has("ElapsedRaw")) {
+            return 1_000 * row.number("ElapsedRaw", 0, Integer.MAX_VALUE);
+        }
+        return row.text("End").equals("Unknown")
+                ? 0
+                : Math.max(0, row.time("End") - row.time("Start"));
+    }
+
+    /// {@return the limit; 0 for `UNLIMITED`, `Partition_Limit` and nothing}
+    private static long limitMillis(CsvRows.Row row) {
+        boolean raw = !row.has("Timelimit");
+        String text = row.text(raw ? "TimelimitRaw" : "Timelimit");
+        if (text.isEmpty() || Character.isLetter(text.charAt(0))) {
+            return 0;
+        }
+        return raw
+                ? 60_000 * row.number("TimelimitRaw", 0, Integer.MAX_VALUE)
+                : spanMillis("Timelimit", text);
     }
 }

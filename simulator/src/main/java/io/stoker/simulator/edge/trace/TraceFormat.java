@@ -1,7 +1,6 @@
 package io.stoker.simulator.edge.trace;
 
-import java.io.BufferedReader;
-import java.io.IOException;
+import io.stoker.simulator.edge.table.Header;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
@@ -19,7 +18,7 @@ public enum TraceFormat {
     SURF("surf", "submission_time", "duration", "cpu_count"),
     ITP("itp", "submission_time", "duration", "num_gpu"),
     POLLUX("pollux", "time", "application", "num_replicas", "batch_size"),
-    SACCT("sacct", "JobID", "Submit", "Elapsed"),
+    SACCT("sacct", "JobID/JobIDRaw", "Submit/Elapsed/State"),
     SWF("swf"),
     GAVEL("gavel"),
     JOBS("jobs"),
@@ -27,7 +26,6 @@ public enum TraceFormat {
     RATES("rates", "t_seconds", "requests_per_second"),
     REQUESTS("requests", "TIMESTAMP", "ContextTokens", "GeneratedTokens");
 
-    private static final Pattern SEPARATOR = Pattern.compile("[,|]");
     private static final Pattern SWF_LINE =
             Pattern.compile("\\s*;.*|\\s*\\d+(\\s+-?[\\d.]+){17}\\s*");
     private static final int LEAST_TABS = 9;
@@ -72,41 +70,71 @@ public enum TraceFormat {
     ///
     /// @throws TraceException when it is like none of them
     public static TraceFormat of(Path file) {
-        String line = firstLine(file);
-        List<String> found = SEPARATOR.splitAsStream(line).map(String::strip).toList();
-        for (TraceFormat format : values()) {
-            if (!format.columns.isEmpty() && found.containsAll(format.columns)) {
-                return format;
+        List<String> head = TraceInput.head(file);
+        String line =
+                head.stream()
+                        .filter(one -> !one.isBlank() && !one.startsWith("#"))
+                        .findFirst()
+                        .orElseThrow(() ->
+                                new TraceException(
+                                        "%s: expected jobs, found an empty file".formatted(file)));
+        List<Header> headers = Header.candidates(head);
+        for (Header header : headers) {
+            for (TraceFormat format : values()) {
+                if (!format.columns.isEmpty() && header.missing(format.columns).isEmpty()) {
+                    return format;
+                }
             }
         }
         if (SWF_LINE.matcher(line).matches()) {
             return SWF;
         }
-        if (line.chars().filter(c -> c == '\t').count() >= LEAST_TABS) {
+        // Its lines are rows from the first on, which end with a number.
+        if (line.chars().filter(c -> c == '\t').count() >= LEAST_TABS
+                && line.strip().matches(".*\t[-\\d.]+")) {
             return GAVEL;
         }
         if (line.startsWith("{") && line.contains("\"apiVersion\"")) {
             return JOBS;
         }
         throw new TraceException(
-                "%s: its first line is like that of no known format (%s): \"%s\""
+                "%s: its first line is like that of no known format (%s): \"%s\"%s"
                         .formatted(
                                 file,
                                 String.join(", ", words()),
-                                line.length() > 100 ? line.substring(0, 100) + "..." : line));
+                                line.length() > 100 ? line.substring(0, 100) + "..." : line,
+                                nearest(headers)));
     }
 
-    private static String firstLine(Path file) {
-        try (BufferedReader text = TraceInput.open(file)) {
-            for (String line = text.readLine(); line != null; line = text.readLine()) {
-                if (!line.isBlank() && !line.startsWith("#")) {
-                    return line;
+    List<String> columns() {
+        return columns;
+    }
+
+    /// {@return a hint at the format of which a header has at least half the columns}
+    private static String nearest(List<Header> headers) {
+        String hint = "";
+        int best = 0;
+        for (Header header : headers) {
+            for (TraceFormat format : values()) {
+                List<String> missing = header.missing(format.columns);
+                int found = format.columns.size() - missing.size();
+                if (found > best && found >= missing.size()) {
+                    best = found;
+                    hint =
+                            "; as %s it lacks the columns %s%s"
+                                    .formatted(
+                                            format.word,
+                                            String.join(", ", missing),
+                                            format == SACCT ? "; " + SlurmTrace.COMMAND : "");
                 }
             }
-        } catch (IOException unreadable) {
-            throw new TraceException(
-                    "%s cannot be read: %s".formatted(file, unreadable.getMessage()), unreadable);
         }
-        throw new TraceException("%s: expected jobs, found an empty file".formatted(file));
+        return hint.isEmpty()
+                        && headers.stream()
+                                .anyMatch(one ->
+                                        one.names().stream()
+                                                .anyMatch(name -> name.contains("gres/gpu=")))
+                ? "; " + SlurmTrace.COMMAND
+                : hint;
     }
 }

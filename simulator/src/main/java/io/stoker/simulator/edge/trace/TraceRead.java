@@ -10,13 +10,21 @@ import java.util.function.Function;
 /// @param rows usable rows, in the order of the file
 /// @param broken rows left out, in the order of the file
 /// @param originAt what time 0 of its rows was, epoch milliseconds; 0 when the trace does not say
-public record TraceRead<T>(String source, List<T> rows, List<BrokenRow> broken, long originAt) {
+/// @param notes columns and title lines that were not used
+public record TraceRead<T>(
+        String source, List<T> rows, List<BrokenRow> broken, long originAt, List<String> notes) {
 
     private static final int MOST_SHOWN = 5;
 
     public TraceRead {
-        rows = List.copyOf(rows);
+        rows = rows instanceof CompactRows ? rows : List.copyOf(rows);
+        notes = List.copyOf(notes);
         broken = List.copyOf(broken);
+    }
+
+    /// A trace of which all columns were used.
+    public TraceRead(String source, List<T> rows, List<BrokenRow> broken, long originAt) {
+        this(source, rows, broken, originAt, List.of());
     }
 
     /// A trace whose times have no date.
@@ -26,12 +34,12 @@ public record TraceRead<T>(String source, List<T> rows, List<BrokenRow> broken, 
 
     /// {@return the same with each usable row made into another}
     <R> TraceRead<R> map(Function<T, R> change) {
-        return new TraceRead<>(source, rows.stream().map(change).toList(), broken, originAt);
+        return new TraceRead<>(source, rows.stream().map(change).toList(), broken, originAt, notes);
     }
 
     /// {@return the same rows, whose time 0 was then}
     TraceRead<T> from(long newOriginAt) {
-        return new TraceRead<>(source, rows, broken, newOriginAt);
+        return new TraceRead<>(source, rows, broken, newOriginAt, notes);
     }
 
     /// {@return the same}
@@ -51,10 +59,11 @@ public record TraceRead<T>(String source, List<T> rows, List<BrokenRow> broken, 
 
     /// {@return lines for people about rows that were left out; empty when there were none}
     public List<String> notices() {
+        List<String> lines =
+                new ArrayList<>(notes.stream().map(note -> source + ": " + note).toList());
         if (broken.isEmpty()) {
-            return List.of();
+            return lines;
         }
-        List<String> lines = new ArrayList<>();
         lines.add(
                 "%s: %d of %d rows left out"
                         .formatted(source, broken.size(), broken.size() + rows.size()));

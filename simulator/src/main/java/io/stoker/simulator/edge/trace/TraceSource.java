@@ -106,6 +106,25 @@ public record TraceSource(Path file, TraceFormat format) {
         return first == 0 ? read : read.map(row -> row.earlier(first)).from(first);
     }
 
+    /// Reads jobs as [#rows] does, for statistics. Plain and `sacct` files are streamed, and their
+    /// rows keep only times, sizes and users.
+    public TraceRead<PlainRow> outline(int gpusPerWorker, String gpuType) {
+        if (format != TraceFormat.PLAIN && format != TraceFormat.SACCT) {
+            return rows(gpusPerWorker, gpuType);
+        }
+        var rows = new CompactRows();
+        Making making = new Making(gpusPerWorker, 1, 1);
+        CsvRows table =
+                format == TraceFormat.PLAIN
+                        ? PlainTrace.scan(file, rows::append)
+                        : SlurmTrace.scan(
+                                file,
+                                job -> rows.append(job.inWorkers(making.perWorker(job.gpus()))));
+        long first = first(rows.stream().mapToLong(PlainRow::submitMillis));
+        rows.countFrom(first);
+        return table.result(rows).requireRows().from(first);
+    }
+
     private TraceRead<PlainRow> pods() {
         TraceRead<OpenbPod> pods = OpenbTrace.pods(file);
         if (!pods.rows().stream().allMatch(OpenbPod::timed)) {

@@ -73,6 +73,6 @@ class SlurmTraceTest {
         assertThatThrownBy(() -> SlurmTrace.read(file))
                 .isInstanceOf(TraceException.class)
                 .hasMessageContaining(
-                        "expected a column State in the header, found JobID,Submit,Elapsed");
+                        "expected a column State, AllocTRES/ReqTRES in the header, found JobID,Submit,Elapsed");
     }
 }

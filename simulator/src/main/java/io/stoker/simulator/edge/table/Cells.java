@@ -1,0 +1,69 @@
+package io.stoker.simulator.edge.table;
+
+import java.math.BigDecimal;
+import java.time.DateTimeException;
+import java.time.LocalDateTime;
+import java.time.ZoneOffset;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/// Numbers and times in the cells of a table. A text that is neither is refused, so no unit is
+/// dropped.
+public final class Cells {
+    private static final Pattern NUMBER =
+            Pattern.compile("[+-]?(\\d{1,30}([.,]\\d{0,30})?|\\.\\d{1,30})([eE][+-]?\\d{1,3})?");
+    private static final Pattern THOUSANDS = Pattern.compile("[1-9]\\d{0,2},\\d{3}");
+    private static final Pattern TIME =
+            Pattern.compile(
+                    "(\\d{4})[-/](\\d\\d)[-/](\\d\\d)[T ](\\d?\\d)(:\\d\\d(?::\\d\\d(?:\\.\\d{1,9})?)?) ?(Z|UTC|[+-]\\d\\d(?::?\\d\\d)?)?");
+
+    private Cells() {}
+
+    /// {@return the number in a cell}
+    ///
+    /// @param decimalComma whether `1,500` is certain to mean 1.5; else it could mean 1500, and is
+    ///   refused
+    public static Optional<BigDecimal> number(String text, boolean decimalComma) {
+        if (!NUMBER.matcher(text).matches() || !decimalComma && THOUSANDS.matcher(text).matches()) {
+            return Optional.empty();
+        }
+        return Optional.of(new BigDecimal(text.replace(',', '.')));
+    }
+
+    /// {@return epoch milliseconds of an ISO 8601 time, with `T` or a space and in UTC unless it
+    /// has a zone, or of seconds since 1970}
+    public static long time(String column, String text) {
+        Matcher time = TIME.matcher(text);
+        try {
+            if (time.matches()) {
+                String zone =
+                        time.group(6) == null || time.group(6).equals("UTC") ? "Z" : time.group(6);
+                String hour = (time.group(4).length() == 1 ? "0" : "") + time.group(4);
+                return LocalDateTime.parse(
+                                time.group(1)
+                                        + "-"
+                                        + time.group(2)
+                                        + "-"
+                                        + time.group(3)
+                                        + "T"
+                                        + hour
+                                        + time.group(5))
+                        .toInstant(ZoneOffset.of(zone))
+                        .toEpochMilli();
+            }
+        } catch (DateTimeException noSuchDay) {
+            throw notATime(column, text);
+        }
+        if (!text.matches("\\d{9,10}")) {
+            throw notATime(column, text);
+        }
+        return Long.parseLong(text) * 1_000;
+    }
+
+    private static IllegalArgumentException notATime(String column, String text) {
+        return new IllegalArgumentException(
+                "%s: expected a time such as 2026-01-31T09:30:00, found \"%s\""
+                        .formatted(column, text));
+    }
+}
