@@ -334,6 +334,7 @@ public final class Fields {
 
     /// Complains about every key that nobody asked for. Call it last.
     public void finish() {
+        boolean listed = false;
         List<Tree.Entry> unknown =
                 entries.values().stream().filter(entry -> !known.contains(entry.key())).toList();
         for (Tree.Entry entry : unknown.subList(0, Math.min(unknown.size(), MAX_UNKNOWN_KEYS))) {
@@ -352,10 +353,11 @@ public final class Fields {
             }
             Set<String> words = new LinkedHashSet<>(known);
             words.addAll(unsupported.keySet());
+            Optional<String> nearest = Suggestions.nearest(key, words);
             String hint =
-                    Suggestions.nearest(key, words)
-                            .map(word -> "; did you mean " + word + "?")
-                            .orElse("; known are " + String.join(", ", known));
+                    nearest.map(word -> "; did you mean " + word + "?")
+                            .orElse(listed ? "" : "; known are " + String.join(", ", known));
+            listed |= nearest.isEmpty();
             problems.accept(
                     new FileProblem(
                             "unknown_field",

@@ -5,6 +5,8 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.snakeyaml.engine.v2.api.LoadSettings;
 import org.snakeyaml.engine.v2.exceptions.MarkedYamlEngineException;
 import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
@@ -19,6 +21,7 @@ import org.snakeyaml.engine.v2.nodes.Tag;
 final class YamlWalk {
     private static final int MAX_CHARACTERS = 4 << 20;
     private static final Set<String> NULLS = Set.of("~", "Null", "NULL");
+    private static final Pattern NO_BREAK_SPACE = Pattern.compile("(?m)(?:^ *+-?|:)\\u00A0");
 
     private final String source;
     private final long maxValues;
@@ -49,7 +52,7 @@ final class YamlWalk {
             return documents;
         } catch (MarkedYamlEngineException broken) {
             throw malformed(
-                    "not valid YAML: " + Trees.oneLine(broken.getProblem()) + advice(broken),
+                    "not valid YAML: " + Trees.oneLine(broken.getProblem()) + advice(broken, text),
                     markOf(broken.getProblemMark()));
         } catch (YamlEngineException broken) {
             throw malformed(
@@ -65,7 +68,15 @@ final class YamlWalk {
                 && tuple.getValueNode().getAnchor().isPresent();
     }
 
-    private static String advice(MarkedYamlEngineException broken) {
+    private static String advice(MarkedYamlEngineException broken, String text) {
+        Matcher pasted = NO_BREAK_SPACE.matcher(text);
+        if (pasted.find()) {
+            return "; line %d has a no-break space (U+00A0) where YAML needs a plain one"
+                    .formatted(text.substring(0, pasted.end()).lines().count());
+        }
+        if (text.stripLeading().startsWith("```")) {
+            return "; remove the lines of Markdown's code fence";
+        }
         String problem = String.valueOf(broken.getProblem());
         if (problem.startsWith("mapping values are not allowed")) {
             return "; check the indentation, and put a text that holds \": \" in quotes";

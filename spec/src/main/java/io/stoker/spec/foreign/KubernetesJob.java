@@ -141,7 +141,11 @@ final class KubernetesJob {
             throw spec.wrong("completions", "at least 1");
         }
         long parallel = Math.clamp(asked, 1, completions);
-        boolean indexed = spec.text("completionMode").orElse("").equals("Indexed");
+        String mode = spec.text("completionMode").orElse("NonIndexed");
+        boolean indexed = mode.equals("Indexed");
+        if (!indexed && !mode.equals("NonIndexed")) {
+            throw spec.wrong("completionMode", "Indexed or NonIndexed");
+        }
         PodCommand command = new PodCommand();
         if (indexed && completions == parallel) {
             job.putCount("workers", completions, 1);

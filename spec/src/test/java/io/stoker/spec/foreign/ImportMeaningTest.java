@@ -234,6 +234,7 @@ class ImportMeaningTest {
                     K8S      | {apiVersion: other.io/v1, kind: Job}             | found Job of other.io/v1
                     K8S      | {kind: Job, spec: {}}                            | spec.template.spec.containers: expected a container
                     K8S      | {kind: Job, spec: {parallelism: many}}           | spec.parallelism: expected a whole number
+                    K8S      | {kind: Job, spec: {completionMode: indexed}}     | expected Indexed or NonIndexed
                     K8S      | {kind: CronJob, spec: {}}                        | spec.schedule: expected a cron rule
                     K8S      | {kind: JobSet, spec: {replicatedJobs: []}}       | expected at least one pod
                     K8S      | {kind: Pod, spec: {containers: [{args: [{a: b}]}]}} | args: expected texts

@@ -126,6 +126,12 @@ class YamlStylesTest {
 
     @Test
     void refusalsNameTheCause() {
+        assertThat(problems("run:\u00a0a\ngpus: 1").getFirst())
+                .contains("line 1 has a no-break space");
+        assertThat(problems("```yaml\nrun: a\n```").getFirst()).contains("code fence");
+        assertThat(problems("{run: a, first: 1, second: 2}"))
+                .filteredOn(line -> line.contains("known are"))
+                .hasSize(1);
         assertThat(problems("run: a\n---\nrun: b\n").getFirst())
                 .contains("line 3", "one YAML document");
         assertThat(problems("run: echo a: b").getFirst()).contains("in quotes");

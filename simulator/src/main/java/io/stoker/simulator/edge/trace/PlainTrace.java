@@ -4,6 +4,7 @@ import io.stoker.model.GpuRequest;
 import io.stoker.model.JobSpec;
 import io.stoker.model.PriorityClass;
 import io.stoker.simulator.workload.PlainRow;
+import io.stoker.spec.document.Quantities;
 import io.stoker.spec.text.CsvText;
 import java.io.IOException;
 import java.math.BigDecimal;
@@ -13,16 +14,18 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.OptionalLong;
 import java.util.function.Consumer;
+import java.util.regex.Pattern;
 
 /// Reader of Stoker's own plain trace, a CSV file with the header
 /// `submit_s,name,workers,gpus,gpu_type,duration_s,priority,deadline_s`.
 ///
-/// Seconds may have a fraction. `gpus` is per worker and may be a fraction of one. `gpu_type` is
-/// empty or `A|B`. `priority` is `low`, `normal`, `high` or a number, empty for normal.
-/// `deadline_s` counts from the submission, empty for none. Lines that begin with `#` are skipped.
-/// Rows need not be sorted. Two more columns may follow: `user`, and `expected_s`, the run time
-/// that a job declares, empty for the real one.
+/// Times are seconds, or durations as in job files. `gpus` is per worker and may be a fraction of
+/// one. `gpu_type` is empty or `A|B`. `priority` is `low`, `normal`, `high` or a number, empty for
+/// normal. `deadline_s` counts from the submission, empty for none. Lines that begin with `#` are
+/// skipped. Rows need not be sorted. Two more columns may follow: `user`, and `expected_s`, the run
+/// time that a job declares, empty for the real one.
 public final class PlainTrace {
 
     private static final List<String> COLUMNS =
@@ -35,6 +38,8 @@ public final class PlainTrace {
                     "duration_s",
                     "priority",
                     "deadline_s");
+
+    private static final Pattern WITH_UNIT = Pattern.compile("[A-Za-z:]");
 
     private PlainTrace() {}
 
@@ -117,7 +122,7 @@ public final class PlainTrace {
         String expected = row.text("expected_s");
         String user = row.text("user");
         return new PlainRow(
-                millis(row.decimal("submit_s")),
+                millis(row, "submit_s"),
                 JobSpec.requireText(
                         "name", row.text("name").isEmpty() ? "job" : row.text("name"), 128),
                 (int) row.number("workers", 1, JobSpec.MAX_WORKERS),
@@ -126,18 +131,24 @@ public final class PlainTrace {
                 Arrays.stream(row.text("gpu_type").split("\\|"))
                         .filter(type -> !type.isEmpty())
                         .toList(),
-                millis(row.decimal("duration_s")),
+                millis(row, "duration_s"),
                 priority(priority)
                         .orElseThrow(() ->
                                 new IllegalArgumentException(
                                         "priority: expected low, normal, high or a number, found \"%s\""
                                                 .formatted(priority))),
-                deadline.isEmpty() ? 0 : millis(row.decimal("deadline_s")),
+                deadline.isEmpty() ? 0 : millis(row, "deadline_s"),
                 user.isEmpty() ? user : JobSpec.requireText("user", user, 64),
-                expected.isEmpty() ? 0 : millis(row.decimal("expected_s")));
+                expected.isEmpty() ? 0 : millis(row, "expected_s"));
     }
 
-    private static long millis(double seconds) {
-        return Math.round(seconds * 1_000);
+    private static long millis(CsvRows.Row row, String column) {
+        String text = row.text(column);
+        boolean withUnit = WITH_UNIT.matcher(text).find() && Quantities.number(text).isEmpty();
+        OptionalLong millis =
+                withUnit
+                        ? Quantities.durationMillis(text, Quantities.MAX_MILLIS)
+                        : OptionalLong.empty();
+        return millis.orElseGet(() -> Math.round(row.decimal(column) * 1_000));
     }
 }

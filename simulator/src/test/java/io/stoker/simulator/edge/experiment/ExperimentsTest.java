@@ -70,8 +70,8 @@ class ExperimentsTest {
                 """
                 submit_s,name,workers,gpus,gpu_type,duration_s,priority,deadline_s
                 0,a,1,1,NVIDIA H100 80GB HBM3,60,,
-                0,b,1,1,T4 | h100,60,,
-                0,c,1,1,v100,60,,
+                2d,b,1,1,T4 | h100,1h30m,,
+                3d,c,1,1,v100,01:30:00,,
                 """);
 
         Experiment experiment = load("cluster: {nodes: 1}\nworkload: {trace: t.csv}\n", Map.of());
@@ -79,6 +79,8 @@ class ExperimentsTest {
         var jobs = experiment.workload().arrivals(1, 0);
         assertThat(jobs.spec(0, 0).worker().gpus().types()).containsExactly("H100");
         assertThat(jobs.spec(1, 0).worker().gpus().types()).containsExactly("T4", "H100");
+        assertThat(jobs.atMillis(1)).isEqualTo(172_800_000);
+        assertThat(jobs.spec(1, 0).workload()).isEqualTo(jobs.spec(2, 0).workload());
         assertThat(experiment.notices())
                 .contains(
                         "1 of 3 jobs are rejected: they want GPUs of type V100, and the cluster has H100");
