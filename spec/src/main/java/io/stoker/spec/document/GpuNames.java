@@ -51,8 +51,8 @@ public final class GpuNames {
                 : String.join("-", words);
     }
 
-    /// {@return MiB that a GPU must have to be the larger card that is named, as in `A100-80GB`;
-    /// otherwise 0} Cards report less than their name says in GiB, and more than it says in GB.
+    /// {@return MiB that a GPU must have to be the larger card that is named, as in `a100-80gb`;
+    /// otherwise 0} Cards report a little less than their name says, so it counts as 10^9 bytes.
     public static long minMemoryMib(String name) {
         int smallest = SMALLEST.getOrDefault(model(name), Integer.MAX_VALUE);
         return words(name).stream()

@@ -168,7 +168,7 @@ public final class Quantities {
                 cores -> BigDecimal.valueOf(cores.group(2) == null ? 1_000 : 1));
     }
 
-    /// {@return Mbit/s of `10Gbit`, `500Mbit`, `1.25GB` (with or without `/s`; a capital `B` is
+    /// {@return Mbit/s of `10Gbit`, `500Mbit`, `1.25GBps` (with or without `/s`; a capital `B` is
     /// bytes) or plain Mbit/s, rounded up; empty for anything else}
     public static OptionalLong networkMbps(String text) {
         return scaled(

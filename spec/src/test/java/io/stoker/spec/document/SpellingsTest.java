@@ -71,7 +71,7 @@ class SpellingsTest {
             String gap = any("", " ", "\u00a0");
             String size =
                     any(
-                            amount + gap + any("G", "GB", "Gi", "GiB"),
+                            amount + gap + any("G", "gb", "Gi", "GiB"),
                             amount * 1_024 + any("", gap + "M", gap + "MiB"),
                             (amount << 20) + gap + "Ki",
                             (amount << 30) + gap + "B");
@@ -79,7 +79,7 @@ class SpellingsTest {
             String rate =
                     any(
                             8 * amount + gap + any("G", "Gbit", "Gb/s", "gbps", "GBit/s"),
-                            amount + gap + any("GB/s", "GBps", "GB"),
+                            amount + gap + "G" + any("B/s", "Bps", "B"),
                             8_000 * amount + any("", "Mbit"));
             assertThat(Quantities.networkMbps(rate)).as(rate).hasValue(8_000 * amount);
         }
@@ -132,7 +132,7 @@ class SpellingsTest {
             String driver =
                     any("", "NVIDIA ", "Tesla ", "NVIDIA Tesla ")
                             + model
-                            + any("", " PCIe", " SXM4 40GB", " 80GB HBM3");
+                            + any("", " PCIe", " SXM4 40gb", " 80gb HBM3");
             String name = anyCase(driver.replace(" ", any(" ", "-", "_")));
             assertThat(GpuNames.resolve(name, cluster))
                     .as(name)

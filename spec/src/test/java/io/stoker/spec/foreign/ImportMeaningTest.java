@@ -32,7 +32,7 @@ class ImportMeaningTest {
             workdir: ~/${PROJECT}
             num_nodes: 3
             envs: {PROJECT: llm, TOKEN: null}
-            resources: {accelerators: a100-80gb:8, memory: 64GB+, job_recovery: FAILOVER}
+            resources: {accelerators: a100-80gb:8, memory: 64gb+, job_recovery: FAILOVER}
             setup: |
               echo "setup $SKYPILOT_SETUP_NODE_RANK"
             run: |

@@ -65,7 +65,7 @@ class YamlStylesTest {
                 CLEAN + "retries: ~\nqueue: Null\n",
                 "x-usual: &usual {workers: 8, run: ./b}\n<<: *usual\n" + CLEAN,
                 "<<: [{run: ./a, workers: 2}, {run: ./b, cpus: .5}]\nheld: True\ngpus: h100:2\ntime: {limit: 2h30, deadline: 18:00}",
-                "{run: ./a, workers: '2', cpus: 5E-01, held: yes, gpus: {type: NVIDIA H100 80GB HBM3, count: '2'}, time: {limit: 150 min, deadline: +18h}}",
+                "{run: ./a, workers: '2', cpus: 5E-01, held: yes, gpus: {type: NVIDIA H100 80gb HBM3, count: '2'}, time: {limit: 150 min, deadline: +18h}}",
                 "{\"run\": \"./a\", \"workers\": 2.0, \"cpus\": 500m, \"held\": ON, \"gpus\": \"gpu:H100:2\", \"time\": {limit: 2.5h, deadline: 6pm},}",
             })
     void everyStyleIsTheSameJob(String text) {

@@ -120,7 +120,11 @@ final class Section {
     /// {@return gigabytes a second: a plain number, or a rate with a unit as in a job file}
     OptionalDouble gigabytesPerSecond(String key) {
         return measured(
-                key, "GB/s or a rate such as 100Gbit", false, Quantities::networkMbps, 8_000);
+                key,
+                "gigabytes a second, or a rate such as 100Gbit",
+                false,
+                Quantities::networkMbps,
+                8_000);
     }
 
     /// {@return days: a plain number, or a duration}

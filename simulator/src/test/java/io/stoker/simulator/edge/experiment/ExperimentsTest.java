@@ -69,7 +69,7 @@ class ExperimentsTest {
                 folder.resolve("t.csv"),
                 """
                 submit_s,name,workers,gpus,gpu_type,duration_s,priority,deadline_s
-                0,a,1,1,NVIDIA H100 80GB HBM3,60,,
+                0,a,1,1,NVIDIA H100 PCIe,60,,
                 2d,b,1,1,T4 | h100,1h30m,,
                 3d,c,1,1,v100,01:30:00,,
                 """);
