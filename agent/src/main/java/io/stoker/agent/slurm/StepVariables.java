@@ -1,7 +1,6 @@
 package io.stoker.agent.slurm;
 
 import io.stoker.agent.launch.FilePattern;
-import io.stoker.agent.launch.RankStarter;
 import io.stoker.agent.launch.SlurmVariables;
 import io.stoker.model.HostList;
 import io.stoker.protocol.proto.StepStart;

@@ -1,6 +1,5 @@
 package io.stoker.server.http;
 
-import io.stoker.api.Page;
 import io.stoker.model.AccessRole;
 import io.stoker.server.access.Permission;
 import java.util.ArrayList;
