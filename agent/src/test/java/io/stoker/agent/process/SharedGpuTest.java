@@ -31,6 +31,10 @@ class SharedGpuTest {
             new GpuSpec("GPU-b", "A10", 24_576, false).withSharing(Isolation.MEMORY);
 
     private static Map<String, String> environment(Allocation held) {
+        return environment(held, Map.of());
+    }
+
+    private static Map<String, String> environment(Allocation held, Map<String, String> agents) {
         var worker =
                 new Order.StartWorker(
                         0,
@@ -41,7 +45,7 @@ class SharedGpuTest {
                         JobSpec.named("x"),
                         new Order.Gang(List.of("n", "n"), "127.0.0.1", 29_500, List.of()));
         var places = new WorkerEnvironment.Places(Path.of("w"), Path.of("c"), "", 0, Path.of("t"));
-        return new WorkerEnvironment("n", "127.0.0.1", "", "", "", List.of(CUT, MPS), Map.of())
+        return new WorkerEnvironment("n", "127.0.0.1", "", "", "", List.of(CUT, MPS), agents)
                 .of(worker, places, 0);
     }
 
@@ -74,5 +78,15 @@ class SharedGpuTest {
                 .containsEntry("STOKER_LOCAL_RANK", "1")
                 .containsEntry("LOCAL_RANK", "0");
         assertThat(environment(new Allocation(1, 0, 0, 0, 0, 0))).containsEntry("LOCAL_RANK", "1");
+    }
+
+    @Test
+    void theSitesNetworkSettingsReachTheWorker() {
+        var agents = Map.of("NCCL_IB_HCA", "mlx5", "FI_PROVIDER", "efa", "AWS_SECRET", "s");
+
+        assertThat(environment(new Allocation(0, 0, 0b10, 1_000, 0, 0), agents))
+                .containsEntry("NCCL_IB_HCA", "mlx5")
+                .containsEntry("FI_PROVIDER", "efa")
+                .doesNotContainKey("AWS_SECRET");
     }
 }

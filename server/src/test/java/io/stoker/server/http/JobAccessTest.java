@@ -189,4 +189,17 @@ class JobAccessTest {
                                 .status())
                 .isEqualTo(422);
     }
+
+    @Test
+    void nobodySignalsTheJobOfAnother() {
+        door.server.cluster.join("n1", Realm.REAL, 8);
+        long job = door.submit(ada, "{\"run\":\"true\",\"launcher\":\"batch\"}");
+        door.server.cluster.untilRunning(job);
+        String signal = "{\"options\":{\"signal\":\"USR1\"},\"words\":[\"%d\"]}".formatted(job);
+
+        assertThat(door.post(ben, "/api/v1/slurm/scancel?user=ada", signal).body())
+                .containsAnyOf("denied", "forbidden");
+        assertThat(door.post(ada, "/api/v1/slurm/scancel?user=ada", signal).body())
+                .doesNotContain("denied", "forbidden");
+    }
 }
