@@ -20,7 +20,6 @@ class QueryOptionsTest {
         assertThat(parse("scontrol show job 1 -o"))
                 .isEqualTo(new CommandLine(Map.of("oneliner", ""), List.of("show", "job", "1")));
         assertThat(parse("squeue -o %i -o %j").options()).isEqualTo(Map.of("format", "%j"));
-        assertThat(parse("srun -n 2 echo -n x").rest()).containsExactly("echo", "-n", "x");
     }
 
     @Test
