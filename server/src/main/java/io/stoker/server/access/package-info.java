@@ -2,7 +2,7 @@
 /// passes.
 ///
 /// [io.stoker.server.access.Tokens] says who asks. Each route has a `Permission` that says which
-/// role a call needs, `CommandRules` which wishes about which jobs and queues are granted, and
+/// role a call needs, `CommandRules` which requests on which jobs and queues are granted, and
 /// `GuardedViews` shows each caller what he may see. What no rule allows is refused.
 ///
 /// Routes get only a `GuardedController`, so none can skip these checks.

@@ -56,7 +56,7 @@ final class AuditFilter implements Filter {
         if (!audited && status != 401 && status != 403) {
             return;
         }
-        // After 5xx a change may have been made, so each has its line; but not a stranger's.
+        // After 5xx a change may have been made, so it is logged, unless the caller is unknown.
         boolean refusal = status >= 400 && (status < 500 || who.equals(STRANGER));
         String what = request.method() + " " + request.path();
         int length = Math.min(what.length(), refusal ? MOST_REFUSED_CHARACTERS : MOST_CHARACTERS);
