@@ -13,17 +13,16 @@ import java.util.function.BiConsumer;
 
 /// Finds the job among Kubernetes objects, and reads Kubernetes' own kinds.
 final class KubernetesJob {
+    static final long DEFAULT_BACKOFF_LIMIT = 6;
+
     private static final List<Kind> KINDS =
             List.of(
                     new Kind("Job", "batch/v1", KubernetesJob::job),
                     new Kind("CronJob", "batch/v1(beta1)?", KubernetesJob::cron),
                     new Kind("Pod", "v1", KubernetesJob::pod),
-                    new Kind("JobSet", "jobset.x-k8s.io/v1alpha[12]", OperatorJobs::jobSet),
+                    new Kind("JobSet", "jobset.x-k8s.io/v1alpha[12]", JobSet::read),
                     new Kind("PyTorchJob", "kubeflow.org/v1(beta[12])?", OperatorJobs::pytorch),
-                    new Kind(
-                            "TrainJob",
-                            "(trainer.)?kubeflow.org/v[12]alpha1",
-                            OperatorJobs::trainer),
+                    new Kind("TrainJob", "(trainer.)?kubeflow.org/v[12]alpha1", TrainJob::read),
                     new Kind("RayJob", "ray.io/v1(alpha1)?", KubernetesJob::ray),
                     new Kind("Job", "batch.volcano.sh/v1alpha1", OperatorJobs::volcano));
 
@@ -169,7 +168,10 @@ final class KubernetesJob {
         }
         job.put(
                 "retries",
-                Json.of(spec.whole("backoffLimitPerIndex", spec.whole("backoffLimit", 6))));
+                Json.of(
+                        spec.whole(
+                                "backoffLimitPerIndex",
+                                spec.whole("backoffLimit", DEFAULT_BACKOFF_LIMIT))));
         job.putLimit(spec.whole("activeDeadlineSeconds", 0));
         suspend(object, spec, job);
         if (asked == 0) {

@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.stream.Stream;
 
-/// Gangs that operators of Kubernetes run: Kubeflow's `PyTorchJob` and `TrainJob`, `JobSet`, and
-/// Volcano's `Job`. Each gives its pods variables, which the workers get too.
+/// Gangs that operators of Kubernetes run: Kubeflow's `PyTorchJob` and Volcano's `Job`. Each gives
+/// its pods variables, which the workers get too.
 final class OperatorJobs {
     static final String HOSTS =
             "the first pod's host name becomes $MASTER_ADDR; the others have none";
@@ -14,7 +14,7 @@ final class OperatorJobs {
     private OperatorJobs() {}
 
     /// {@return a command that may refer to what every worker has for PyTorch}
-    private static PodCommand withTorchVariables() {
+    static PodCommand withTorchVariables() {
         return new PodCommand()
                 .inherit("RANK", "WORLD_SIZE", "MASTER_ADDR", "MASTER_PORT")
                 .inherit(
@@ -79,7 +79,7 @@ final class OperatorJobs {
     }
 
     /// {@return the processes of each worker, 0 for one for each GPU}
-    private static long ranks(Keys keys, String name, JobDraft job) {
+    static long ranks(Keys keys, String name, JobDraft job) {
         String word = keys.text(name).orElse("auto");
         if (word.equals("cpu")) {
             keys.leftOut(name, "say how many in `ranksPerWorker`");
@@ -90,69 +90,6 @@ final class OperatorJobs {
         long ranks = keys.whole(name, 1);
         job.put("launcher", "torchrun").put("ranksPerWorker", Json.of(ranks));
         return ranks;
-    }
-
-    static void trainer(Keys object, JobDraft job) {
-        Keys spec = object.at("spec");
-        Keys trainer = spec.at("trainer");
-        job.putCount("workers", trainer.whole("numNodes", 1), 1);
-        ranks(trainer, "numProcPerNode", job);
-        job.put("retries", Json.of(0));
-        job.putLimit(spec.whole("activeDeadlineSeconds", 0));
-        KubernetesJob.suspend(object, spec, job);
-        spec.leftOut("runtimeRef", "what the runtime adds must be on the nodes");
-        PodTemplate.ofContainer(trainer, "resourcesPerNode", withTorchVariables()).put(job);
-    }
-
-    static void jobSet(Keys object, JobDraft job) {
-        Keys spec = object.at("spec");
-        List<Keys> all = spec.each("replicatedJobs");
-        String name = KubernetesJob.name(object);
-        String domain = spec.at("network").text("subdomain").orElse(name);
-        spec.at("network").meaninglessRest();
-        job.put("retries", Json.of(spec.at("failurePolicy").whole("maxRestarts", 0)));
-        KubernetesJob.suspend(object, spec, job);
-        spec.meaningless("ttlSecondsAfterFinished");
-        spec.approximated("replicatedJobs", "one gang; " + HOSTS);
-        PodGroups groups = new PodGroups(job);
-        for (Keys replicated : all) {
-            if (!replicated.each("dependsOn").isEmpty()) {
-                throw replicated.wrong(
-                        "dependsOn", "jobs that start together (write a workflow for others)");
-            }
-            Keys template = replicated.at("template");
-            SchedulerLabels.put(template.at("metadata"), job);
-            Keys one = template.at("spec");
-            long pods = one.whole("parallelism", 1);
-            if (one.whole("completions", pods) != pods) {
-                throw one.wrong(
-                        "completions", "as many as parallelism, because a gang starts together");
-            }
-            if (one.whole("backoffLimit", 0) > 0) {
-                one.leftOut("backoffLimit", "the gang starts again as a whole, as `retries` says");
-            }
-            job.putLimit(one.whole("activeDeadlineSeconds", 0));
-            one.meaningless("completionMode");
-            PodCommand command =
-                    new PodCommand()
-                            .export(
-                                    PodGroups.INDEX,
-                                    "$((%s %% %d))"
-                                            .formatted(
-                                                    PodGroups.rank(all.size()), Math.max(1, pods)))
-                            .firstHost(
-                                    "%s-%s-0-0.%s"
-                                            .formatted(
-                                                    name,
-                                                    all.getFirst().required("name", "a name"),
-                                                    domain));
-            groups.add(
-                    replicated.required("name", "a name"),
-                    replicated.whole("replicas", 1) * pods,
-                    one.at("template"),
-                    command);
-        }
-        groups.put(spec, "replicatedJobs");
     }
 
     static void volcano(Keys object, JobDraft job) {

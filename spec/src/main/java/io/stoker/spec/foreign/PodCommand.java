@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -18,14 +19,19 @@ final class PodCommand {
     /// Stands on both sides of a variable that the shell fills in. No argument can hold it.
     private static final String LATE = "\0";
 
-    private static final Pattern REFERENCE = Pattern.compile("\\$\\$|\\$\\(([^)]{1,256})\\)");
+    /// Variables that refer to each other can double in size with each line of the file.
+    private static final int MAX_FILLED_CHARS = 1 << 20;
+
+    private static final Pattern REFERENCE = Pattern.compile("\\$\\$|\\$\\(([^)]*+)\\)");
     private static final Pattern SHELL_NAME = Pattern.compile("[A-Za-z_]\\w*");
 
     private final Map<String, String> fixed = new LinkedHashMap<>();
     private final Map<String, String> exported = new LinkedHashMap<>();
     private final Set<String> inherited = new LinkedHashSet<>();
+    private final Map<String, Consumer<String>> labels = new LinkedHashMap<>();
     private final List<String> words = new ArrayList<>();
     private Optional<Pattern> firstHost = Optional.empty();
+    private long filledChars;
 
     /// Sets a variable to what a shell makes of an expression of ours.
     PodCommand export(String name, String expression) {
@@ -47,7 +53,7 @@ final class PodCommand {
                         Pattern.compile(
                                 "(?<![\\w.-])(?<![^/]/)"
                                         + Pattern.quote(host)
-                                        + "(?![\\w-])(?:\\.[\\w.-]+)?"));
+                                        + "(?![\\w-])(?:\\.(?:[\\w.-]++|\\x00\\w+\\x00)++)?"));
         return this;
     }
 
@@ -60,6 +66,29 @@ final class PodCommand {
         exported.remove(name);
         fixed.put(name, filled);
         return this;
+    }
+
+    /// Declares a label or annotation that the operator gives the pod.
+    PodCommand label(String label, String value) {
+        labels.put(label, name -> set(name, value));
+        return this;
+    }
+
+    /// Declares one whose value is a shell expression of ours.
+    PodCommand computedLabel(String label, String expression) {
+        labels.put(label, name -> export(name, expression));
+        return this;
+    }
+
+    /// Gives a variable the value of a label.
+    ///
+    /// @return false when the label was not declared
+    boolean setFromLabel(String name, String label) {
+        Consumer<String> setter = labels.get(label);
+        if (setter != null) {
+            setter.accept(name);
+        }
+        return setter != null;
     }
 
     /// Gives a variable the value of another that was set or exported.
@@ -128,11 +157,17 @@ final class PodCommand {
         if (text.contains(LATE)) {
             throw new ImportException("expected commands and variables without NUL characters");
         }
-        String hosts =
-                firstHost
-                        .map(host -> host.matcher(text).replaceAll(late("MASTER_ADDR")))
-                        .orElse(text);
-        return REFERENCE.matcher(hosts).replaceAll(found -> Matcher.quoteReplacement(value(found)));
+        // No reference ends after the last parenthesis; searching there would take quadratic time.
+        int end = text.lastIndexOf(')') + 1;
+        String expanded =
+                REFERENCE
+                                .matcher(text.substring(0, end))
+                                .replaceAll(found -> Matcher.quoteReplacement(value(found)))
+                        + text.substring(end).replace("$$", "$");
+        // Host names are often composed of variables, so they are replaced last.
+        return firstHost
+                .map(host -> host.matcher(expanded).replaceAll(late("MASTER_ADDR")))
+                .orElse(expanded);
     }
 
     private String value(MatchResult reference) {
@@ -144,7 +179,16 @@ final class PodCommand {
             return reference.group();
         }
         String value = fixed.get(name);
-        return value == null ? late(name) : value;
+        if (value == null) {
+            return late(name);
+        }
+        filledChars += value.length();
+        if (filledChars > MAX_FILLED_CHARS) {
+            throw new ImportException(
+                    "env: expected references that add at most %d characters, found more at $(%s); keep long values in files"
+                            .formatted(MAX_FILLED_CHARS, name));
+        }
+        return value;
     }
 
     private static String late(String name) {

@@ -17,6 +17,8 @@ record PodTemplate(JobDraft needs, PodCommand command, Optional<String> director
     private static final String MIG = "nvidia.com/mig-";
     private static final String HOST = "workers run in the environment of their nodes";
     private static final Pattern DECIMAL_SIZE = Pattern.compile("(.*[\\d.])([kMGTP]?)");
+    private static final Pattern LABEL_FIELD =
+            Pattern.compile("metadata\\.(?:labels|annotations)\\['(.+)']");
     private static final List<String> GPU_LABELS =
             List.of("nvidia.com/gpu.product", "cloud.google.com/gke-accelerator");
 
@@ -72,6 +74,9 @@ record PodTemplate(JobDraft needs, PodCommand command, Optional<String> director
     private static PodTemplate container(Keys container, JobDraft needs, PodCommand command) {
         container.each("env").forEach(variable -> variable(variable, command));
         container.leftOut("envFrom", "set its variables in `env` or `secrets`");
+        if (container.text("command").filter(line -> line.contains(" ")).isPresent()) {
+            throw container.wrong("command", "a list of words such as [python, train.py]");
+        }
         List<String> program = container.texts("command");
         List<String> arguments = container.texts("args");
         if (program.isEmpty()) {
@@ -102,6 +107,10 @@ record PodTemplate(JobDraft needs, PodCommand command, Optional<String> director
         String field = reference.text("fieldPath").orElse("");
         source.meaninglessRest();
         reference.meaninglessRest();
+        Matcher label = LABEL_FIELD.matcher(field);
+        if (label.matches() && command.setFromLabel(name, label.group(1))) {
+            return;
+        }
         if (field.endsWith("/job-completion-index']") && command.knows(PodGroups.INDEX)) {
             if (!name.equals(PodGroups.INDEX)) {
                 command.copy(PodGroups.INDEX, name);

@@ -101,6 +101,47 @@ class ImportMeaningTest {
                             - command: [sh, -c, 'echo $JOB_COMPLETION_INDEX $HEAD']
                               env: [{name: HEAD, value: set-all-0-0.set}]
             """;
+    private static final String COORDINATED =
+            """
+            kind: JobSet
+            metadata: {name: set}
+            spec:
+              coordinator: {replicatedJob: driver}
+              successPolicy: {operator: All, targetReplicatedJobs: [driver]}
+              replicatedJobs:
+                - name: reader
+                  replicas: 2
+                  template: &job
+                    spec:
+                      parallelism: 3
+                      completions: 2
+                      template:
+                        spec:
+                          containers:
+                            - command: [echo, "$(HEAD) $(SET)-driver-0-0.$(SET).$(NS).svc:80 $(GROUP) $(INDEX) $(GLOBAL)/$(JOBS) $(TRY)"]
+                              env:
+                                - {name: HEAD, valueFrom: {fieldRef: {fieldPath: "metadata.labels['jobset.sigs.k8s.io/coordinator']"}}}
+                                - {name: SET, valueFrom: {fieldRef: {fieldPath: "metadata.annotations['jobset.sigs.k8s.io/jobset-name']"}}}
+                                - {name: GROUP, valueFrom: {fieldRef: {fieldPath: "metadata.labels['jobset.sigs.k8s.io/replicatedjob-name']"}}}
+                                - {name: INDEX, valueFrom: {fieldRef: {fieldPath: "metadata.labels['jobset.sigs.k8s.io/job-index']"}}}
+                                - {name: GLOBAL, valueFrom: {fieldRef: {fieldPath: "metadata.labels['jobset.sigs.k8s.io/job-global-index']"}}}
+                                - {name: JOBS, valueFrom: {fieldRef: {fieldPath: "metadata.labels['jobset.sigs.k8s.io/global-replicas']"}}}
+                                - {name: NS, valueFrom: {fieldRef: {fieldPath: metadata.namespace}}}
+                                - {name: TRY, valueFrom: {fieldRef: {fieldPath: "metadata.labels['jobset.sigs.k8s.io/restart-attempt']"}}}
+                - {name: worker, replicas: 3, template: *job}
+                - {name: driver, template: *job, dependsOn: [{name: worker, status: Ready}]}
+            """;
+    private static final String TRAIN_JOB =
+            """
+            kind: TrainJob
+            metadata: {name: tune}
+            spec:
+              runtimeRef: {name: torch-distributed}
+              trainer:
+                numNodes: 3
+                command: [sh, -c, 'echo $JOB_COMPLETION_INDEX tune-node-0-0.tune $JAX_PROCESS_ID $JAX_NUM_PROCESSES $JAX_COORDINATOR_ADDRESS $DMLC_TASK_ID $DMLC_NUM_WORKER $DMLC_TRACKER_URI $DMLC_TRACKER_PORT']
+                resourcesPerNode: {requests: {cpu: 2500m}}
+            """;
     private static final String VOLCANO =
             """
             apiVersion: batch.volcano.sh/v1alpha1
@@ -155,6 +196,17 @@ class ImportMeaningTest {
                                 "10.0.0.1",
                                 "STOKER_GANG_FILE",
                                 gang.toString()));
+        worker.environment()
+                .putAll(
+                        Map.of(
+                                "MASTER_PORT",
+                                "20001",
+                                "STOKER_WORLD_SIZE",
+                                "3",
+                                "STOKER_GPUS",
+                                "2",
+                                "STOKER_RESTART_COUNT",
+                                "5"));
         worker.environment().putAll(job.environment());
         return new String(
                 worker.redirectErrorStream(true).start().getInputStream().readAllBytes(),
@@ -217,6 +269,83 @@ class ImportMeaningTest {
     }
 
     @Test
+    void aJobSetsCoordinatorComesFirstAndPodsReadTheirLabels() throws IOException {
+        JobSpec job = job(ForeignSystem.K8S, COORDINATED);
+
+        assertThat(output(job)).isEqualTo("10.0.0.1 10.0.0.1:80 worker 0 2/6 5\n");
+        assertThat(job.roles())
+                .extracting(role -> role.name() + role.workers())
+                .containsExactly("driver2", "reader4", "worker6");
+        assertThat(job.retries().maxRetries()).isEqualTo(6);
+        assertThat(read(ForeignSystem.K8S, COORDINATED).notes().toString())
+                .contains("until every worker has exited", "none waits for another")
+                .doesNotContain("it is not imported");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "torch, 1 10.0.0.1",
+        "jax, 1 10.0.0.1 1 3 10.0.0.1:20001",
+        "xgboost, 1 10.0.0.1 1 6 10.0.0.1 20001"
+    })
+    void aTrainJobHasTheVariablesOfItsRuntime(String runtime, String expected) throws IOException {
+        assertThat(output(job(ForeignSystem.K8S, TRAIN_JOB.replace("torch", runtime))))
+                .isEqualTo(expected + "\n");
+    }
+
+    @Test
+    void aTrainJobWithoutGpusHasOneRankForEachCore() {
+        assertThat(read(ForeignSystem.K8S, TRAIN_JOB).file().fields())
+                .containsEntry("ranksPerWorker", Json.of(3));
+        assertThat(
+                        read(
+                                        ForeignSystem.K8S,
+                                        TRAIN_JOB.replace("2500m", "2500m, nvidia.com/gpu: 2"))
+                                .file()
+                                .fields())
+                .doesNotContainKey("ranksPerWorker");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "$(A)$(A), aa",
+        "$$$(A), $a",
+        "$$$$(A), $$(A)",
+        "$(B), $(A)",
+        "$(echo $(A)), $(echo $(A))",
+        "$(echo $$) $$, $(echo $$) $",
+        "$()$(A $$, $()$(A $",
+        "${A} $A $, ${A} $A $"
+    })
+    void referencesAreFilledInOnce(String word, String expected) {
+        String pod =
+                "{kind: Pod, spec: {containers: [{command: ['%s'], env: [{name: B, value: $(A)}, {name: A, value: a}]}]}}";
+
+        assertThat(((Workload.Exec) job(ForeignSystem.K8S, pod.formatted(word)).workload()).argv())
+                .containsExactly(expected);
+    }
+
+    @Test
+    void aLongSubshellKeepsItsDollars() throws IOException {
+        String word = "$(" + "x".repeat(300) + " $$)";
+        String pod = "{kind: Pod, spec: {containers: [{command: [echo, '" + word + "']}]}}";
+
+        assertThat(output(job(ForeignSystem.K8S, pod))).isEqualTo(word + "\n");
+    }
+
+    @Test
+    void variablesThatKeepDoublingAreRefused() {
+        String env = "{name: A, value: a}" + ", {name: A, value: $(A)$(A)}".repeat(60);
+
+        assertThatThrownBy(() ->
+                        read(
+                                ForeignSystem.K8S,
+                                "{kind: Pod, spec: {containers: [{env: [" + env + "]}]}}"))
+                .isInstanceOf(ImportException.class)
+                .hasMessageContaining("at most 1048576 characters");
+    }
+
+    @Test
     void volcanosTasksCountTheirOwnPods() throws IOException {
         JobSpec job = job(ForeignSystem.K8S, VOLCANO);
 
@@ -238,6 +367,12 @@ class ImportMeaningTest {
                     K8S      | {kind: CronJob, spec: {}}                        | spec.schedule: expected a cron rule
                     K8S      | {kind: JobSet, spec: {replicatedJobs: []}}       | expected at least one pod
                     K8S      | {kind: Pod, spec: {containers: [{args: [{a: b}]}]}} | args: expected texts
+                    K8S      | {kind: Pod, spec: {containers: [{command: python a.py}]}} | command: expected a list
+                    K8S      | {kind: JobSet, spec: {coordinator: {replicatedJob: a}}} | expected one of replicatedJobs
+                    K8S      | {kind: JobSet, spec: {replicatedJobs: [{dependsOn: [{status: Complete}]}]}} | write a workflow
+                    K8S      | {kind: TrainJob, spec: {runtimeRef: {name: deepspeed-distributed}, trainer: {numNodes: 2}}} | on every node
+                    K8S      | {kind: TrainJob, spec: {trainer: {numNodes: 2, command: [mpirun, a]}}} | for every node
+                    K8S      | {kind: TrainJob, spec: {runtimeRef: {name: torchtune-qwen}, trainer: {args: [a=b]}}} | with the recipe
                     RAY      | {kind: RayJob, spec: {}}                         | spec.entrypoint: expected a command
                     TORCHX   | {roles: [{name: a}]}                             | entrypoint: expected a program
                     SKYPILOT | {name: a}                                        | run: expected the commands
@@ -253,7 +388,8 @@ class ImportMeaningTest {
     @Test
     void damagedFilesGetMessagesOrWellFormedJobFiles() throws MalformedException {
         SplittableRandom random = new SplittableRandom(19);
-        List<String> files = List.of(SKYPILOT, JOB, PYTORCH, JOB_SET, VOLCANO);
+        List<String> files =
+                List.of(SKYPILOT, JOB, PYTORCH, JOB_SET, VOLCANO, COORDINATED, TRAIN_JOB);
         int imported = 0;
         for (int i = 0; i < 4_000; i++) {
             int which = i % files.size();
