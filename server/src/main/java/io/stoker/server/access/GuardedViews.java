@@ -36,6 +36,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.stream.Stream;
 
 /// The cluster as the present caller may see it.
 ///
@@ -129,6 +130,11 @@ final class GuardedViews implements Views {
     @Override
     public Collection<JobImage> jobs() {
         return seen(all.jobs(), this::sees);
+    }
+
+    @Override
+    public Stream<JobImage> jobsAfter(long id, boolean descending) {
+        return all.jobsAfter(id, descending).filter(this::sees);
     }
 
     @Override

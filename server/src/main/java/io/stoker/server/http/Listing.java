@@ -19,6 +19,9 @@ public final class Listing {
     static final int DEFAULT_LIMIT = 100;
     static final int MAX_LIMIT = 1_000;
 
+    /// A longer list is counted on its first page only, and its tokens carry the counts.
+    private static final int MAX_RECOUNTED = 10_000;
+
     private final int limit;
     private final Optional<String> position;
     private final Optional<Projection> projection;
@@ -44,7 +47,7 @@ public final class Listing {
     private static String decoded(String token) {
         try {
             String text = new String(Base64.getUrlDecoder().decode(token), StandardCharsets.UTF_8);
-            if (text.matches("(id|at):\\d{1,18}")) {
+            if (text.matches("at:\\d{1,18}|id:\\d{1,18}(:\\d{1,18}:\\d{1,18})?")) {
                 return text;
             }
         } catch (IllegalArgumentException notBase64) {
@@ -80,11 +83,31 @@ public final class Listing {
         if (!position.get().startsWith(kind)) {
             throw Problem.parameter("continue", "the token belongs to a list with another sort");
         }
-        return Long.parseLong(position.get().substring(kind.length()));
+        return Long.parseLong(position.get().split(":")[1]);
     }
 
-    public static String idToken(long id) {
-        return token("id:" + id);
+    /// How many entries of a list lie before and after a position.
+    public record Counts(long before, long after) {
+        public long total() {
+            return before + after;
+        }
+    }
+
+    /// {@return the counts that the token carries; without them the caller counts}
+    public Optional<Counts> counts() {
+        return position.map(text -> text.split(":"))
+                .filter(parts -> parts.length == 4)
+                .map(parts -> new Counts(Long.parseLong(parts[2]), Long.parseLong(parts[3])));
+    }
+
+    /// {@return the token of the page that begins after `id`}
+    public static String idToken(long id, Counts counts) {
+        return token(
+                "id:"
+                        + id
+                        + (counts.total() > MAX_RECOUNTED
+                                ? ":" + counts.before() + ":" + counts.after()
+                                : ""));
     }
 
     private static String token(String text) {

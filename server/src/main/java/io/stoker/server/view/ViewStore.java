@@ -34,6 +34,7 @@ import java.util.SortedMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Stream;
 
 /// The views of a live controller. Written by the brain's thread: an event marks what it touched,
 /// and each turn of the brain ends with fresh images of that. Read by anybody.
@@ -368,6 +369,11 @@ public final class ViewStore implements Views {
     @Override
     public Collection<JobImage> jobs() {
         return jobs.values();
+    }
+
+    @Override
+    public Stream<JobImage> jobsAfter(long id, boolean descending) {
+        return (descending ? jobs.descendingMap() : jobs).tailMap(id, false).values().stream();
     }
 
     @Override

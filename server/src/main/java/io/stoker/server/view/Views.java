@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.SortedMap;
+import java.util.stream.Stream;
 
 /// The cluster as readers see it: immutable images, replaced as events arrive. Safe to read from
 /// any thread; every collection is a weakly consistent live view in the order of ids.
@@ -72,6 +73,10 @@ public interface Views {
 
     /// {@return all jobs, by ascending id}
     Collection<JobImage> jobs();
+
+    /// {@return the jobs after `id`, which need not exist, in the given order; reading some of them
+    /// does not visit the rest}
+    Stream<JobImage> jobsAfter(long id, boolean descending);
 
     /// {@return the node, when it is known}
     Optional<NodeImage> node(int id);

@@ -7,6 +7,8 @@ import io.stoker.model.Realm;
 import io.stoker.server.http.TestServer.Got;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -132,5 +134,40 @@ class ListingTest {
 
         assertThat(got.status()).isEqualTo(200);
         assertThat(got.json().get("items").size()).isEqualTo(12);
+    }
+
+    @Test
+    void countsALongListOnceAndStillFindsItsEnd() {
+        String jobs =
+                IntStream.range(0, 1_000)
+                        .mapToObj(i -> "\"j" + i + "\":{\"run\":\"x\",\"held\":true}")
+                        .collect(Collectors.joining(",", "{\"name\":\"w\",\"jobs\":{", "}}"));
+        try (var large = new TestServer()) {
+            for (int i = 0; i < 11; i++) {
+                assertThat(large.post("/api/v1/workflows", jobs).status()).isEqualTo(201);
+            }
+            // A job that arrives after the first page is the last of an ascending list only.
+            assertThat(listWhileOneArrives(large, "-metadata.id"))
+                    .isEqualTo(LongStream.range(0, 11_000).map(i -> 11_000 - i).boxed().toList());
+            assertThat(listWhileOneArrives(large, "metadata.id"))
+                    .isEqualTo(LongStream.rangeClosed(1, 11_002).boxed().toList());
+        }
+    }
+
+    private static List<Long> listWhileOneArrives(TestServer large, String sort) {
+        String path = "/api/v1/jobs?limit=1000&fields=metadata.id&sort=" + sort;
+        JsonNode page = large.get(path).json();
+        int total = page.at("/metadata/total").asInt();
+        large.submit("{\"run\":\"x\",\"held\":true}");
+        List<Long> seen = new ArrayList<>(ids(page));
+        while (!page.at("/metadata/continue").isNull()) {
+            assertThat(page.at("/metadata/total").asInt()).isEqualTo(total);
+            assertThat(page.at("/metadata/remainingItemCount").asInt())
+                    .isEqualTo(total - seen.size());
+            page = large.get(path + "&continue=" + page.at("/metadata/continue").asText()).json();
+            seen.addAll(ids(page));
+        }
+        assertThat(page.at("/metadata/total").asInt()).isEqualTo(seen.size());
+        return seen;
     }
 }

@@ -6,7 +6,6 @@ import io.stoker.server.http.Problem;
 import io.stoker.server.http.Reply;
 import io.stoker.server.http.Request;
 import io.stoker.server.view.Views;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -34,55 +33,48 @@ public final class JobList {
         Predicate<JobImage> wanted = job -> filter.wants(job) && also.test(job);
         String sort = query.value("sort").orElse("-metadata.id");
         return switch (sort) {
-            case "-metadata.id" -> newestFirst(listing, wanted);
-            case "metadata.id" -> oldestFirst(listing, wanted);
+            case "-metadata.id" -> byId(listing, wanted, true);
+            case "metadata.id" -> byId(listing, wanted, false);
             default -> sorted(listing, wanted, sort);
         };
     }
 
-    // The view runs by ascending id only, so the page is the last `limit` matches below the token.
-    private Reply newestFirst(Listing listing, Predicate<JobImage> wanted) {
-        long below = listing.afterId(Long.MAX_VALUE);
-        ArrayDeque<JobImage> page = new ArrayDeque<>(listing.limit() + 1);
-        long total = 0;
-        long older = 0;
-        for (JobImage job : views.jobs()) {
-            if (wanted.test(job)) {
-                total++;
-                if (job.id() < below) {
-                    page.addFirst(job);
-                    if (page.size() > listing.limit()) {
-                        page.removeLast();
-                        older++;
-                    }
-                }
-            }
-        }
+    private Reply byId(Listing listing, Predicate<JobImage> wanted, boolean descending) {
+        long after = listing.afterId(descending ? Long.MAX_VALUE : 0);
+        List<JobImage> found =
+                views.jobsAfter(after, descending)
+                        .filter(wanted)
+                        .limit(listing.limit() + 1L)
+                        .toList();
+        List<JobImage> page = found.subList(0, Math.min(found.size(), listing.limit()));
+        Listing.Counts counts = listing.counts().orElseGet(() -> count(wanted, after, descending));
+        // Jobs come and go after they were counted, so only `found` tells whether the list ends.
+        long remaining = found.size() > page.size() ? Math.max(1, counts.after() - page.size()) : 0;
+        var passed = new Listing.Counts(counts.before() + page.size(), remaining);
         Optional<String> next =
-                older == 0 ? Optional.empty() : Optional.of(Listing.idToken(page.getLast().id()));
-        return envelope(listing, List.copyOf(page), new Listing.Rest(next, older, total));
+                remaining == 0
+                        ? Optional.empty()
+                        : Optional.of(Listing.idToken(page.getLast().id(), passed));
+        return listing.envelope(
+                "JobList",
+                views.index(),
+                page,
+                shape(listing),
+                new Listing.Rest(next, remaining, passed.total()));
     }
 
-    private Reply oldestFirst(Listing listing, Predicate<JobImage> wanted) {
-        long above = listing.afterId(0);
-        List<JobImage> page = new ArrayList<>();
+    private Listing.Counts count(Predicate<JobImage> wanted, long id, boolean descending) {
         long total = 0;
-        long newer = 0;
+        long after = 0;
         for (JobImage job : views.jobs()) {
             if (wanted.test(job)) {
                 total++;
-                if (job.id() > above) {
-                    if (page.size() < listing.limit()) {
-                        page.add(job);
-                    } else {
-                        newer++;
-                    }
+                if (descending ? job.id() < id : job.id() > id) {
+                    after++;
                 }
             }
         }
-        Optional<String> next =
-                newer == 0 ? Optional.empty() : Optional.of(Listing.idToken(page.getLast().id()));
-        return envelope(listing, page, new Listing.Rest(next, newer, total));
+        return new Listing.Counts(total - after, after);
     }
 
     private Reply sorted(Listing listing, Predicate<JobImage> wanted, String sort) {
@@ -103,10 +95,6 @@ public final class JobList {
         }
         all.sort(down ? order.reversed() : order);
         return listing.page("JobList", views.index(), all, shape(listing));
-    }
-
-    private Reply envelope(Listing listing, List<JobImage> page, Listing.Rest rest) {
-        return listing.envelope("JobList", views.index(), page, shape(listing), rest);
     }
 
     private Function<JobImage, Record> shape(Listing listing) {
