@@ -3,6 +3,7 @@ package io.stoker.dist;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.stoker.cli.core.ExitCode;
+import io.stoker.protocol.net.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -151,5 +152,27 @@ class SettingsTest {
 
         assertThat(ran.code()).isEqualTo(ExitCode.NOT_FOUND);
         assertThat(ran.err()).contains("none.yaml");
+    }
+
+    @Test
+    void aFileOverItsLimitGetsAShortRefusal() throws IOException {
+        write("large.yaml", "# comment\n".repeat(500_000));
+        assertRefused("at most 1 MiB", "config", "view", "--config", "large.yaml");
+        assertRefused("at most 4 MiB", "simulate", "large.yaml");
+        assertRefused("at most 1 MiB", "config", "view", "@" + folder.resolve("large.yaml"));
+        shell.set("STOKER_TOKEN_FILE", "large.yaml");
+        assertRefused("at most 64 KiB", "jobs", "--server", "http://127.0.0.1:" + FreePorts.next());
+    }
+
+    @Test
+    void anExperimentJustWithinItsLimitIsParsed() throws IOException {
+        write("large.yaml", "name: x\n" + "# comment\n".repeat(419_000) + "sead: 1\n");
+        assertRefused("sead", "simulate", "large.yaml");
+    }
+
+    private void assertRefused(String limit, String... words) {
+        Shell.Ran ran = shell.run(words);
+        assertThat(ran.code()).as(ran.err()).isEqualTo(ExitCode.USAGE);
+        assertThat(ran.err()).contains("large.yaml", limit).hasSizeLessThan(400);
     }
 }

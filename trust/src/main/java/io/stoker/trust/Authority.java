@@ -1,5 +1,6 @@
 package io.stoker.trust;
 
+import io.stoker.model.edge.SmallFile;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.nio.channels.FileChannel;
@@ -122,7 +123,7 @@ public final class Authority {
         Path file = directory.resolve(CERTIFICATE);
         List<X509Certificate> authorities = Certificates.read(file);
         Path revoked = directory.resolve(REVOKED);
-        String signed = Files.readString(revoked);
+        String signed = SmallFile.text(revoked, Revocations.MOST_CHARACTERS);
         try {
             return new Trust(authorities, Revocations.read(signed, authorities), signed);
         } catch (UntrustedException damaged) {

@@ -76,7 +76,7 @@ public final class Invitations {
         Path file = file(secret);
         Invitation found;
         try {
-            found = Invitation.read(Files.readString(file));
+            found = Invitation.read(KeyFiles.read(file));
         } catch (NoSuchFileException missing) {
             if (Files.exists(used(file))) {
                 throw refused("was used already: each lets one machine in");

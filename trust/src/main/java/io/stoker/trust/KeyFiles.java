@@ -1,6 +1,7 @@
 package io.stoker.trust;
 
 import io.stoker.model.edge.AtomicFile;
+import io.stoker.model.edge.SmallFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -9,15 +10,12 @@ import java.nio.file.attribute.PosixFilePermissions;
 /// Stores keys, certificates and invitations durably, readable by their owner only.
 final class KeyFiles {
 
-    private static final long MAX_BYTES = 1 << 20;
+    private static final int MAX_BYTES = 1 << 20;
 
     private KeyFiles() {}
 
     static String read(Path file) throws IOException {
-        if (Files.size(file) > MAX_BYTES) {
-            throw new IOException(file + ": too large for keys or certificates");
-        }
-        return Files.readString(file);
+        return SmallFile.text(file, MAX_BYTES);
     }
 
     static void write(Path file, String text) throws IOException {

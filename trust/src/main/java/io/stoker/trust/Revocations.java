@@ -28,7 +28,7 @@ public record Revocations(SortedMap<Holder, Long> through) {
 
     private static final String TITLE = "stoker revocations 1";
     private static final String SIGNATURE = "signature ";
-    private static final int MOST_CHARACTERS = 16 << 20;
+    static final int MOST_CHARACTERS = 16 << 20;
 
     public Revocations {
         through = Collections.unmodifiableSortedMap(new TreeMap<>(through));

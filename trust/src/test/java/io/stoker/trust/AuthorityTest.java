@@ -188,4 +188,14 @@ class AuthorityTest {
         assertThatThrownBy(() -> authority.renew(renewed, joined.getPublicKey(), List.of()))
                 .hasMessageContaining("was revoked");
     }
+
+    @Test
+    void refusesFilesOverTheirLimits() throws Exception {
+        Authority authority = authority();
+        Files.write(directory.resolve("ca").resolve(Authority.REVOKED), new byte[(16 << 20) + 1]);
+        assertThatThrownBy(authority::trust).hasMessageContaining("at most 16 MiB");
+        Files.write(
+                directory.resolve("ca").resolve(Authority.CERTIFICATE), new byte[(1 << 20) + 1]);
+        assertThatThrownBy(authority::trust).hasMessageContaining("at most 1 MiB");
+    }
 }

@@ -2,6 +2,7 @@ package io.stoker.trust;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.stoker.model.edge.SmallFile;
 import java.io.IOException;
 import java.net.URL;
 import java.net.URLClassLoader;
@@ -115,8 +116,11 @@ class ReleasedKeysTest {
 
     @Test
     void aClientNeedsNoBouncyCastle() throws Exception {
-        URL[] trustAlone = {ServerTrust.class.getProtectionDomain().getCodeSource().getLocation()};
-        try (var loader = new URLClassLoader(trustAlone, ClassLoader.getPlatformClassLoader())) {
+        URL[] ownClasses = {
+            ServerTrust.class.getProtectionDomain().getCodeSource().getLocation(),
+            SmallFile.class.getProtectionDomain().getCodeSource().getLocation()
+        };
+        try (var loader = new URLClassLoader(ownClasses, ClassLoader.getPlatformClassLoader())) {
             Object context =
                     loader.loadClass(ServerTrust.class.getName())
                             .getMethod("context", Path.class)

@@ -4,6 +4,7 @@ import io.stoker.agent.core.WorkerKey;
 import io.stoker.model.CheckpointReport;
 import io.stoker.model.CheckpointReport.Outcome;
 import io.stoker.model.GpuRequest;
+import io.stoker.model.edge.SmallFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -219,7 +220,7 @@ final class Voice {
             if (file.size() > MOST_BYTES) {
                 throw new IOException("expected at most %d bytes".formatted(MOST_BYTES));
             }
-            all = ProgressFile.read(Files.readAllBytes(places.progress()));
+            all = ProgressFile.read(SmallFile.bytes(places.progress(), MOST_BYTES));
         } catch (NoSuchFileException usual) {
             return;
         } catch (IOException malformed) {

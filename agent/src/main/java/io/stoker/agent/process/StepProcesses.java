@@ -9,6 +9,7 @@ import io.stoker.agent.sandbox.Enclosure;
 import io.stoker.agent.sandbox.Program;
 import io.stoker.agent.workdir.WorkerDirectory;
 import io.stoker.model.Cause;
+import io.stoker.model.edge.SmallFile;
 import io.stoker.protocol.proto.StepSignal;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -281,7 +282,10 @@ public final class StepProcesses {
             int number = Integer.parseInt(step.path().getFileName().toString());
             if (look(key, number) instanceof Standing.Running) {
                 try {
-                    devices.addAll(Files.readAllLines(step.path().resolve(DEVICES)));
+                    SmallFile.regularText(
+                                    step.path().resolve(DEVICES), WorkerDirectory.MOST_FILE_BYTES)
+                            .lines()
+                            .forEach(devices::add);
                 } catch (IOException notWritten) {
                     // It is just being started, by whoever asks here.
                 }

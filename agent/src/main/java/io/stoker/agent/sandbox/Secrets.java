@@ -1,6 +1,7 @@
 package io.stoker.agent.sandbox;
 
 import io.stoker.model.JobSpec;
+import io.stoker.model.edge.SmallFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -13,6 +14,9 @@ import java.util.regex.Pattern;
 ///
 /// @param folder where the files lie
 public record Secrets(Path folder) {
+
+    /// Linux passes no longer variable to a program.
+    private static final int MAX_BYTES = 128 << 10;
 
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9_@-][A-Za-z0-9._@+-]*");
 
@@ -44,8 +48,13 @@ public record Secrets(Path folder) {
                         "secrets: user %s has no secret %s on this node; an administrator puts it into %s"
                                 .formatted(user, name, file));
             }
-            variables.put(
-                    key.substring(JobSpec.SECRET.length()), Files.readString(file).stripTrailing());
+            try {
+                variables.put(
+                        key.substring(JobSpec.SECRET.length()),
+                        SmallFile.text(file, MAX_BYTES).stripTrailing());
+            } catch (SmallFile.TooLargeException large) {
+                throw new Program.NotRunnable(126, "secrets: " + large.getMessage());
+            }
         }
     }
 }

@@ -1,5 +1,6 @@
 package io.stoker.agent.workdir;
 
+import io.stoker.model.edge.SmallFile;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.charset.StandardCharsets;
@@ -27,7 +28,10 @@ public record DiskNote(Path file) {
 
     /// {@return how much its folder may hold in MiB, 0 for what the disk does}
     public long limitMib() {
-        return read(LIMIT).map(Long::parseLong).orElse(0L);
+        return read(LIMIT)
+                .filter(text -> text.matches("\\d{1,18}"))
+                .map(Long::parseLong)
+                .orElse(0L);
     }
 
     /// The worker filled more.
@@ -44,7 +48,7 @@ public record DiskNote(Path file) {
 
     private Optional<String> read(String beginning) {
         try {
-            return Optional.of(Files.readString(file))
+            return Optional.of(SmallFile.regularText(file, WorkerDirectory.MOST_FILE_BYTES))
                     .filter(text -> text.startsWith(beginning))
                     .map(text -> text.substring(beginning.length()).strip());
         } catch (IOException absent) {

@@ -4,6 +4,7 @@ import com.google.re2j.Pattern;
 import io.stoker.model.Cause;
 import io.stoker.model.ResultRules;
 import io.stoker.model.WorkerExit;
+import io.stoker.model.edge.SmallFile;
 import java.io.IOException;
 import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
@@ -26,6 +27,9 @@ public record OutputPromise(Path folder, List<String> paths) {
     /// `EX_CANTCREAT` of `sysexits.h`: an output file could not be made.
     static final int EXIT_CODE = 73;
 
+    /// Holds all the text that a job file can expand to.
+    private static final int MAX_FILE_BYTES = 16 << 20;
+
     private static final String FILE = "promised";
 
     /// {@return what one worker has to see to}
@@ -44,7 +48,10 @@ public record OutputPromise(Path folder, List<String> paths) {
     /// {@return what was written down for a worker; nothing to see to when nothing was}
     public static OutputPromise of(WorkerDirectory directory) {
         try {
-            List<String> lines = Files.readAllLines(directory.path().resolve(FILE));
+            List<String> lines =
+                    SmallFile.regularText(directory.path().resolve(FILE), MAX_FILE_BYTES)
+                            .lines()
+                            .toList();
             // After a loss of power the file may be empty.
             if (!lines.isEmpty()) {
                 return new OutputPromise(Path.of(lines.getFirst()), lines.subList(1, lines.size()));

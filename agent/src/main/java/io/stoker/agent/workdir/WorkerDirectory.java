@@ -5,6 +5,7 @@ import io.stoker.agent.core.WorkerKey;
 import io.stoker.agent.os.ProcessStat;
 import io.stoker.agent.os.ShellTimes;
 import io.stoker.model.Cause;
+import io.stoker.model.edge.SmallFile;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.FileAlreadyExistsException;
@@ -44,7 +45,8 @@ import java.util.function.Function;
 /// @param path where it is
 public record WorkerDirectory(Path path) {
 
-    private static final int MOST_FILE_BYTES = 1 << 20;
+    /// The limit of the notes in this directory, which a worker can overwrite.
+    public static final int MOST_FILE_BYTES = 1 << 20;
 
     /// What the agent wrote down before the start.
     ///
@@ -309,9 +311,7 @@ public record WorkerDirectory(Path path) {
     private <T> Optional<T> read(String name, Function<String, T> meaning) {
         Path file = path.resolve(name);
         try {
-            return Files.isRegularFile(file) && Files.size(file) <= MOST_FILE_BYTES
-                    ? Optional.of(meaning.apply(Files.readString(file)))
-                    : Optional.empty();
+            return Optional.of(meaning.apply(SmallFile.regularText(file, MOST_FILE_BYTES)));
         } catch (IOException | IllegalArgumentException | IndexOutOfBoundsException spoilt) {
             return Optional.empty();
         }

@@ -58,4 +58,13 @@ class SecretsTest {
         assertThatThrownBy(() -> secrets.settle(named("hf"), "tess:ada"))
                 .hasMessageContaining("guests have none");
     }
+
+    @Test
+    void aSecretTooLargeForAVariableIsRefusedWithoutItsValue() throws Exception {
+        Files.writeString(folder.resolve("ada/hf"), "hf_123".repeat(30_000));
+        assertThatThrownBy(() -> secrets.settle(named("hf"), "ada"))
+                .isInstanceOf(Program.NotRunnable.class)
+                .hasMessageContaining("at most 128 KiB")
+                .hasMessageNotContaining("hf_123");
+    }
 }

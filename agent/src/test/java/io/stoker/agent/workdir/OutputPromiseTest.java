@@ -65,4 +65,16 @@ class OutputPromiseTest {
 
         assertThat(end(0, "*a".repeat(20) + "*b").cause()).isEqualTo(Cause.MISSING_OUTPUT);
     }
+
+    @Test
+    void ignoresNotesThatAWorkerOverwrote() throws IOException {
+        var directory = new WorkerDirectory(folder);
+        new OutputPromise(folder, List.of("x".repeat(16 << 20))).write(directory);
+        assertThat(OutputPromise.of(directory).check()).isEqualTo(WorkerExit.SUCCESS);
+        DiskNote disk = DiskNote.of(directory);
+        for (String text : List.of("limit many", "limit 5" + " ".repeat(1 << 20))) {
+            Files.writeString(disk.file(), text);
+            assertThat(disk.limitMib()).isZero();
+        }
+    }
 }

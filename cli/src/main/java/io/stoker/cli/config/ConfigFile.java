@@ -2,6 +2,7 @@ package io.stoker.cli.config;
 
 import io.stoker.cli.core.CliFailure;
 import io.stoker.cli.core.ExitCode;
+import io.stoker.model.edge.SmallFile;
 import io.stoker.spec.document.MalformedException;
 import io.stoker.spec.document.Mark;
 import io.stoker.spec.document.Suggestions;
@@ -9,7 +10,6 @@ import io.stoker.spec.document.Tree;
 import io.stoker.spec.document.Trees;
 import io.stoker.spec.text.TextInput;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -19,7 +19,7 @@ import java.util.Optional;
 
 /// Reads settings from a YAML file. `log: {level: debug}` and `log.level: debug` mean the same.
 final class ConfigFile {
-    private static final long MAX_BYTES = 1 << 20;
+    private static final int MAX_BYTES = 1 << 20;
 
     private final Map<Setting, Settings.Value> values = new EnumMap<>(Setting.class);
 
@@ -29,15 +29,15 @@ final class ConfigFile {
     static Map<Setting, Settings.Value> read(Path path) {
         ConfigFile file = new ConfigFile();
         try {
-            if (Files.size(path) > MAX_BYTES) {
-                throw CliFailure.usage(path + ": a settings file has at most 1 MiB");
-            }
-            Trees.yaml(path.toString(), TextInput.read(path))
+
+            Trees.yaml(path.toString(), TextInput.read(path, MAX_BYTES))
                     .ifPresent(root -> file.walk("", root));
         } catch (MalformedException malformed) {
             throw CliFailure.usage(malformed.problem().located());
         } catch (java.nio.charset.CharacterCodingException binary) {
             throw CliFailure.usage(path + ": expected text, found a binary file");
+        } catch (SmallFile.TooLargeException _) {
+            throw CliFailure.usage(path + ": a settings file has at most 1 MiB");
         } catch (IOException unreadable) {
             throw new CliFailure(ExitCode.NOT_FOUND, path + ": cannot be read: " + unreadable);
         }

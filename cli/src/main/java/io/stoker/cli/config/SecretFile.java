@@ -9,12 +9,15 @@ import java.util.Optional;
 
 /// Files that only their owner can read, such as the one with a token.
 public final class SecretFile {
+    private static final int MAX_BYTES = 64 << 10;
+
     private SecretFile() {}
 
     /// {@return the file's text, empty when there is none}
     public static Optional<String> read(Path file) throws IOException {
         return Files.exists(file)
-                ? Optional.of(TextInput.read(file).strip()).filter(text -> !text.isEmpty())
+                ? Optional.of(TextInput.read(file, MAX_BYTES).strip())
+                        .filter(text -> !text.isEmpty())
                 : Optional.empty();
     }
 

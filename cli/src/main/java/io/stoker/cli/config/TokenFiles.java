@@ -3,6 +3,7 @@ package io.stoker.cli.config;
 import io.stoker.cli.core.CliFailure;
 import io.stoker.cli.core.ExitCode;
 import io.stoker.cli.core.Session;
+import io.stoker.model.edge.SmallFile;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
@@ -80,6 +81,8 @@ public final class TokenFiles {
     private static Optional<Found> read(Path file) {
         try {
             return SecretFile.read(file).map(text -> new Found(text, Optional.of(file)));
+        } catch (SmallFile.TooLargeException large) {
+            throw CliFailure.usage("token file " + large.getMessage());
         } catch (IOException unreadable) {
             return Optional.empty();
         }

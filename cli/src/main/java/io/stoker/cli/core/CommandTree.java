@@ -2,6 +2,7 @@ package io.stoker.cli.core;
 
 import io.stoker.client.wire.ClientException;
 import io.stoker.spec.document.Suggestions;
+import java.io.File;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -12,6 +13,9 @@ import picocli.CommandLine.Model.CommandSpec;
 /// Finds the verb that a command line names, reads its options and runs it. Only the options of
 /// that one verb are built: every command line is a start of its own.
 public final class CommandTree {
+
+    private static final int MAX_ARGUMENT_FILE_BYTES = 1 << 20;
+
     /// Options that may also stand before the verb, with a value.
     private static final List<String> EARLY_WITH_VALUE =
             List.of("--server", "--config", "-o", "--output");
@@ -113,10 +117,21 @@ public final class CommandTree {
             throw CliFailure.usage(
                     "stoker %s takes no command after --".formatted(String.join(" ", path)));
         }
+        rest.forEach(CommandTree::checkArgumentFile);
         CommandLine line = new CommandLine(spec(verb, path));
         Arguments arguments = new Arguments(line.parseArgs(rest.toArray(String[]::new)), command);
         arguments.text("-o").ifPresent(OutputFormat::named);
         return verb.run(arguments, session);
+    }
+
+    /// The parser replaces `@FILE` with all the words in that file.
+    private static void checkArgumentFile(String word) {
+        if (word.startsWith("@")
+                && new File(word.substring(1)).length() > MAX_ARGUMENT_FILE_BYTES) {
+            throw CliFailure.usage(
+                    word
+                            + ": expected a file of arguments of at most 1 MiB; write @@ for a plain @");
+        }
     }
 
     private static Verb descend(

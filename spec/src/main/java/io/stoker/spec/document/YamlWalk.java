@@ -36,7 +36,10 @@ final class YamlWalk {
     /// {@return the documents that hold something}
     List<Tree> documents(String text) throws MalformedException {
         LoadSettings settings =
-                LoadSettings.builder().setMaxAliasesForCollections(Integer.MAX_VALUE).build();
+                LoadSettings.builder()
+                        .setMaxAliasesForCollections(Integer.MAX_VALUE)
+                        .setCodePointLimit(MAX_CHARACTERS)
+                        .build();
         try {
             List<Tree> documents = new ArrayList<>();
             for (Node root : YamlNodes.compose(text, settings)) {

@@ -1,5 +1,6 @@
 package io.stoker.spec.text;
 
+import io.stoker.model.edge.SmallFile;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -16,7 +17,6 @@ import java.nio.charset.CoderResult;
 import java.nio.charset.CodingErrorAction;
 import java.nio.charset.MalformedInputException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 
 /// Reads text as people's editors save it: UTF-8 or UTF-16, with or without a byte order mark. A
@@ -37,8 +37,9 @@ public final class TextInput {
     /// {@return the text of a small file}
     ///
     /// @throws CharacterCodingException when it is binary
-    public static String read(Path file) throws IOException {
-        return decode(Files.readAllBytes(file));
+    /// @throws SmallFile.TooLargeException when it has more than `maxBytes`
+    public static String read(Path file, int maxBytes) throws IOException {
+        return decode(SmallFile.bytes(file, maxBytes));
     }
 
     /// {@return the text in these bytes}

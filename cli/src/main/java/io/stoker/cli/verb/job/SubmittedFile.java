@@ -3,6 +3,7 @@ package io.stoker.cli.verb.job;
 import io.stoker.cli.core.CliFailure;
 import io.stoker.cli.core.ExitCode;
 import io.stoker.cli.core.Session;
+import io.stoker.model.edge.SmallFile;
 import io.stoker.spec.document.MalformedException;
 import io.stoker.spec.document.Suggestions;
 import io.stoker.spec.document.Trees;
@@ -101,7 +102,7 @@ public record SubmittedFile(String name, String text) {
             if (!Files.isRegularFile(path) || Files.size(path) > MAX_BYTES) {
                 throw CliFailure.usage(name + ": expected a job file of at most 1 MiB");
             }
-            return decoded(Files.readAllBytes(path), name);
+            return decoded(SmallFile.bytes(path, MAX_BYTES), name);
         } catch (IOException broken) {
             throw new CliFailure(ExitCode.NOT_FOUND, name + ": cannot be read: " + broken);
         }

@@ -4,6 +4,7 @@ import io.stoker.model.CheckpointRules;
 import io.stoker.model.NodeSpec;
 import io.stoker.model.PolicySpec;
 import io.stoker.model.QueueSpec;
+import io.stoker.model.edge.SmallFile;
 import io.stoker.scheduler.state.Policies;
 import io.stoker.simulator.edge.trace.TraceFolder;
 import io.stoker.simulator.fleet.FleetModel;
@@ -50,6 +51,8 @@ import java.util.stream.Stream;
 /// ([PhysicsReader]). Unknown keys and words are errors. `engine: repack` with `overhead: muri |
 /// none | per-start` runs an idealised cluster instead, see [RepackKeys].
 public final class Experiments {
+
+    private static final int MAX_FILE_BYTES = 4 << 20;
 
     private static final long DEFAULT_SEED = 1;
 
@@ -110,9 +113,11 @@ public final class Experiments {
     public Experiment load(Path file, Map<String, String> overrides) {
         String text;
         try {
-            text = TextInput.read(file);
+            text = TextInput.read(file, MAX_FILE_BYTES);
         } catch (NoSuchFileException missing) {
             throw new ExperimentException("%s: there is no such file".formatted(file));
+        } catch (SmallFile.TooLargeException large) {
+            throw new ExperimentException(String.valueOf(large.getMessage()));
         } catch (MalformedInputException binary) {
             throw new ExperimentException("%s: expected text, found a binary file".formatted(file));
         } catch (IOException unreadable) {

@@ -19,6 +19,7 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
@@ -161,7 +162,16 @@ final class CsvRows {
                     take(++number, header.split(line), each);
                 }
             }
-        } catch (IOException | UncheckedIOException unreadable) {
+        } catch (UncheckedIOException wrapped) {
+            // The parser's own message names the record, but not the reason.
+            throw new TraceException(
+                    "%s cannot be read: %s"
+                            .formatted(
+                                    file,
+                                    Objects.requireNonNullElse(wrapped.getCause(), wrapped)
+                                            .getMessage()),
+                    wrapped);
+        } catch (IOException unreadable) {
             throw new TraceException(
                     "%s cannot be read: %s".formatted(file, unreadable.getMessage()), unreadable);
         } catch (CsvParseException malformed) {

@@ -1,5 +1,7 @@
 package io.stoker.simulator.edge.trace;
 
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.stoker.simulator.physics.MeasuredRates;
@@ -27,6 +29,7 @@ import java.util.stream.Stream;
 public final class GavelRates {
 
     private static final String FILE = "gavel/simulation_throughputs.json.gz";
+    private static final int MAX_CHARACTERS = 16_000_000;
     private static final String APART = "_unconsolidated";
     private static final Pattern KEY = Pattern.compile("\\('(.+)', (\\d+)\\)");
 
@@ -60,7 +63,10 @@ public final class GavelRates {
     private static List<MeasuredRates.Model> read(Path file) {
         JsonNode root;
         try (BufferedReader text = TraceInput.open(file)) {
-            root = new ObjectMapper().readTree(text);
+            var limit = StreamReadConstraints.builder().maxDocumentLength(MAX_CHARACTERS).build();
+            root =
+                    new ObjectMapper(JsonFactory.builder().streamReadConstraints(limit).build())
+                            .readTree(text);
         } catch (IOException unreadable) {
             throw new TraceException(
                     "%s cannot be read: %s".formatted(file, unreadable.getMessage()), unreadable);

@@ -2,6 +2,7 @@ package io.stoker.simulator.edge.trace;
 
 import com.github.luben.zstd.ZstdInputStream;
 import io.stoker.simulator.edge.table.Header;
+import io.stoker.spec.text.LineLimit;
 import io.stoker.spec.text.TextInput;
 import java.io.BufferedInputStream;
 import java.io.BufferedReader;
@@ -21,7 +22,7 @@ final class TraceInput {
     static BufferedReader open(Path file) throws IOException {
         InputStream bytes = new BufferedInputStream(Files.newInputStream(file));
         try {
-            return new BufferedReader(TextInput.reader(plain(file, bytes)));
+            return new BufferedReader(new LineLimit(TextInput.reader(plain(file, bytes))));
         } catch (IOException notCompressed) {
             bytes.close();
             throw notCompressed;

@@ -154,4 +154,27 @@ class TracesTest {
         assertThat(pods.rows()).hasSize(8_152);
         assertThat(pods.rows().stream().mapToLong(OpenbPod::totalMilli).sum()).isEqualTo(6_086_800);
     }
+
+    @Test
+    void refusesALineOverTheLimitButNotAsMuchTextInLines() throws IOException {
+        String half = "x".repeat(4_000_001);
+        assertThat(LineRows.read(file(half, half), "#", String::length).rows()).hasSize(2);
+        Path file = file("name,cpu_milli,memory_mib,num_gpu,gpu_milli", half + half);
+        assertThatThrownBy(() -> JobsTrace.read(file))
+                .isInstanceOf(TraceException.class)
+                .hasMessageContaining("at most 8 million characters");
+        assertThatThrownBy(() -> OpenbTrace.pods(file))
+                .isInstanceOf(TraceException.class)
+                .hasMessageContaining("at most 8 million characters");
+    }
+
+    @Test
+    void refusesRatesOverTheLimit() throws IOException {
+        Path rates =
+                Files.writeString(
+                        folder.resolve("throughputs.json"), "{" + "\n".repeat(17_000_000) + "}");
+        assertThatThrownBy(() -> GavelRates.beside(rates))
+                .isInstanceOf(TraceException.class)
+                .hasMessageContaining("16000000");
+    }
 }
