@@ -57,11 +57,16 @@ final class ControllerAsks {
     void take(WorkerKey script, Ask ask, Map<String, String> own) throws IOException, Misuse {
         String name = ask.words().getFirst();
         List<String> words = ask.words().subList(1, ask.words().size());
+        Optional<String> help = SlurmOptions.help(name, words);
+        if (help.isPresent()) {
+            ask.end(0, help.get(), "");
+            return;
+        }
         // The controller knows the options of sbatch: scripts have them too.
         CommandLine line =
                 name.equals("sbatch")
                         ? new CommandLine(Map.of(), words)
-                        : SlurmOptions.parse(name, words);
+                        : SlurmOptions.parse(name, words, ask.environment());
         if (name.equals("scontrol") && line.rest().isEmpty()) {
             throw new Misuse("expected a command such as show job, requeue or hold");
         }

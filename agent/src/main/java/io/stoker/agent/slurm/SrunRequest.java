@@ -5,6 +5,7 @@ import io.stoker.model.LaunchRules;
 import io.stoker.spec.sbatch.Misuse;
 import io.stoker.spec.sbatch.SrunOptions;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -55,11 +56,36 @@ record SrunRequest(
     /// Options that `srun` inherits from variables, which `sbatch` or the script has set.
     private static final Map<String, String> INHERITED =
             Map.of(
-                    "SLURM_KILL_BAD_EXIT", "kill-on-bad-exit",
-                    "SLURM_GPU_BIND", "gpu-bind",
-                    "SLURM_DISTRIBUTION", "distribution",
-                    "SLURM_EXPORT_ENV", "export",
-                    "SRUN_CPUS_PER_TASK", "cpus-per-task");
+                    "SLURM_KILL_BAD_EXIT",
+                    "kill-on-bad-exit",
+                    "SLURM_GPU_BIND",
+                    "gpu-bind",
+                    "SLURM_DISTRIBUTION",
+                    "distribution",
+                    "SLURM_EXPORT_ENV",
+                    "export",
+                    "SLURM_STDINMODE",
+                    "input",
+                    "SLURM_STDOUTMODE",
+                    "output",
+                    "SLURM_STDERRMODE",
+                    "error",
+                    "SLURM_OPEN_MODE",
+                    "open-mode",
+                    "SLURM_TIMELIMIT",
+                    "time",
+                    "SRUN_CPUS_PER_TASK",
+                    "cpus-per-task");
+
+    /// The same for options without a value.
+    private static final Map<String, String> INHERITED_FLAGS =
+            Map.of(
+                    "SLURM_LABELIO",
+                    "label",
+                    "SLURM_UNBUFFEREDIO",
+                    "unbuffered",
+                    "SLURM_OVERLAP",
+                    "overlap");
 
     /// Works out an `srun`.
     ///
@@ -91,8 +117,8 @@ record SrunRequest(
                         ? Math.clamp((long) tasksPerGpu * gpus, 1, Integer.MAX_VALUE)
                         : perNode;
         List<Integer> counts = counts(line, workers.size(), usual);
-        boolean cyclic = line.text("distribution").orElse("").startsWith("cyclic");
-        List<List<Integer>> numbers = numbers(counts, cyclic);
+        List<List<Integer>> numbers =
+                TaskOrder.numbers(line.text("distribution").orElse("block"), counts, script);
         Map<Integer, List<Integer>> tasks = new TreeMap<>();
         for (int i = 0; i < counts.size(); i++) {
             tasks.put(workers.get(i), numbers.get(i));
@@ -121,24 +147,67 @@ record SrunRequest(
                 1_000 * line.limitSeconds());
     }
 
-    private static SrunOptions inherit(SrunOptions line, Map<String, String> script) {
-        Map<String, String> inherited = new TreeMap<>(INHERITED);
-        if (!line.has("gpus", "gpus-per-node", "gres", "gpus-per-task", "ntasks-per-gpu")) {
+    private static SrunOptions inherit(SrunOptions line, Map<String, String> script) throws Misuse {
+        // Of two variables for one option, the first counts.
+        Map<String, String> inherited = new LinkedHashMap<>();
+        inherited.put("SRUN_EXPORT_ENV", "export");
+        inherited.put("SLURM_REMOTE_CWD", "chdir");
+        inherited.put("SLURM_WORKING_DIR", "chdir");
+        inherited.putAll(INHERITED);
+        boolean counted = line.has("gres") && gpusIn(line.text("gres").orElseThrow()).isPresent();
+        if (!counted && !line.has("gpus", "gpus-per-node", "gpus-per-task", "ntasks-per-gpu")) {
             inherited.put("SLURM_GPUS_PER_TASK", "gpus-per-task");
             inherited.put("SLURM_NTASKS_PER_GPU", "ntasks-per-gpu");
+            inherited.put("SLURM_STEP_GRES", "gres");
+            inherited.put("SLURM_GRES", "gres");
         }
         if (!line.has(
                 "nodes", "nodelist", "exclude", "relative", "ntasks-per-node", "ntasks-per-gpu")) {
             inherited.put("SLURM_NTASKS", "ntasks");
         }
         Map<String, String> options = new TreeMap<>(line.options());
+        for (String binding : line.text("tres-bind").orElse("").split("\\+")) {
+            if (binding.startsWith("gres/gpu:")) {
+                options.putIfAbsent("gpu-bind", binding.substring("gres/gpu:".length()));
+            }
+        }
+        INHERITED_FLAGS.forEach((variable, option) -> {
+            if (script.getOrDefault(variable, "0").matches("|yes|[1-9]\\d*")) {
+                options.put(option, "");
+            }
+        });
         inherited.forEach((variable, option) -> {
             String value = script.getOrDefault(variable, "");
             if (!value.isEmpty()) {
                 options.putIfAbsent(option, value);
             }
         });
+        if (!options.getOrDefault("open-mode", "append").matches("[aAtT].*")) {
+            throw new Misuse(
+                    "--open-mode: expected append or truncate, found '%s'"
+                            .formatted(options.get("open-mode")));
+        }
+        String gres = options.remove("gres");
+        if (gres != null) {
+            gpusIn(gres).ifPresent(gpus -> options.put("gres", gpus));
+        }
         return new SrunOptions(options, line.argv());
+    }
+
+    /// {@return the entry of `--gres` that counts GPUs; empty when the step shares the job's}
+    private static Optional<String> gpusIn(String gres) throws Misuse {
+        List<String> entries =
+                Stream.of(gres.split(","))
+                        .map(one -> one.replaceFirst("^gres[/:]", ""))
+                        .filter(one -> !one.matches("mps(:.*)?|(?!gpu:).*:0"))
+                        .toList();
+        if (entries.size() > 1
+                || !entries.stream().allMatch(one -> one.matches("(?i)none|gpu(:.*)?"))) {
+            throw new Misuse(
+                    "--gres: expected gpu:N or none, found '%s'; no other resources are counted"
+                            .formatted(gres));
+        }
+        return entries.stream().findFirst();
     }
 
     private static String binding(SrunOptions line, int gpusPerTask, int tasksPerGpu)
@@ -156,24 +225,6 @@ record SrunRequest(
             return "per_task:" + gpusPerTask;
         }
         return tasksPerGpu > 0 ? "single:" + tasksPerGpu : "";
-    }
-
-    /// {@return numbers of the tasks on each worker: a block of them, or one in each round}
-    private static List<List<Integer>> numbers(List<Integer> counts, boolean cyclic) {
-        List<List<Integer>> numbers = new ArrayList<>();
-        counts.forEach(_ -> numbers.add(new ArrayList<>()));
-        int rounds = cyclic ? counts.stream().max(Integer::compare).orElse(0) : 1;
-        int next = 0;
-        for (int round = 0; round < rounds; round++) {
-            for (int i = 0; i < counts.size(); i++) {
-                int oneMore = counts.get(i) > round ? 1 : 0;
-                int here = cyclic ? oneMore : counts.get(i);
-                for (int j = 0; j < here; j++) {
-                    numbers.get(i).add(next++);
-                }
-            }
-        }
-        return numbers;
     }
 
     /// {@return the places of the workers that the step may use}
@@ -200,7 +251,9 @@ record SrunRequest(
         }
         Optional<Integer> tasks = line.whole("ntasks", 1);
         int usual = named.isEmpty() ? allowed.size() : named.size();
-        int wanted = nodes(line).orElse(Math.max(1, Math.min(usual, tasks.orElse(usual))));
+        int wanted =
+                nodes(line, Math.min(allowed.size(), tasks.orElse(allowed.size())))
+                        .orElse(Math.max(1, Math.min(usual, tasks.orElse(usual))));
         if (wanted > allowed.size()) {
             throw new Misuse(
                     "Only allocated %d nodes asked for %d".formatted(allowed.size(), wanted));
@@ -213,7 +266,8 @@ record SrunRequest(
         return named.subList(0, Math.min(wanted, named.size())).stream().sorted().toList();
     }
 
-    private static Optional<Integer> nodes(SrunOptions line) throws Misuse {
+    /// {@return the number of `--nodes`; of a range, as many as are usable}
+    private static Optional<Integer> nodes(SrunOptions line, int usable) throws Misuse {
         Optional<String> text = line.text("nodes");
         if (text.isEmpty()) {
             return Optional.empty();
@@ -221,7 +275,9 @@ record SrunRequest(
         if (!text.get().matches("[1-9]\\d{0,5}(-[1-9]\\d{0,5})?")) {
             throw new Misuse("--nodes: expected a number such as 2, found '" + text.get() + "'");
         }
-        return Optional.of(Integer.parseInt(text.get().split("-")[0]));
+        int minimum = Integer.parseInt(text.get().split("-")[0]);
+        int maximum = Integer.parseInt(text.get().substring(text.get().indexOf('-') + 1));
+        return Optional.of(Math.max(minimum, Math.min(maximum, usable)));
     }
 
     private static List<String> names(SrunOptions line, String option) throws Misuse {

@@ -25,6 +25,43 @@ class QueryOptionsTest {
     @Test
     void anAmbiguousOptionNamesItsPossibilities() {
         assertThatThrownBy(() -> parse("squeue --st"))
-                .hasMessage("option '--st' is ambiguous; possibilities: '--states' '--start'");
+                .hasMessage(
+                        "option '--st' is ambiguous; possibilities: '--states' '--start' '--steps'");
+    }
+
+    @Test
+    void anOptionWithoutACounterpartIsRefusedByItsName() {
+        assertThatThrownBy(() -> parse("squeue -i 5"))
+                .hasMessageStartingWith("--iterate: not supported");
+        assertThatThrownBy(() -> parse("scancel -i 5"))
+                .hasMessageStartingWith("--interactive: not supported");
+    }
+
+    @Test
+    void variablesGiveOptionsThatTheLineDoesNot() throws CommandLine.Misuse {
+        var variables =
+                Map.of(
+                        "SQUEUE_FORMAT",
+                        "%i",
+                        "SCANCEL_PARTITION",
+                        "debug",
+                        "SCANCEL_FULL",
+                        "false");
+
+        assertThat(SlurmOptions.parse("squeue", List.of(), variables).options())
+                .isEqualTo(Map.of("format", "%i"));
+        assertThat(SlurmOptions.parse("squeue", List.of("-l"), variables).options())
+                .isEqualTo(Map.of("long", ""));
+        assertThat(SlurmOptions.parse("scancel", List.of("--me"), variables).options())
+                .isEqualTo(Map.of("me", "", "partition", "debug"));
+    }
+
+    @Test
+    void helpListsTheOptions() {
+        assertThat(SlurmOptions.help("sbatch", List.of("-h")).orElseThrow())
+                .contains("-N, --nodes=VALUE");
+        assertThat(SlurmOptions.help("squeue", List.of("--help")).orElseThrow())
+                .contains("-h, --noheader\n");
+        assertThat(SlurmOptions.help("squeue", List.of("-h"))).isEmpty();
     }
 }

@@ -38,6 +38,9 @@ class SrunRequestTest {
                 "-w n[2,4] -n 2 hostname           | {1=[0], 3=[1]}",
                 "-r 2 -n 2 hostname                | {2=[0], 3=[1]}",
                 "-x n1 -N1 -n1 hostname            | {1=[0]}",
+                "-N8 -n2 hostname | {0=[0], 1=[1]}",
+                "-N2-3 hostname | {0=[0, 1], 1=[2, 3], 2=[4, 5]}",
+                "-N2 -n6 -m plane=2 hostname | {0=[0, 1, 4], 1=[2, 3, 5]}",
                 "-N2 -m cyclic hostname            | {0=[0, 2], 1=[1, 3]}",
                 "-N1 --tasks-per-node=3 hostname   | {0=[0, 1, 2]}",
                 "-N1 --ntasks-per-gpu=1 hostname   | {0=[0, 1, 2, 3]}",
@@ -53,6 +56,7 @@ class SrunRequestTest {
         SrunRequest request = parse("-u --mpi=none --cpu-bind=cores python -u t.py --nodes=9");
 
         assertThat(request.argv()).containsExactly("python", "-u", "t.py", "--nodes=9");
+        assertThat(parse("cut -d : -f1").argv()).containsExactly("cut", "-d", ":", "-f1");
     }
 
     @ParameterizedTest
@@ -64,6 +68,8 @@ class SrunRequestTest {
                 "--gres=gpu:h100:2 x         | 0 | 2",
                 "-n1 --gpus=1 x              | 0 | 1",
                 "-G 8 x                      | 0 | 2",
+                "--gres=gpu:2,craynetwork:0 x | 0 | 2",
+                "--gres=mps:25 x | 0 | 0",
                 "--gres=gpu x                | 0 | 1",
                 "--gpus-per-task=a100:2 x    | 2 | 4",
                 "x                           | 0 | 0",
@@ -83,6 +89,8 @@ class SrunRequestTest {
                 "--gpu-bind=none x              | [4, 5, 6, 7] [4, 5, 6, 7]",
                 "--gpu-bind=closest x           | [4] [5]",
                 "--gres=gpu:4 x                 | [4, 5, 6, 7] [4, 5, 6, 7]",
+                "--gres=craynetwork:0 x | [4] [5]",
+                "--tres-bind=gres/gpu:single:2 x | [4] [4]",
                 "--gres=none x                  | [] []",
                 "--gpus-per-task=2 x            | [4, 5] [6, 7]",
                 "--ntasks-per-gpu=2 x           | [4] [4]",
@@ -122,7 +130,14 @@ class SrunRequestTest {
                 "-n 9999999 x     | expected at most 1024 tasks on each node",
                 "-w n9 x          | n9 is no node of this job; its nodes are n[1-4]",
                 "--pty bash       | --pty: not supported",
-                "-Z x             | unrecognized option '-Z'",
+                "-Y x | unrecognized option '-Y'",
+                "-M other x | --clusters=other: not supported",
+                "-n1 a : -n2 b | between programs: not supported",
+                "-m arbitrary x | say block, cyclic or plane=SIZE",
+                "-m round x | --distribution: expected block",
+                "-x ./bad.txt x | no file of names is read",
+                "--gres=nvme:2 x | --gres: expected gpu:N or none",
+                "--open-mode=keep x | --open-mode: expected append",
                 "--nta=2 x        | did you mean --ntasks or --ntasks-per-node",
                 "--mpi=pmix x     | --mpi=pmix: not supported; tasks get no PMI",
                 "--jobid=8 x      | --jobid: expected this job's number 7, found '8'",
@@ -137,5 +152,30 @@ class SrunRequestTest {
         assertThatThrownBy(() -> parse(line.strip()))
                 .isInstanceOf(Misuse.class)
                 .hasMessageContaining(message);
+    }
+
+    @Test
+    void variablesGiveOptionsThatTheLineDoesNot() throws Misuse {
+        SrunRequest request =
+                parse(
+                        "-o mine x",
+                        Map.of(
+                                "SLURM_LABELIO",
+                                "",
+                                "SLURM_OVERLAP",
+                                "0",
+                                "SLURM_STDOUTMODE",
+                                "out",
+                                "SLURM_STDERRMODE",
+                                "err",
+                                "SLURM_EXPORT_ENV",
+                                "NONE",
+                                "SRUN_EXPORT_ENV",
+                                "ALL"));
+
+        assertThat(request.label()).isTrue();
+        assertThat(request.gpus().overlap()).isFalse();
+        assertThat(request.files()).isEqualTo(new SrunRequest.Streams("", "mine", "err", false));
+        assertThat(request.export()).isEqualTo("ALL");
     }
 }

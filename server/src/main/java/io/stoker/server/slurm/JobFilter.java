@@ -10,6 +10,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
@@ -45,6 +46,12 @@ record JobFilter(Views views, Map<String, String> options, String asker)
                         "Invalid job state specified: " + state + Suggestions.hint(state, STATES));
             }
         }
+    }
+
+    JobFilter without(String option) {
+        Map<String, String> others = new TreeMap<>(options);
+        others.remove(option);
+        return new JobFilter(views, others, asker);
     }
 
     boolean namesStates() {

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /// `sacct`: jobs that ended, and those that did not yet.
@@ -164,14 +165,39 @@ record PastJobs(Views views, long now) {
                 jobs.filter(job -> anyUser || job.spec().user().equalsIgnoreCase(user))
                         .filter(job -> job.submittedAt() <= to)
                         .filter(job -> job.finishedAt() == 0 || job.finishedAt() >= from)
-                        .filter(new JobFilter(views, options, user));
+                        .filter(filter(options, user, from, to));
         return (options.containsKey("array") ? jobs.flatMap(ids::tasks) : jobs).toList();
+    }
+
+    /// With a time window, `--state` means the state during that time.
+    private Predicate<JobImage> filter(
+            Map<String, String> options, String user, long from, long to) {
+        var filter = new JobFilter(views, options, user);
+        boolean closed = options.containsKey("endtime");
+        if (!filter.namesStates() || !closed && !options.containsKey("starttime")) {
+            return filter;
+        }
+        List<String> states = JobFilter.list(options, "state");
+        boolean running = states.contains("r") || states.contains("running");
+        boolean pending = states.contains("pd") || states.contains("pending");
+        JobFilter others = filter.without("state");
+        long until = closed ? to : from;
+        return job -> {
+            long startedAt = job.firstStartedAt();
+            boolean ran = startedAt != 0 && startedAt <= until;
+            boolean waited = job.submittedAt() <= until && (startedAt == 0 || startedAt >= from);
+            return running && ran || pending && waited
+                    ? others.test(job)
+                    : job.finishedAt() <= to
+                            && filter.test(job)
+                            && (!closed || job.finishedAt() != 0 || to >= now);
+        };
     }
 
     private Optional<Long> time(Map<String, String> options, String name) {
         return Optional.ofNullable(options.get(name))
                 .map(text ->
-                        SlurmTimes.at(text, now, ZoneId.systemDefault())
+                        SlurmTimes.past(text, now, ZoneId.systemDefault())
                                 .orElseThrow(() ->
                                         new IllegalArgumentException(
                                                 "--%s: expected %s, found %s"

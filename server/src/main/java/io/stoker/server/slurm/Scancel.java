@@ -33,7 +33,7 @@ record Scancel(Views views, Question question, JobActions actions) {
             return new Answer(errors.isEmpty() ? 0 : 1, "", errors);
         }
         if (filters) {
-            var filter = new JobFilter(views, question.options(), question.user());
+            var filter = new JobFilter(views, question.options(), question.user()).without("name");
             var finder = new JobIds(views);
             Stream<JobImage> rows =
                     ids.isEmpty()
@@ -46,6 +46,11 @@ record Scancel(Views views, Question question, JobActions actions) {
             ids =
                     rows.filter(job -> !job.state().terminal())
                             .filter(filter)
+                            // Unlike squeue's, the name is a single one, and its case counts.
+                            .filter(job ->
+                                    question.options()
+                                            .getOrDefault("name", job.spec().name())
+                                            .equals(job.spec().name()))
                             .flatMap(job ->
                                     filter.namesStates() && job.firstStartedAt() != 0
                                             ? finder.tasks(job)

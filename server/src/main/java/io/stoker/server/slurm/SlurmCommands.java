@@ -17,6 +17,7 @@ import java.time.ZoneId;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /// Carries out Slurm's commands. Who asks may act on jobs of his own only.
 public final class SlurmCommands implements ScriptCommands {
@@ -41,20 +42,52 @@ public final class SlurmCommands implements ScriptCommands {
         long now = controller.now();
         var actions = new JobActions(controller, question);
         try {
-            return switch (question.command()) {
-                case "squeue" -> printed(new JobLines(views, now).text(question));
-                case "sinfo" -> printed(new NodeLines(views).text(question.options()));
-                case "sacct" ->
-                        printed(new PastJobs(views, now).text(question.options(), question.user()));
-                case "scancel" -> new Scancel(views, question, actions).answer();
-                case "scontrol" -> new Scontrol(views, now, question, actions).answer();
-                case "sbatch" -> sbatch(question);
-                default -> throw new Refused("is not known here");
-            };
+            String notes = notes(question);
+            Reply reply =
+                    switch (question.command()) {
+                        case "squeue" -> printed(new JobLines(views, now).text(question));
+                        case "sinfo" -> printed(new NodeLines(views).text(question.options()));
+                        case "sacct" ->
+                                printed(
+                                        new PastJobs(views, now)
+                                                .text(question.options(), question.user()));
+                        case "scancel" -> new Scancel(views, question, actions).answer();
+                        case "scontrol" -> new Scontrol(views, now, question, actions).answer();
+                        case "sbatch" -> sbatch(question);
+                        default -> throw new Refused("is not known here");
+                    };
+            return reply instanceof Reply.Answer answer
+                    ? new Reply.Answer(answer.code(), answer.output(), notes + answer.errors())
+                    : reply;
         } catch (Refused | NotAllowedException | IllegalArgumentException refused) {
             String errors = question.command() + ": error: " + refused.getMessage() + "\n";
             return new Reply.Answer(1, "", errors);
         }
+    }
+
+    /// {@return a line for each option that is ignored although it would change the answer}
+    private static String notes(Question question) {
+        String command = question.command();
+        StringBuilder notes = new StringBuilder();
+        String clusters = question.options().getOrDefault("clusters", "all");
+        if (Stream.of(clusters.split(",")).noneMatch(name -> name.matches("(?i)stoker|all|-1"))) {
+            // An id of another cluster names a different job here.
+            if (command.equals("scancel")
+                    || command.equals("scontrol")
+                            && !String.join(" ", question.words()).matches("(?is)sho.*")) {
+                throw new Refused(
+                        "--clusters: expected stoker, found %s; leave it out for this cluster"
+                                .formatted(SlurmWords.printable(clusters)));
+            }
+            notes.append(command).append(": note: --clusters is ignored: this cluster answers\n");
+        }
+        if (question.options().containsKey("truncate")) {
+            notes.append(command).append(": note: --truncate is ignored: times are not cut\n");
+        }
+        if (question.options().containsKey("duplicates")) {
+            notes.append(command).append(": note: --duplicates is ignored: a job has one row\n");
+        }
+        return notes.toString();
     }
 
     private static Reply printed(String output) {

@@ -147,4 +147,24 @@ class EverydayOptionsTest {
         assertThat(cluster.controller().views().jobNamed("2_3")).hasValue(ArrayTask.numberOf(2, 3));
         assertThat(cluster.controller().views().jobNamed("2_6")).isEmpty();
     }
+
+    @Test
+    void scancelLeavesJobsOfOtherNamesAndClusters() {
+        assertThat(run("scancel --name=TRAIN")).isEmpty();
+        assertThat(run("scancel --name=train,many")).isEmpty();
+        assertThat(run("scancel --clusters=other 1")).contains("--clusters: expected stoker");
+        assertThat(run("squeue --clusters=other --format=%i"))
+                .startsWith("1/2_[0-5]/squeue: note: --clusters is ignored");
+        assertThat(run("scancel --name=many")).isEmpty();
+        assertThat(run("squeue --format=%i")).isEqualTo("1");
+    }
+
+    @Test
+    void sacctTakesTheStateDuringItsTimeWindow() {
+        String window = "sacct --parsable2 --format=JobID --starttime=now-1hour --endtime=now ";
+
+        assertThat(run(window + "--state=PD")).isEqualTo("1/2_[0-5]");
+        assertThat(run(window + "--state=R")).isEqualTo("1");
+        assertThat(run(window + "--state=F")).isEmpty();
+    }
 }

@@ -38,7 +38,16 @@ public record AskedGpus(String type, String mig, long count) {
             return Optional.of(
                     new AskedGpus(of == null ? "" : GpuNames.model(of), slice.group(2), count));
         }
-        return Optional.of(new AskedGpus(GpuNames.model(type), "", count));
+        // The job file reads the size in a name such as a100-80gb.
+        String name =
+                GpuNames.minMemoryMib(type) > 0
+                        ? type.toUpperCase(Locale.ROOT)
+                        : GpuNames.model(type);
+        return Optional.of(new AskedGpus(name, "", count));
+    }
+
+    boolean typed() {
+        return !type.isEmpty() || !mig.isEmpty();
     }
 
     AskedGpus times(long factor) {

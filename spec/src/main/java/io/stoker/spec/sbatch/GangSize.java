@@ -1,10 +1,13 @@
 package io.stoker.spec.sbatch;
 
+import io.stoker.spec.document.GpuNames;
 import io.stoker.spec.document.Mark;
 import io.stoker.spec.document.Tree;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /// Works out how many nodes, tasks, GPUs and cores a script asks for. Each node becomes a worker,
 /// each task a rank that `srun` starts.
@@ -23,6 +26,7 @@ final class GangSize {
     private final Optional<AskedGpus> gpus;
     private final Optional<AskedGpus> gpusPerNode;
     private final Optional<AskedGpus> gpusPerTask;
+    private final Optional<AskedGpus> generic;
 
     private GangSize(Translation all) {
         this.all = all;
@@ -31,7 +35,8 @@ final class GangSize {
         this.tasksPerGpu = all.whole("ntasks-per-gpu");
         this.gpus = gpus("gpus");
         this.gpusPerTask = gpus("gpus-per-task");
-        this.gpusPerNode = gpus("gpus-per-node").or(this::generic);
+        this.generic = generic();
+        this.gpusPerNode = gpus("gpus-per-node").or(() -> generic);
     }
 
     static void put(Translation all) {
@@ -59,7 +64,7 @@ final class GangSize {
         long count = each.map(AskedGpus::count).orElse(0L);
         if (count > 0) {
             String by = origin("gpus-per-node", "gres", "gpus", "gpus-per-task", "ntasks-per-gpu");
-            job.put(by, each.orElseThrow().tree(), "gpus");
+            job.put(by, typed(count).tree(), "gpus");
         }
         long cores = cores(ranks, count);
         if (cores > 0) {
@@ -67,6 +72,45 @@ final class GangSize {
             job.put(by, JobTree.number(cores), "cpus");
         }
         memory(Math.max(1, cores), count);
+    }
+
+    /// {@return so many GPUs of the type that any of the options names}
+    private AskedGpus typed(long count) {
+        List<AskedGpus> named =
+                Stream.of(gpusPerNode, generic, gpus, gpusPerTask)
+                        .flatMap(Optional::stream)
+                        .filter(AskedGpus::typed)
+                        .map(one -> new AskedGpus(one.type(), one.mig(), count))
+                        .distinct()
+                        .toList();
+        if (named.stream().map(one -> GpuNames.model(one.type())).distinct().count() > 1) {
+            all.problems()
+                    .add(
+                            "%s: expected one GPU type in all options, found %s"
+                                    .formatted(
+                                            origin("gpus-per-node", "gres", "gpus"),
+                                            named.stream()
+                                                    .map(AskedGpus::type)
+                                                    .collect(Collectors.joining(" and "))));
+        }
+        return named.isEmpty() ? new AskedGpus("", "", count) : named.getFirst();
+    }
+
+    /// {@return the nodes of `--nodes`, as far as the number of tasks agrees}
+    private long nodesWithin(long minimum, long maximum) {
+        if (tasks > 0 && tasks < minimum) {
+            all.warn(
+                    "nodes",
+                    "`workers`: %d, since Slurm gives no node without a task".formatted(tasks));
+            return tasks;
+        }
+        long needed = tasksPerNode > 0 ? upTo(tasks, tasksPerNode) : 0;
+        if (needed > maximum) {
+            all.warn(
+                    "ntasks-per-node",
+                    "exceeded: %d tasks run on %d nodes".formatted(tasks, maximum));
+        }
+        return Math.clamp(needed, minimum, maximum);
     }
 
     /// {@return where the first of these options that was given stands}
@@ -87,10 +131,17 @@ final class GangSize {
                 all.wrong(option.get(), "a number such as 4, or a range such as 2-4");
                 return 1;
             }
+            long minimum = Long.parseLong(value.split("-")[0]);
+            long maximum = Long.parseLong(value.substring(value.indexOf('-') + 1));
+            if (maximum < minimum) {
+                all.wrong(
+                        option.get(), "a range from the smaller number to the larger, such as 2-4");
+                return 1;
+            }
             if (value.contains("-")) {
                 all.approximated("nodes", "`workers`: the least of the range");
             }
-            return Long.parseLong(value.split("-")[0]);
+            return nodesWithin(minimum, maximum);
         }
         if (tasks > 0 && tasksPerNode > 0) {
             return upTo(tasks, tasksPerNode);
@@ -203,7 +254,7 @@ final class GangSize {
         }
         Optional<AskedGpus> found = Optional.empty();
         for (String one : option.get().value().split(",")) {
-            String[] words = one.split(":", 2);
+            String[] words = one.replaceFirst("^gres[/:]", "").split(":", 2);
             String rest = words.length > 1 ? words[1] : "1";
             if (words[0].equals("mps") && rest.matches("[1-9]\\d?")) {
                 share(option.get(), Integer.parseInt(rest));
@@ -216,7 +267,7 @@ final class GangSize {
                                 .formatted(one));
                 continue;
             }
-            found = AskedGpus.of(rest);
+            found = found.isPresent() ? Optional.empty() : AskedGpus.of(rest);
             if (found.isEmpty()) {
                 all.wrong(option.get(), AskedGpus.EXPECTED);
             }

@@ -25,6 +25,11 @@ public final class OptionVariables {
             List.of(
                     "ntasks-per-node",
                     "ntasks-per-gpu",
+                    "ntasks-per-core",
+                    "ntasks-per-socket",
+                    "threads-per-core",
+                    "gpu-freq",
+                    "profile",
                     "cpus-per-task",
                     "cpus-per-gpu",
                     "gpus",
@@ -52,6 +57,9 @@ public final class OptionVariables {
                     .ifPresent(size ->
                             Quantities.memoryMib(size)
                                     .ifPresent(mib -> variables.put(variable, Long.toString(mib))));
+        }
+        if (all.has("overcommit")) {
+            variables.put("SLURM_OVERCOMMIT", "1");
         }
         all.text("array")
                 .map(ARRAY_STEP::matcher)

@@ -14,7 +14,7 @@ public final class SbatchOptions {
             """
             J job-name=            JOB_NAME         mapped       `name`; without it the script's file name
             p partition=           PARTITION        mapped       `queue`
-            N nodes=               -                mapped       `workers`; the least of a range
+            N nodes=               -                mapped       `workers`, at most one for each task; of a range, the least that holds the tasks
             n ntasks=              -                mapped       `ranksPerWorker`, and `workers` where nodes are not given
             - ntasks-per-node=     -                mapped       `ranksPerWorker`
             - ntasks-per-gpu=      -                mapped       `ranksPerWorker`
@@ -29,7 +29,7 @@ public final class SbatchOptions {
             - mem-per-cpu=         MEM_PER_CPU      mapped       `memory`, times the cores of a node
             - mem-per-gpu=         MEM_PER_GPU      mapped       `memory`, times the GPUs of a node
             - tmp=                 -                mapped       `scratch`
-            t time=                TIMELIMIT        mapped       `time.limit`
+            t time=                TIMELIMIT        mapped       `time.limit`, to the second; Slurm rounds up to minutes
             b begin=               -                mapped       `time.begin`
             - deadline=            -                mapped       `time.deadline`
             a array=               ARRAY_INX        mapped       `array`
@@ -88,7 +88,7 @@ public final class SbatchOptions {
             - mcs-label=           -                ignored      there are no such labels
             - network=             NETWORK          ignored      the network is as it is
             k no-kill?             NO_KILL          ignored      a lost node starts the job again
-            O overcommit           OVERCOMMIT       ignored      `srun` may start more tasks than there are cores
+            O overcommit           OVERCOMMIT       mapped       `cpus`: those of one task on each node
             s oversubscribe        -                ignored      nodes are shared anyway
             - prefer=              -                ignored      a wish; nodes have no features here
             - profile=             PROFILE          ignored      usage is measured for every job
@@ -113,6 +113,7 @@ public final class SbatchOptions {
             - gpus-per-socket=     -                refused      say `--gpus-per-node`
             - tres-per-task=       -                refused      say `--cpus-per-task` and `--gpus-per-task`
             - container=           CONTAINER        refused      start the container in the script
+            - container-id=        CONTAINER_ID     refused      start the container in the script
             - container-image=     -                refused      start the container in the script
             - container-mounts=    -                refused      start the container in the script
             - container-name=      -                refused      start the container in the script

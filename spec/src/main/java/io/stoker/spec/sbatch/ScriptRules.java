@@ -112,6 +112,9 @@ record ScriptRules(Translation all, long now, ZoneId zone) {
     void putPlaces() {
         Optional<GivenOption> exclusive = all.option("exclusive");
         if (exclusive.isPresent()) {
+            if (!exclusive.get().value().matches("|1|yes|exclusive|user|mcs|topo")) {
+                all.wrong(exclusive.get(), "no value, or user, mcs or topo");
+            }
             String level = exclusive.get().value().equals("topo") ? "rack" : "node";
             all.put(exclusive.get(), JobTree.text(level), "topology", "exclusive");
         }
@@ -123,6 +126,11 @@ record ScriptRules(Translation all, long now, ZoneId zone) {
         all.option("contiguous")
                 .ifPresent(near -> all.put(near, JobTree.text("rack"), "topology", "preferred"));
         all.option("switches").ifPresent(this::switches);
+        all.option("distribution")
+                .ifPresent(option ->
+                        SrunOptions.refusal(option)
+                                .ifPresent(why ->
+                                        all.warn("distribution", "`srun` will refuse it; " + why)));
     }
 
     private void switches(GivenOption option) {

@@ -313,6 +313,9 @@ public final class SlurmScript {
 
     /// Errors go there as well: the log keeps one stream.
     private void output() {
+        all.option("open-mode")
+                .filter(mode -> !mode.value().matches("[aAtT].*"))
+                .ifPresent(mode -> all.wrong(mode, "append or truncate"));
         Optional<GivenOption> given = all.option("output");
         String usual =
                 all.has("array") ? submission.output().replace("%j", "%A_%a") : submission.output();
@@ -321,7 +324,7 @@ public final class SlurmScript {
             return;
         }
         String origin = given.or(() -> all.option("error")).map(GivenOption::origin).orElse("");
-        if (all.text("open-mode").orElse("").startsWith("a")) {
+        if (all.text("open-mode").orElse("").matches("[aA].*")) {
             all.job().put(origin, JobTree.text(file), "output", "file");
             all.job().put(origin, JobTree.truth(true), "output", "append");
         } else {

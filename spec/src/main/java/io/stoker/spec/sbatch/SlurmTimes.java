@@ -1,6 +1,8 @@
 package io.stoker.spec.sbatch;
 
 import io.stoker.spec.document.BeginTimes;
+import java.time.Instant;
+import java.time.LocalDate;
 import java.time.ZoneId;
 import java.util.Locale;
 import java.util.Map;
@@ -20,7 +22,10 @@ public final class SlurmTimes {
             Pattern.compile("(?:(\\d{1,5})-)?(\\d{1,6})(?::(\\d{1,2}))?(?::(\\d{1,2}))?");
     private static final Pattern FROM_NOW = Pattern.compile("now(?:([+-])(\\d{1,9})\\s*([a-z]*))?");
     private static final Pattern AMERICAN =
-            Pattern.compile("(\\d{1,2})/(\\d{1,2})/(\\d{2})(?:-(\\d{1,2}:\\d{2}))?(?::\\d{2})?");
+            Pattern.compile(
+                    "(\\d{2}|\\d(?=[/.]))[/.]?(\\d{2}|(?<=[/.])\\d)(?:[/.]?(\\d{2}))?(?:-(\\d{1,2}:\\d{2}(?::\\d{2})?))?");
+    private static final Pattern TIME_OF_DAY =
+            Pattern.compile("\\d{1,2}(:\\d{2}){1,2}\\s*([ap]m)?|\\d{1,2}\\s*[ap]m");
     private static final Map<String, String> NAMED =
             Map.of("midnight", "00:00", "noon", "12:00", "fika", "15:00", "teatime", "16:00");
 
@@ -30,7 +35,7 @@ public final class SlurmTimes {
     /// `days-hours:minutes` or `days-hours:minutes:seconds`; 0 for no limit; empty for anything
     /// else}
     static OptionalLong seconds(String text) {
-        if (text.equalsIgnoreCase("unlimited") || text.equalsIgnoreCase("infinite")) {
+        if (text.matches("(?i)unlimited|infinite|-1")) {
             return OptionalLong.of(0);
         }
         Matcher clock = CLOCK.matcher(text);
@@ -74,6 +79,15 @@ public final class SlurmTimes {
     /// @param now epoch milliseconds
     /// @param zone whose clocks are meant
     public static OptionalLong at(String text, long now, ZoneId zone) {
+        return point(text, now, zone, false);
+    }
+
+    /// {@return the same for `sacct`: a time of day is today's, a date without a year the last one}
+    public static OptionalLong past(String text, long now, ZoneId zone) {
+        return point(text, now, zone, true);
+    }
+
+    private static OptionalLong point(String text, long now, ZoneId zone, boolean past) {
         String word = text.strip().toLowerCase(Locale.ROOT);
         Matcher fromNow = FROM_NOW.matcher(word);
         if (fromNow.matches()) {
@@ -85,27 +99,27 @@ public final class SlurmTimes {
         }
         Matcher american = AMERICAN.matcher(word);
         if (american.matches()) {
-            String clock = american.group(4);
-            word =
-                    "20%s-%02d-%02d%s"
-                            .formatted(
-                                    american.group(3),
-                                    number(american.group(1)),
-                                    number(american.group(2)),
-                                    clock == null
-                                            ? ""
-                                            : "T" + (clock.length() < 5 ? "0" : "") + clock);
+            return date(american, now, zone, past);
         }
-        // Digits alone would be a span to others, and are a date to Slurm.
+        // Other digits would be read as a span.
         if (word.matches("\\d+")) {
             return OptionalLong.empty();
         }
-        String clock =
-                word.matches("\\d{1,2}:\\d{2}:\\d{2}")
-                        ? word.substring(0, word.length() - 3)
-                        : word;
+        String clock = NAMED.getOrDefault(word, word);
+        boolean today = past && TIME_OF_DAY.matcher(clock).matches();
+        return BeginTimes.millis(today ? "today " + clock : clock, now, zone);
+    }
+
+    private static OptionalLong date(Matcher date, long now, ZoneId zone, boolean past) {
+        LocalDate today = Instant.ofEpochMilli(now).atZone(zone).toLocalDate();
+        long month = number(date.group(1));
+        long day = number(date.group(2));
+        long ahead = (month - today.getMonthValue()) * 100 + day - today.getDayOfMonth();
+        int years = past ? (ahead > 0 ? -1 : 0) : (ahead < 0 ? 1 : 0);
+        long year = date.group(3) == null ? today.getYear() + years : 2_000 + number(date.group(3));
+        String clock = date.group(4) == null ? "00:00" : date.group(4);
         return BeginTimes.millis(
-                NAMED.getOrDefault(clock, clock).toUpperCase(Locale.ROOT), now, zone);
+                String.format(Locale.ROOT, "%d-%02d-%02d %s", year, month, day, clock), now, zone);
     }
 
     private static long unitSeconds(@org.jspecify.annotations.Nullable String unit) {

@@ -38,16 +38,17 @@ final class SrunLines {
                 line.setLength(line.length() - 1);
                 line.append(lines.get(next++));
             }
-            check(COMMENT.matcher(line).replaceFirst(""), origin).ifPresent(notes::add);
+            check(COMMENT.matcher(line).replaceFirst(""), origin, notes).ifPresent(notes::add);
         }
         return notes;
     }
 
-    private static Optional<Note> check(String line, String origin) {
+    /// @param ignored gets a warning for each ignored option that the script may rely on
+    private static Optional<Note> check(String line, String origin, List<Note> ignored) {
         Matcher srun = SRUN.matcher(line);
         // A line may hold very many words; each start of a step is read up to its program only.
         for (int steps = 0; steps < 16 && srun.find(); steps++) {
-            Optional<Note> note = options(line.substring(srun.end()), origin);
+            Optional<Note> note = options(line.substring(srun.end()), origin, ignored);
             if (note.isPresent()) {
                 return note;
             }
@@ -61,7 +62,7 @@ final class SrunLines {
                                 origin, found.group(), "`srun` will refuse it, if it gets there"));
     }
 
-    private static Optional<Note> options(String text, String origin) {
+    private static Optional<Note> options(String text, String origin, List<Note> ignored) {
         try {
             // Quotes may close on another line, or have opened before `srun`.
             String plain =
@@ -73,6 +74,13 @@ final class SrunLines {
             while (!words.isEmpty()) {
                 OptionWords.Read read = SrunOptions.read(words);
                 for (GivenOption given : read.given()) {
+                    SrunOptions.ignored(given)
+                            .ifPresent(instead ->
+                                    ignored.add(
+                                            Note.warning(
+                                                    origin,
+                                                    "srun " + given.text(),
+                                                    "ignored: " + instead)));
                     boolean computed =
                             given.option().name().equals("mpi") && given.value().contains("$");
                     Optional<String> why = SrunOptions.refusal(given).filter(_ -> !computed);

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /// The options of one `srun`.
@@ -28,14 +29,14 @@ public record SrunOptions(Map<String, String> options, List<String> argv) {
             n:ntasks= N:nodes= :ntasks-per-node= :ntasks-per-gpu= c:cpus-per-task= :gpus-per-task=
             G:gpus= :gpus-per-node= :gres= :gpu-bind= :overlap w:nodelist= x:exclude= r:relative=
             l:label u:unbuffered K:kill-on-bad-exit? :export= D:chdir= i:input= o:output= e:error=
-            :open-mode= m:distribution= t:time= :jobid= :mpi= V:version h:help :usage
+            :open-mode= :tres-bind= m:distribution= t:time= :jobid= :mpi= V:version h:help :usage
             """;
 
     /// Options that ask for what holds anyway, or that only count when a job is made.
     private static final String WITHOUT_EFFECT =
             """
             J:job-name= :mem= :mem-per-cpu= :mem-per-gpu= :cpu-bind= :mem-bind= :accel-bind=
-            :tres-bind= :cpus-per-gpu= p:partition= A:account= q:qos= :comment= :hint=
+            :cpus-per-gpu= p:partition= A:account= q:qos= :comment= :hint=
             :ntasks-per-core= :ntasks-per-socket= :threads-per-core= :cores-per-socket=
             :sockets-per-node= B:extra-node-info= :gres-flags= :network= :propagate? W:wait=
             C:constraint= L:licenses= :reservation= :exclusive? :exact :whole Q:quiet v:verbose
@@ -45,6 +46,7 @@ public record SrunOptions(Map<String, String> options, List<String> argv) {
             :mail-user= :msg-timeout= :profile= :quit-on-interrupt :spread-job :switches=
             :contiguous S:core-spec= :thread-spec= T:threads= :time-min= :wckey= :prefer= :segment=
             :oom-kill-step? :wait-for-children :mcs-label= :extra= :power= :reboot :delay-boot=
+            :spread-segments :consolidate-segments :stepmgr :bb= :bbf= :cluster-constraint=
             """;
 
     /// Options that cannot be honoured, by the remedy.
@@ -55,25 +57,40 @@ public record SrunOptions(Map<String, String> options, List<String> argv) {
                     :container-workdir= :container-env= :container-save= :container-mount-home
                     :no-container-mount-home :container-remap-root :no-container-remap-root
                     :container-entrypoint :no-container-entrypoint :container-writable
-                    :container-readonly :environment=
+                    :container-readonly :environment= :container-id=
                     """,
                     NO_IMAGES,
-                    ":pty?",
-                    "tasks have no terminal",
+                    ":pty? :x11?",
+                    "tasks have no terminal and no display",
                     ":multi-prog",
                     "choose the program by `$SLURM_PROCID` in a script",
                     ":het-group= :pack-group=",
-                    "jobs of unlike parts are `roles` in a job file",
+                    SrunOptions.UNLIKE_PARTS,
                     ":prolog= :epilog= :task-prolog= :task-epilog=",
                     "run it in the script or in the task",
-                    ":bcast? :send-libs? :compress?",
+                    ":bcast? :bcast-exclude= :send-libs? :compress?",
                     "put the program on a file system that the nodes share",
                     ":gpus-per-socket= :tres-per-task=",
                     "say `--cpus-per-task` and `--gpus-per-task`",
                     "F:nodefile=",
                     "say `--nodelist`",
+                    "M:clusters= Z:no-allocate :uid= :gid= :external-launcher",
+                    "a step runs in its own job, for the user of that job",
                     ":test-only",
                     "`stoker estimate` says when a job would start");
+
+    /// Ignored options that a script may rely on, with what happens instead.
+    private static final Map<String, String> NOTED =
+            Map.of(
+                    "wait",
+                            "the other tasks go on when one ends; `--kill-on-bad-exit` ends them when one fails",
+                    "signal", "only the `--signal` of the job is sent; say it in an #SBATCH line",
+                    "immediate", "the step waits for its GPUs",
+                    "preserve-env", "tasks get the step's SLURM_NTASKS and SLURM_NNODES");
+
+    private static final Pattern SIZE =
+            Pattern.compile("-[nNcG]\\d*|--(ntasks|nodes|cpus|gpus|gres|mem|het-group).*");
+    private static final String UNLIKE_PARTS = "jobs of unlike parts are `roles` in a job file";
 
     private static final List<SbatchOption> KNOWN = known();
 
@@ -117,7 +134,16 @@ public record SrunOptions(Map<String, String> options, List<String> argv) {
                 throw new Misuse(given.text() + ": not supported; " + refusal.get());
             }
         }
-        return new SrunOptions(options, read.rest().stream().map(Word::text).toList());
+        List<String> argv = read.rest().stream().map(Word::text).toList();
+        // A colon before anything but a size stays an argument, as in `cut -d : -f1`.
+        int colon = argv.indexOf(":");
+        if (colon >= 0
+                && colon + 1 < argv.size()
+                && SIZE.matcher(argv.get(colon + 1)).matches()
+                && !lenient) {
+            throw new Misuse("':' between programs: not supported; " + UNLIKE_PARTS);
+        }
+        return new SrunOptions(options, argv);
     }
 
     static OptionWords.Read read(List<Word> words) throws Misuse {
@@ -130,9 +156,22 @@ public record SrunOptions(Map<String, String> options, List<String> argv) {
             return Optional.of(
                     "tasks get no PMI, so an MPI program would not find its peers; use `mpirun`, or leave it out for PyTorch and NCCL, which need none");
         }
+        if (given.option().name().equals("distribution") && given.value().startsWith("arbitrary")) {
+            return Optional.of("say block, cyclic or plane=SIZE, and name nodes with `--nodelist`");
+        }
+        if (given.option().name().matches("nodelist|exclude")
+                && given.value().matches("[^$]*/[^$]*")) {
+            return Optional.of("no file of names is read; write `$(paste -sd, FILE)`");
+        }
         return Optional.of(given.option())
                 .filter(option -> option.fate() == Fate.REFUSED)
                 .map(SbatchOption::becomes);
+    }
+
+    /// {@return what happens instead of an ignored option; empty when a script would not notice}
+    static Optional<String> ignored(GivenOption given) {
+        return Optional.ofNullable(NOTED.get(given.option().name()))
+                .filter(_ -> !given.value().equals("0"));
     }
 
     /// {@return what `--version` or `--help` prints}

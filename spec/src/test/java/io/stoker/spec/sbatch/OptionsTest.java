@@ -2,8 +2,14 @@ package io.stoker.spec.sbatch;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.stoker.model.GpuRequest;
+import io.stoker.spec.jobfile.JobFile;
+import java.time.Instant;
+import java.time.ZoneOffset;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -34,6 +40,11 @@ class OptionsTest {
                 "--gres=gpu                                 | 1 | 1 | 1        | -",
                 "--gpus=nvidia_h100_80gb_hbm3:2             | 1 | 1 | H100:2   | -",
                 "--gres=gpu:rtx_4090:1                      | 1 | 1 | RTX4090:1 | -",
+                "--gres=gpu:a100-80gb:2 | 1 | 1 | A100-80GB:2 | -",
+                "--gres=gres/gpu:2 | 1 | 1 | 2 | -",
+                "-G 2 --gpus-per-task=a100:1 | 1 | 2 | A100:2 | -",
+                "-N 2-8 -n 16 --ntasks-per-node=4 | 4 | 4 | - | 4",
+                "-N 4 -n 2 | 2 | 1 | - | 1",
             })
     void sizesOfGangs(String options, String workers, String ranks, String gpus, String cpus) {
         Map<String, String> job = new Scripts().file(Scripts.with(options));
@@ -86,7 +97,10 @@ class OptionsTest {
         "now+90, 2026-03-02T10:01:30Z",
         "tomorrow, 2026-03-03T00:00:00Z",
         "2026-12-24T08:00, 2026-12-24T08:00:00Z",
-        "12/24/26-08:00, 2026-12-24T08:00:00Z"
+        "12/24/26-08:00, 2026-12-24T08:00:00Z",
+        "122426, 2026-12-24T00:00:00Z",
+        "12.24-8:00:30, 2026-12-24T08:00:30Z",
+        "1/5, 2027-01-05T00:00:00Z"
     })
     void beginTimes(String begin, String at) {
         assertThat(new Scripts().file(Scripts.with("--begin=" + begin)))
@@ -198,9 +212,79 @@ class OptionsTest {
         file.remove("run");
         Map<String, String> without = new Scripts().file(Scripts.with(beside.strip()));
         without.remove("run");
+        if (option.fate() == Fate.IGNORED) {
+            // The script may still read the option's own variable.
+            file.remove("env.SLURM_" + option.name().toUpperCase(Locale.ROOT).replace('-', '_'));
+        }
         boolean changes = !file.equals(without) || !job.manner().equals(Manner.USUAL);
         assertThat(changes)
                 .isEqualTo(option.fate() != Fate.IGNORED && !option.name().equals("requeue"));
         assertThat(PLAIN).containsEntry("launcher", "batch");
+    }
+
+    @Test
+    void theSizeInAGpuNameReachesTheJob() {
+        var file = new Scripts().job(Scripts.with("--gres=gpu:nvidia_a100_80gb_pcie")).file();
+        var read =
+                JobFile.parse(
+                        file, new JobFile.Defaults(Scripts.NOW, "ana", _ -> OptionalLong.empty()));
+
+        assertThat(((JobFile.Accepted) read).spec().worker().gpus())
+                .isEqualTo(new GpuRequest(1, GpuRequest.WHOLE_MILLI, 76_293, List.of("A100")));
+    }
+
+    @ParameterizedTest(name = "{0}")
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "--gres=gpu:a100:2,gpu:v100:1 | GPUs of one type",
+                "--gres=gpu:a100:2 --gpus-per-node=v100:2 | found V100 and A100",
+                "--gpus-per-node=2 --gres=nvme:1 | found nvme:1",
+                "-N 4-2 | from the smaller number",
+                "--exclusive=no -G1 | user, mcs or topo",
+                "--open-mode=keep | append or truncate",
+                "--container-id x | --container-id: not supported"
+            })
+    void valuesThatWouldBeMisreadAreRefused(String options, String message) {
+        assertThat(new Scripts().problems(Scripts.with(options)))
+                .singleElement()
+                .asString()
+                .contains(message);
+    }
+
+    @Test
+    void sizesAreBinaryAndVariablesFollowTheirOptions() {
+        assertThat(
+                        new Scripts()
+                                .file(
+                                        Scripts.with(
+                                                "--mem=16GB --tmp=2048 -O --threads-per-core=1 -t -1")))
+                .containsEntry("memory", "16GiB")
+                .containsEntry("scratch", "2GiB")
+                .containsEntry("env.SLURM_OVERCOMMIT", "1")
+                .containsEntry("env.SLURM_THREADS_PER_CORE", "1")
+                .doesNotContainKey("time.limit");
+    }
+
+    @Test
+    void anIgnoredOptionOfAStepIsNamedAtSubmission() {
+        assertThat(
+                        new Scripts()
+                                .job("#!/bin/sh\nsrun --wait=60 x\n")
+                                .differences("a")
+                                .orElseThrow())
+                .contains("line 2: srun --wait=60: ignored");
+    }
+
+    @ParameterizedTest(name = "{0} is {1}")
+    @CsvSource({
+        "09:00, 2026-03-02T09:00:00Z",
+        "midnight, 2026-03-02T00:00:00Z",
+        "4pm, 2026-03-02T16:00:00Z",
+        "0301, 2026-03-01T00:00:00Z",
+        "12/24, 2025-12-24T00:00:00Z"
+    })
+    void timesOfSacctLookBack(String text, Instant at) {
+        assertThat(SlurmTimes.past(text, Scripts.NOW, ZoneOffset.UTC)).hasValue(at.toEpochMilli());
     }
 }

@@ -31,6 +31,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 
 /// Slurm's commands for users outside a job. They print, and end, as Slurm's own do.
@@ -74,6 +75,11 @@ final class SlurmProgram {
             session.out().println(Version.line());
             return ExitCode.OK;
         }
+        Optional<String> help = SlurmOptions.help(name, rest);
+        if (help.isPresent()) {
+            session.out().print(help.get());
+            return ExitCode.OK;
+        }
         try {
             return switch (name) {
                 case "sbatch" -> sbatch(rest);
@@ -97,7 +103,7 @@ final class SlurmProgram {
     }
 
     private int ask(String name, List<String> words) throws CommandLine.Misuse {
-        CommandLine line = SlurmOptions.parse(name, words);
+        CommandLine line = SlurmOptions.parse(name, words, session.environment());
         if (name.equals("scontrol") && line.rest().isEmpty()) {
             return refused(name, "expected a command such as show job, requeue or hold");
         }
