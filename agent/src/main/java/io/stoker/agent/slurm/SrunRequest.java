@@ -252,7 +252,8 @@ record SrunRequest(
         Optional<Integer> tasks = line.whole("ntasks", 1);
         int usual = named.isEmpty() ? allowed.size() : named.size();
         int wanted =
-                nodes(line, Math.min(allowed.size(), tasks.orElse(allowed.size())))
+                nodes(line, allowed.size())
+                        .map(nodes -> Math.min(nodes, tasks.orElse(nodes)))
                         .orElse(Math.max(1, Math.min(usual, tasks.orElse(usual))));
         if (wanted > allowed.size()) {
             throw new Misuse(

@@ -20,7 +20,9 @@ record AccountingFields(Views views, long now, Map<String, String> options) {
 
     /// Slurm has these, and Stoker does not measure them.
     private static final String EMPTY =
-            "AdminComment AssocID AveCPUFreq AveDiskRead AveDiskWrite AvePages AveVMSize Constraints ConsumedEnergy ConsumedEnergyRaw Flags GID Group Layout MaxDiskRead MaxDiskWrite MaxPages MaxRSSNode MaxRSSTask MaxVMSize MaxVMSizeNode MinCPU SubmitLine SystemCPU TRESUsageInAve TRESUsageInMax TRESUsageInTot TRESUsageOutAve TRESUsageOutMax TRESUsageOutTot UID UserCPU";
+            "AdminComment AssocID AveCPUFreq AveDiskRead AveDiskWrite AvePages AveVMSize Constraints ConsumedEnergy ConsumedEnergyRaw Flags GID Group Layout MaxDiskRead MaxDiskWrite MaxPages MaxRSSNode MaxRSSTask MaxVMSize MaxVMSizeNode MinCPU SubmitLine SystemCPU TRESUsageInAve TRESUsageInMax TRESUsageInTot TRESUsageOutAve TRESUsageOutMax TRESUsageOutTot UID UserCPU"
+                    + " BlockID Container DBIndex MaxDiskReadNode MaxDiskReadTask MaxDiskWriteNode MaxDiskWriteTask MaxPagesNode MaxPagesTask MaxVMSizeTask McsLabel MinCPUNode MinCPUTask QOSRAW ReqCPUFreq ReqCPUFreqGov ReqCPUFreqMax ReqCPUFreqMin ReservationId ResvCPU ResvCPURAW SystemComment WCKeyID"
+                    + " TRESUsageInMaxNode TRESUsageInMaxTask TRESUsageInMin TRESUsageInMinNode TRESUsageInMinTask TRESUsageOutMaxNode TRESUsageOutMaxTask TRESUsageOutMin TRESUsageOutMinNode TRESUsageOutMinTask";
 
     /// {@return the columns by name; an abbreviation means the first that fits}
     Map<String, Function<JobImage, String>> all() {

@@ -104,6 +104,8 @@ class EverydayOptionsTest {
                         run(
                                 "sacct --parsable2 --jobs=1.batch,99,2_3 --format=jobid,stat,Timelimit,MaxRSS,TotalCPU"))
                 .isEqualTo("1|RUNNING|00:10:00||00:00:00/2_3|PENDING|UNLIMITED||00:00:00");
+        assertThat(run("sacct --parsable2 --jobs=1 --format=JobID,MaxDiskReadNode,ReqCPUFreq"))
+                .isEqualTo("1||");
         assertThat(run("sacct --parsable2 --jobs=1,2 --state=PD --format=JobID"))
                 .isEqualTo("2_[0-5]");
     }
