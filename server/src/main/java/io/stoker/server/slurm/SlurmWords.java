@@ -39,6 +39,10 @@ final class SlurmWords {
 
     /// {@return whether it stands for itself: an array does until all its tasks have started}
     static boolean stillOne(JobImage job) {
+        // The tasks of an array that was cancelled before it began have no rows of their own.
+        if (job.state() == JobState.CANCELLED && job.firstStartedAt() == 0) {
+            return true;
+        }
         return job.spec()
                 .array()
                 .flatMap(array -> job.tasks().map(tasks -> tasks.left().size() < array.count()))

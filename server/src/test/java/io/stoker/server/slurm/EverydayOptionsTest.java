@@ -169,4 +169,12 @@ class EverydayOptionsTest {
         assertThat(run(window + "--state=R")).isEqualTo("1");
         assertThat(run(window + "--state=F")).isEmpty();
     }
+
+    @Test
+    void anArrayThatWasCancelledWhileItWaitedStaysInSacct() {
+        run("scancel 2");
+
+        assertThat(run("sacct --parsable2 --jobs=2 --format=JobID,State"))
+                .isEqualTo("2_[0-5]|CANCELLED");
+    }
 }
