@@ -6,6 +6,7 @@ import io.stoker.agent.core.WorkerKey;
 import io.stoker.agent.gpu.GpuReading;
 import io.stoker.agent.notify.ProgressBoard;
 import io.stoker.agent.notify.Said;
+import io.stoker.agent.probe.ReplicaProbes;
 import io.stoker.agent.process.ProcessWorkers;
 import io.stoker.agent.process.SilenceWatch;
 import io.stoker.agent.process.UseMeter;
@@ -30,6 +31,7 @@ import io.stoker.protocol.proto.PlannedStop;
 import io.stoker.protocol.proto.QueryWitness;
 import io.stoker.protocol.proto.Recovery;
 import io.stoker.protocol.proto.Register;
+import io.stoker.protocol.proto.ReplicaProbe;
 import io.stoker.protocol.proto.RunningWorker;
 import io.stoker.protocol.proto.StartWorker;
 import io.stoker.protocol.proto.StopStrays;
@@ -79,6 +81,8 @@ final class Wire {
                                             progress.take().stream().map(Wire::encode).toList())
                                     .addAllSilent(
                                             processes.silent().stream().map(Wire::encode).toList())
+                                    .addAllReplicas(
+                                            processes.probed().stream().map(Wire::encode).toList())
                                     .addAllUse(
                                             processes.use().stream().map(Wire::encode).toList()));
             case Message.Checkpoint one ->
@@ -155,6 +159,17 @@ final class Wire {
                 .setEpoch(one.key().epoch())
                 .setRank(one.key().rank())
                 .setSilentMillis(one.silentMillis())
+                .build();
+    }
+
+    private static ReplicaProbe encode(ReplicaProbes.Result one) {
+        return ReplicaProbe.newBuilder()
+                .setJobId(one.key().jobId())
+                .setEpoch(one.key().epoch())
+                .setPort(one.port())
+                .setReady(one.ready())
+                .setDead(one.dead())
+                .setMessage(one.message())
                 .build();
     }
 

@@ -12,6 +12,7 @@ import io.stoker.api.job.LogLines;
 import io.stoker.api.job.ScaleRequest;
 import io.stoker.api.job.Schedule;
 import io.stoker.api.job.SubmittedWorkflow;
+import io.stoker.api.service.InferenceService;
 import io.stoker.client.wire.ServerClient;
 import org.jspecify.annotations.Nullable;
 
@@ -23,12 +24,13 @@ public final class Jobs extends Resources<Job> {
 
     /// Submits a job file.
     ///
-    /// @return a [Job]; a [Schedule] or [SubmittedWorkflow] when the file describes one; a
-    ///   [JobDryRun] for a job that is only checked
+    /// @return a [Job]; a [Schedule], [InferenceService] or [SubmittedWorkflow] when the file
+    ///   describes one; a [JobDryRun] for a job that is only checked
     public Reply<? extends Record> submit(Submission file) {
         ServerClient.Reply reply = file.send(collection());
         return switch (reply.body().at("kind").text()) {
             case "Schedule" -> Reply.of(reply, Schedule.class);
+            case "Service" -> Reply.of(reply, InferenceService.class);
             case "Workflow" -> Reply.of(reply, SubmittedWorkflow.class);
             default ->
                     file.dryRun() ? Reply.of(reply, JobDryRun.class) : Reply.of(reply, Job.class);

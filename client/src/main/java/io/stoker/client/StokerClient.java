@@ -50,6 +50,10 @@ public record StokerClient(ServerClient connection) {
         return new Schedules(api("schedules"));
     }
 
+    public Services services() {
+        return new Services(api("services"));
+    }
+
     public Nodes nodes() {
         return new Nodes(api("nodes"));
     }

@@ -17,6 +17,9 @@ import io.stoker.control.loop.Subscriptions;
 import io.stoker.control.loop.TimerLoop;
 import io.stoker.control.loop.WitnessAnswer;
 import io.stoker.control.loop.WitnessLoop;
+import io.stoker.control.service.DrainLoop;
+import io.stoker.control.service.Gateways;
+import io.stoker.control.service.ServiceLoop;
 import io.stoker.control.state.ClusterState;
 import io.stoker.model.Command;
 import io.stoker.model.Event;
@@ -44,6 +47,8 @@ public final class Brain {
     private final LeaseLoop leases;
     private final WitnessLoop witnesses = new WitnessLoop();
     private final GangWatch gangs = new GangWatch();
+    private final Gateways gateways = new Gateways();
+    private final ServiceLoop services = new ServiceLoop(gateways);
 
     /// What Stoker does on its own, in the order in which it does it.
     private final List<Loop> loops;
@@ -60,10 +65,12 @@ public final class Brain {
     public Brain(BrainConfig config, ClusterState state) {
         this.machine = new StateMachine(state);
         this.scheduling = new SchedulingLoop(config);
-        this.dispatch = new DispatchLoop(config);
+        DrainLoop drains = new DrainLoop(config, gateways);
+        this.dispatch = drains.dispatch();
         this.leases = new LeaseLoop(config);
         this.loops =
                 List.of(
+                        drains,
                         dispatch,
                         new TimerLoop(leases.contact()),
                         new CheckpointLoop(),
@@ -74,6 +81,7 @@ public final class Brain {
                         witnesses,
                         gangs,
                         new GeneratorLoop(),
+                        services,
                         scheduling);
     }
 
@@ -129,6 +137,16 @@ public final class Brain {
                             t.seconds(),
                             state(),
                             out);
+                }
+            }
+            case Input.ReplicaProbed p -> {
+                if (leading) {
+                    services.probed(now, p.nodeId(), p.probe(), state(), out);
+                }
+            }
+            case Input.GatewayReported g -> {
+                if (leading) {
+                    services.reported(now, g.report(), state(), out);
                 }
             }
             case Input.Connected c -> {

@@ -1,6 +1,8 @@
 package io.stoker.control;
 
 import io.stoker.control.loop.SilentWorker;
+import io.stoker.control.service.GatewayReport;
+import io.stoker.control.service.ReplicaProbe;
 import io.stoker.model.Command;
 import io.stoker.model.NodeCondition;
 import java.util.List;
@@ -42,6 +44,12 @@ public sealed interface Input {
 
     /// How long a worker takes for its own part of a step. Soft.
     record StepTimed(long jobId, long epoch, int rank, double seconds) implements Input {}
+
+    /// What a node's probes say about a replica of a service. Soft.
+    record ReplicaProbed(int nodeId, ReplicaProbe probe) implements Input {}
+
+    /// A gateway's load and open requests. Soft.
+    record GatewayReported(GatewayReport report) implements Input {}
 
     /// A node's agent is connected (again) and may be sent orders.
     record Connected(int nodeId) implements Input {}

@@ -28,6 +28,7 @@ import io.stoker.cli.verb.job.LogsVerb;
 import io.stoker.cli.verb.job.RunVerb;
 import io.stoker.cli.verb.job.ScaleVerb;
 import io.stoker.cli.verb.job.ScheduleVerb;
+import io.stoker.cli.verb.job.ServiceVerb;
 import io.stoker.cli.verb.job.SubmitVerb;
 import io.stoker.cli.verb.job.WhyVerb;
 import io.stoker.cli.verb.tool.CompletionVerb;
@@ -88,6 +89,8 @@ public final class Verbs {
                 new ScaleVerb(),
                 new DependVerb(),
                 ScheduleVerb.verb(),
+                ServiceVerb.listVerb("services"),
+                ServiceVerb.verb(),
                 new StatusVerb(),
                 NodeLists.nodes(),
                 NodeLists.gpus(),

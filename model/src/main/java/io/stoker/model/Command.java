@@ -19,7 +19,8 @@ public sealed interface Command
                 Command.PowerCommand,
                 Command.AccessCommand,
                 Command.ClusterCommand,
-                IssuerUserCommand {
+                IssuerUserCommand,
+                ServiceCommand {
 
     /// {@return when the leader accepted it, epoch milliseconds}
     long at();

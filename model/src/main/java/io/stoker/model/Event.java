@@ -18,7 +18,8 @@ public sealed interface Event
                 Event.PowerEvent,
                 Event.AccessEvent,
                 Event.ClusterEvent,
-                IssuerUserEvent {
+                IssuerUserEvent,
+                ServiceEvent {
 
     /// {@return what the event is about}
     Subject subject();

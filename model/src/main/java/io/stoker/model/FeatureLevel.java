@@ -25,8 +25,11 @@ public final class FeatureLevel {
     /// Users of an OpenID Connect issuer are known by issuer and subject ([IssuerUser]).
     public static final int ISSUER_USERS = 4;
 
+    /// Services and node pools.
+    public static final int SERVICES = 5;
+
     /// The newest level that this version understands.
-    public static final int NEWEST = ISSUER_USERS;
+    public static final int NEWEST = SERVICES;
 
     private FeatureLevel() {}
 
@@ -92,6 +95,13 @@ public final class FeatureLevel {
             case Command.SetWitnesses _, Command.AnnounceStop _, Command.LoseWorkers _ -> WITNESSES;
             case IssuerUserCommand.LinkIssuerUser _, IssuerUserCommand.UnlinkIssuerUser _ ->
                     ISSUER_USERS;
+            case ServiceCommand.PutService _,
+                    ServiceCommand.ScaleService _,
+                    ServiceCommand.RollbackService _,
+                    ServiceCommand.DeleteService _,
+                    ServiceCommand.SetDesiredReplicas _,
+                    ServiceCommand.UpdateReplicas _ ->
+                    SERVICES;
         };
     }
 }

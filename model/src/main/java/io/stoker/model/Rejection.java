@@ -446,6 +446,31 @@ public sealed interface Rejection {
         }
     }
 
+    /// No such service.
+    record UnknownService(String name) implements Rejection {
+        public String code() {
+            return "unknown_service";
+        }
+
+        public String message() {
+            return "service %s does not exist; `stoker services` lists the ones that do"
+                    .formatted(name);
+        }
+    }
+
+    /// A service cannot be made or changed in this way.
+    ///
+    /// @param why the field, what was expected and what was found
+    record ServiceRefused(String why) implements Rejection {
+        public String code() {
+            return "service_refused";
+        }
+
+        public String message() {
+            return why;
+        }
+    }
+
     /// Nothing to change.
     record NothingToDo(String why) implements Rejection {
         public String code() {

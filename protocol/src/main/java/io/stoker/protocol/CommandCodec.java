@@ -8,6 +8,7 @@ import io.stoker.model.FeatureLevel;
 import io.stoker.model.IssuerUserCommand;
 import io.stoker.model.NodeSpec;
 import io.stoker.model.RunningWorker;
+import io.stoker.model.ServiceCommand;
 import io.stoker.protocol.proto.BatchRecord;
 import io.stoker.protocol.proto.CommandRecord;
 import io.stoker.protocol.proto.SimilarJobsRecord;
@@ -278,6 +279,7 @@ public final class CommandCodec {
             case Command.PutPowerBudget c -> record.setPutPowerBudget(PowerCodec.encode(c));
             case Command.DeletePowerBudget c -> record.setDeletePowerBudget(PowerCodec.encode(c));
             case IssuerUserCommand c -> IssuerUserCodec.encode(c, record);
+            case ServiceCommand c -> record.setService(ServiceCodec.encode(c));
             case Command.SetWitnesses c -> record.setSetWitnesses(LeaseCodec.encode(c));
             case Command.AnnounceStop c -> record.setAnnounceStop(LeaseCodec.encode(c));
             case Command.LoseWorkers c -> record.setLoseWorkers(LeaseCodec.encode(c));
@@ -370,6 +372,7 @@ public final class CommandCodec {
                 case PUT_POWER_BUDGET, DELETE_POWER_BUDGET -> PowerCodec.command(record);
                 case CREATE_TOKEN, REVOKE_TOKEN, SET_SIGNING_KEY -> AccessCodec.command(record);
                 case LINK_ISSUER_USER, UNLINK_ISSUER_USER -> IssuerUserCodec.decode(record);
+                case SERVICE -> ServiceCodec.decode(record.getAt(), record.getService());
                 case SET_WITNESSES -> LeaseCodec.decode(record.getAt(), record.getSetWitnesses());
                 case ANNOUNCE_STOP -> LeaseCodec.decode(record.getAt(), record.getAnnounceStop());
                 case LOSE_WORKERS -> LeaseCodec.decode(record.getAt(), record.getLoseWorkers());

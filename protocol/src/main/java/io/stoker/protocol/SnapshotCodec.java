@@ -19,6 +19,7 @@ import io.stoker.model.Reliability;
 import io.stoker.model.ReservationImage;
 import io.stoker.model.Resource;
 import io.stoker.model.ScheduleImage;
+import io.stoker.model.Service;
 import io.stoker.model.SigningKey;
 import io.stoker.model.StateImage;
 import io.stoker.model.StateImage.KeyImage;
@@ -110,6 +111,8 @@ public final class SnapshotCodec {
         return switch (resource) {
             case IssuerUser user ->
                     PieceRecord.newBuilder().setIssuerUser(IssuerUserCodec.encode(user));
+            case Service service ->
+                    PieceRecord.newBuilder().setService(ServiceCodec.encode(service));
             case NodeLease lease -> PieceRecord.newBuilder().setNodeLease(LeaseCodec.encode(lease));
             default ->
                     throw new IllegalArgumentException(
@@ -320,6 +323,7 @@ public final class SnapshotCodec {
                 case USAGE -> usage.add(RecordCodec.decode(piece.getUsage()));
                 case POWER_BUDGET -> powerBudgets.add(PowerCodec.decode(piece.getPowerBudget()));
                 case ISSUER_USER -> resources.add(IssuerUserCodec.decode(piece.getIssuerUser()));
+                case SERVICE -> resources.add(ServiceCodec.decode(piece.getService()));
                 case NODE_LEASE -> resources.add(LeaseCodec.decode(piece.getNodeLease()));
                 case ACCESS_TOKEN -> tokens.add(AccessCodec.decode(piece.getAccessToken()));
                 case SIGNING_KEY ->

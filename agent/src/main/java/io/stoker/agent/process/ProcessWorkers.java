@@ -10,6 +10,7 @@ import io.stoker.agent.launch.MasterPort;
 import io.stoker.agent.os.ProcessStat;
 import io.stoker.agent.os.Signals;
 import io.stoker.agent.os.Spawn;
+import io.stoker.agent.probe.ReplicaProbes;
 import io.stoker.agent.sandbox.Confinement;
 import io.stoker.agent.sandbox.ContainerLaunch;
 import io.stoker.agent.sandbox.Enclosure;
@@ -78,6 +79,7 @@ public final class ProcessWorkers implements AutoCloseable {
     private final SilenceWatch silence = new SilenceWatch();
     private final UseMeter use = new UseMeter();
     private final DiskWatch disk;
+    private final ReplicaProbes probes;
     private final WorkerListener listener;
     private final Map<WorkerKey, LiveWorker> live = new ConcurrentHashMap<>();
     private final Map<WorkerKey, LiveWorker> adopted = new ConcurrentHashMap<>();
@@ -108,6 +110,7 @@ public final class ProcessWorkers implements AutoCloseable {
         Engine engine = Engine.find(searchPath);
         this.leftovers = new Leftovers(signals, engine, timer);
         Enclosure enclosure = new Enclosure(confinement, cgroups.isolation(), environment.gpus());
+        this.probes = new ReplicaProbes(environment.address());
         this.launch =
                 new WorkerLaunch(
                         directories,
@@ -118,6 +121,7 @@ public final class ProcessWorkers implements AutoCloseable {
                         new ContainerLaunch(
                                 engine, confinement.images(directories.tools()), searchPath),
                         leftovers,
+                        probes,
                         bootId);
         this.adoption = new Adoption(directories.workers(), cgroups, leftovers, bootId);
         this.stops = new StopSignals(signals);
@@ -213,6 +217,7 @@ public final class ProcessWorkers implements AutoCloseable {
 
     private void refuse(WorkerKey key, int code, Cause cause, String message) {
         gangs.forget(key);
+        probes.forget(key);
         WorkerDirectory.of(directories.workers(), key).explain(message);
         listener.down(key, new WorkerExit(code, cause, message));
     }
@@ -226,6 +231,7 @@ public final class ProcessWorkers implements AutoCloseable {
 
     private void enter(WorkerKey key, LiveWorker worker) {
         live.put(key, worker);
+        probes.watch(key, worker.directory().path());
         if (Files.isDirectory(worker.directory().asks())) {
             asking.put(key, worker.directory().asks());
         }
@@ -315,6 +321,11 @@ public final class ProcessWorkers implements AutoCloseable {
         return silence.silent();
     }
 
+    /// {@return what the probes of replicas say now}
+    public List<ReplicaProbes.Result> probed() {
+        return probes.results();
+    }
+
     /// {@return what workers used, as far as it was measured since the last call}
     public List<UseMeter.Use> use() {
         return use.news();
@@ -370,6 +381,7 @@ public final class ProcessWorkers implements AutoCloseable {
         stops.forget(worker);
         attempt(key, () -> use.ended(key, worker.directory()));
         attempt(key, () -> DiskWatch.clear(worker.directory()));
+        probes.forget(key);
         asking.remove(key);
         gangs.forget(key);
         attempt(key, () -> listener.down(key, exit));
@@ -391,5 +403,6 @@ public final class ProcessWorkers implements AutoCloseable {
         launchers.shutdown();
         finishers.shutdown();
         stopPoller.shutdown();
+        probes.close();
     }
 }

@@ -11,6 +11,7 @@ import io.stoker.agent.launch.RankStarter;
 import io.stoker.agent.os.ProcessStat;
 import io.stoker.agent.os.Spawn;
 import io.stoker.agent.os.Trees;
+import io.stoker.agent.probe.ReplicaProbes;
 import io.stoker.agent.sandbox.ApiToken;
 import io.stoker.agent.sandbox.ChosenFolders;
 import io.stoker.agent.sandbox.ContainerFolders;
@@ -61,6 +62,7 @@ record WorkerLaunch(
         Enclosure enclosure,
         ContainerLaunch containers,
         Leftovers leftovers,
+        ReplicaProbes probes,
         String bootId) {
 
     /// Starts a worker.
@@ -124,7 +126,12 @@ record WorkerLaunch(
         List<String> program =
                 MapProgram.withListIn(
                         directory.temporary().resolve("map-inputs"),
-                        WorkerEnvironment.argv(order.spec().workload()));
+                        probes.prepare(
+                                key,
+                                order,
+                                directory.path(),
+                                variables,
+                                WorkerEnvironment.argv(order.spec().workload())));
         if (user.isPresent()) {
             hand(user.get(), order, directory, checkpoints);
             user.get().name(variables, order.spec().environment(), directory.work());

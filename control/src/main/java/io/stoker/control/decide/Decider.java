@@ -5,6 +5,7 @@ import io.stoker.model.Command;
 import io.stoker.model.Event;
 import io.stoker.model.IssuerUserCommand;
 import io.stoker.model.Rejection;
+import io.stoker.model.ServiceCommand;
 import io.stoker.scheduler.state.Policies;
 import java.util.List;
 
@@ -67,6 +68,7 @@ public final class Decider {
             case Command.DeleteReservation c -> ReservationDecisions.delete(state, c);
             case Command.TurnReservation c -> ReservationDecisions.turn(state, c);
             case IssuerUserCommand c -> IssuerUserDecisions.decide(state, c);
+            case ServiceCommand c -> ServiceDecisions.decide(state, c);
             case Command.SetPolicy c -> setPolicy(c);
             case Command.SetGenerator c ->
                     Decision.done(new Event.GeneratorChanged(c.generator(), c.by()));

@@ -8,6 +8,7 @@ import io.stoker.model.JobSpec;
 import io.stoker.model.QueueSpec;
 import io.stoker.model.Rejection;
 import io.stoker.model.ScheduleImage;
+import io.stoker.model.Service;
 import io.stoker.scheduler.state.Policies;
 import java.util.Optional;
 
@@ -53,6 +54,15 @@ final class QueueDecisions {
                         c.name(),
                         "schedule %s submits to it; delete that, or change its queue"
                                 .formatted(schedule.spec().name()));
+            }
+        }
+        for (Service service : state.services().values()) {
+            if (service.revisions().stream()
+                    .anyMatch(one -> one.template().job().queue().equals(c.name()))) {
+                return inUse(
+                        c.name(),
+                        "a revision of service %s submits to it; delete that service"
+                                .formatted(service.name()));
             }
         }
         return Decision.done(new Event.QueueDeleted(c.name(), c.by()));

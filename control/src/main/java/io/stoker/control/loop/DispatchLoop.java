@@ -29,6 +29,7 @@ public final class DispatchLoop implements Loop {
     private static final long AFTER_SAVE_MILLIS = 5_000;
 
     private final Timings config;
+    private final StopGate gate;
 
     /// Soft: orders of late, in the order they were sent. Whether one was answered is read off the
     /// state when its time comes, so that answering costs nothing here.
@@ -44,7 +45,8 @@ public final class DispatchLoop implements Loop {
         }
     }
 
-    public DispatchLoop(Timings config) {
+    public DispatchLoop(Timings config, StopGate gate) {
+        this.gate = gate;
         this.config = config;
     }
 
@@ -87,7 +89,7 @@ public final class DispatchLoop implements Loop {
                     if (attempt != null) {
                         for (Worker worker : attempt.workers()) {
                             if (worker.state() == WorkerState.STOPPING) {
-                                stop(at, worker, actions);
+                                stop(at, worker, state, actions);
                             }
                         }
                     }
@@ -169,7 +171,7 @@ public final class DispatchLoop implements Loop {
         for (int rank : changed) {
             Worker worker = attempt.workers().get(rank);
             if (worker.left()) {
-                stop(at, worker, actions);
+                stop(at, worker, state, actions);
             } else {
                 start(at, worker, muster, actions);
             }
@@ -244,7 +246,7 @@ public final class DispatchLoop implements Loop {
         for (Worker worker : node.holders()) {
             switch (worker.state()) {
                 case ORDERED -> start(now, worker, musters.of(worker.attempt()), actions);
-                case STOPPING -> stop(now, worker, actions);
+                case STOPPING -> stop(now, worker, state, actions);
                 case RUNNING -> {
                     if (worker.attempt().resizedAt() != 0) {
                         tell(worker, musters.of(worker.attempt()).gang(), actions);
@@ -271,7 +273,7 @@ public final class DispatchLoop implements Loop {
             if (next.unanswered() && worker.state() == WorkerState.ORDERED) {
                 start(now, worker, musters.of(worker.attempt()), actions);
             } else if (next.unanswered()) {
-                stop(now, worker, actions);
+                stop(now, worker, state, actions);
             }
         }
         if (!sent.isEmpty()) {
@@ -294,7 +296,14 @@ public final class DispatchLoop implements Loop {
                         muster.recovery()));
     }
 
-    private void stop(long now, Worker worker, Actions actions) {
+    private void stop(long now, Worker worker, ClusterState state, Actions actions) {
+        if (!gate.holds(now, worker, state, actions)) {
+            stopNow(now, worker, actions);
+        }
+    }
+
+    /// Sends the order to stop, and repeats it until it is answered.
+    public void stopNow(long now, Worker worker, Actions actions) {
         remember(now, worker, actions);
         actions.send(stopOrder(worker, worker.job().spec().stop().graceMillis()));
     }

@@ -20,7 +20,7 @@ public final class Subscriptions {
 
     /// Subscribes to one type of event, or to a whole family.
     @SuppressWarnings("unchecked") // deliver() passes a handler only instances of its type
-    <E extends Event> void event(Class<E> type, Handler<? super E> handler) {
+    public <E extends Event> void event(Class<E> type, Handler<? super E> handler) {
         declared.add(new Route(type, List.of((Handler<Event>) handler)));
         resolved.clear();
     }

@@ -79,10 +79,11 @@ public final class ClusterState {
     final Table<String, AccessToken> tokens = new Table<>(new TreeMap<>());
     final LeaseTable leases = new LeaseTable();
     final IssuerUserTable issuerUsers = new IssuerUserTable();
+    final ServiceTable services = new ServiceTable();
 
     /// The one list of resource kinds. Its order is that of the image, so a new kind goes last.
     final List<ResourceTable<?, ?>> tables =
-            List.of(powerBudgets, schedules, reservations, leases, issuerUsers);
+            List.of(powerBudgets, schedules, reservations, leases, issuerUsers, services);
 
     Optional<SigningKey> signingKey = Optional.empty();
     int featureLevel = FeatureLevel.FIRST;
@@ -459,5 +460,9 @@ public final class ClusterState {
 
     public IssuerUserTable issuerUsers() {
         return issuerUsers;
+    }
+
+    public ServiceTable services() {
+        return services;
     }
 }

@@ -304,6 +304,10 @@ public final class Job {
         return pausedUntil;
     }
 
+    public String message() {
+        return message;
+    }
+
     public @Nullable Cause cause() {
         return cause;
     }

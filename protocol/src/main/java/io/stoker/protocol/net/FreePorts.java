@@ -29,7 +29,7 @@ public final class FreePorts {
 
     private static final Path EPHEMERAL_RANGE = Path.of("/proc/sys/net/ipv4/ip_local_port_range");
 
-    /// Never read: it keeps the garbage collector from closing the sockets.
+    /// Also keeps the garbage collector from closing the sockets.
     private static final Collection<DatagramSocket> RESERVATIONS = new ConcurrentLinkedQueue<>();
 
     private FreePorts() {}
@@ -41,6 +41,25 @@ public final class FreePorts {
             return reserveOneOf(candidates(ephemeralRange()));
         } catch (IOException failed) {
             throw new UncheckedIOException(failed);
+        }
+    }
+
+    /// Reserves a port that an earlier process gave to a program which may not listen yet.
+    public static void keep(int port) {
+        try {
+            reserve(port);
+        } catch (IOException failed) {
+            throw new UncheckedIOException(failed);
+        }
+    }
+
+    /// Lets a port be given out again.
+    public static void release(int port) {
+        for (DatagramSocket reservation : RESERVATIONS) {
+            if (reservation.getLocalPort() == port) {
+                RESERVATIONS.remove(reservation);
+                reservation.close();
+            }
         }
     }
 

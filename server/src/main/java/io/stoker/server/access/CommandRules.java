@@ -7,8 +7,10 @@ import io.stoker.model.IssuerUserCommand;
 import io.stoker.model.JobImage;
 import io.stoker.model.JobSpec;
 import io.stoker.model.QueueSpec;
+import io.stoker.model.ReplicaTemplate;
 import io.stoker.model.ScheduleImage;
 import io.stoker.model.ScheduleSpec;
+import io.stoker.model.ServiceCommand;
 import io.stoker.model.Workflow;
 import io.stoker.server.view.Views;
 import java.util.Optional;
@@ -52,6 +54,13 @@ final class CommandRules {
                 }
             }
             case Command.DeleteSchedule c -> schedule(who, c.name());
+            case ServiceCommand.PutService c -> {
+                service(who, c.name());
+                submit(who, c.spec().template().job());
+            }
+            case ServiceCommand.ScaleService c -> service(who, c.name());
+            case ServiceCommand.DeleteService c -> service(who, c.name());
+            case ServiceCommand.RollbackService c -> rollback(who, c.name());
             case Command.PutQueue c -> queue(who, c.queue());
             case Command.CreateToken c -> token(who, c.token());
             case Command.RevokeToken c -> revoke(who, c.id(), c.at());
@@ -71,6 +80,8 @@ final class CommandRules {
                     Command.SetGenerator _ ->
                     wholeCluster(who);
             case IssuerUserCommand.LinkIssuerUser _,
+                    ServiceCommand.SetDesiredReplicas _,
+                    ServiceCommand.UpdateReplicas _,
                     Command.EndPause _,
                     Command.ExpireAttempt _,
                     Command.MissDeadline _,
@@ -112,6 +123,14 @@ final class CommandRules {
                             c.nextAt(),
                             c.by(),
                             c.idempotencyKey());
+            case ServiceCommand.PutService c -> {
+                ReplicaTemplate template = c.spec().template();
+                yield new ServiceCommand.PutService(
+                        c.at(),
+                        c.spec().withTemplate(template.withJob(owned(who, template.job()))),
+                        c.by(),
+                        c.idempotencyKey());
+            }
             default -> command;
         };
     }
@@ -211,6 +230,30 @@ final class CommandRules {
         if (!who.uses(job.queue()) || !own && !who.role().includes(AccessRole.OPERATOR)) {
             throw new NotAllowedException(
                     "schedule %s belongs to somebody else; choose another name".formatted(name));
+        }
+    }
+
+    private void service(Identity who, String name) {
+        require(who, AccessRole.SUBMITTER, "change services");
+        views.service(name)
+                .ifPresent(known -> requireOwner(who, name, known.spec().template().job()));
+    }
+
+    /// An earlier revision may run as another user or in another queue.
+    private void rollback(Identity who, String name) {
+        service(who, name);
+        views.service(name)
+                .ifPresent(known ->
+                        known.revisions()
+                                .forEach(one -> requireOwner(who, name, one.template().job())));
+    }
+
+    private static void requireOwner(Identity who, String service, JobSpec job) {
+        boolean own = job.user().equals(who.user()) && who.jobId() == 0;
+        if (!who.uses(job.queue()) || !own && !who.role().includes(AccessRole.OPERATOR)) {
+            throw new NotAllowedException(
+                    "service %s belongs to somebody else; only its user and operators change it"
+                            .formatted(service));
         }
     }
 

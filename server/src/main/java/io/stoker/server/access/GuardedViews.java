@@ -14,9 +14,12 @@ import io.stoker.model.PendingReason;
 import io.stoker.model.PolicySpec;
 import io.stoker.model.PowerBudget;
 import io.stoker.model.QueueSpec;
+import io.stoker.model.ReplicaTemplate;
 import io.stoker.model.Resource;
 import io.stoker.model.ScheduleImage;
 import io.stoker.model.ScheduleSpec;
+import io.stoker.model.Service;
+import io.stoker.model.ServiceEvent;
 import io.stoker.model.Subject;
 import io.stoker.model.Workload;
 import io.stoker.scheduler.CycleReport;
@@ -99,7 +102,11 @@ final class GuardedViews implements Views {
     public boolean shows(Event event) {
         Identity who = caller.identity();
         return switch (event) {
-            case Event.JobEvent _, Event.KeyEvent _, Event.QueueEvent _, Event.ScheduleEvent _ -> {
+            case Event.JobEvent _,
+                    Event.KeyEvent _,
+                    Event.QueueEvent _,
+                    Event.ScheduleEvent _,
+                    ServiceEvent _ -> {
                 long job = EventJobs.of(event);
                 yield job < 0 ? inOwnQueue(who, event) : sees(job);
             }
@@ -154,8 +161,32 @@ final class GuardedViews implements Views {
                 kind.equals(Subject.SCHEDULE) ? schedules() : all.resources(kind, type);
         return known.stream()
                 .filter(one -> one.subject().queue().map(caller.identity()::uses).orElse(true))
-                .map(type::cast)
+                .map(one -> type.cast(one instanceof Service service ? shown(service) : one))
                 .toList();
+    }
+
+    private Service shown(Service service) {
+        Identity who = caller.identity();
+        ReplicaTemplate template = service.spec().template();
+        if (who.role().includes(AccessRole.OPERATOR)
+                || template.job().user().equals(who.user()) && who.jobId() == 0) {
+            return service;
+        }
+        return new Service(
+                service.spec().withTemplate(hidden(template)),
+                service.version(),
+                service.revisions().stream()
+                        .map(one ->
+                                new Service.Revision(
+                                        one.number(), one.createdAt(), hidden(one.template())))
+                        .toList(),
+                service.desired(),
+                service.decisions(),
+                service.status());
+    }
+
+    private static ReplicaTemplate hidden(ReplicaTemplate template) {
+        return template.withJob(hidden(template.job()));
     }
 
     @Override

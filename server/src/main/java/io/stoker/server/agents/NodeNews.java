@@ -2,6 +2,7 @@ package io.stoker.server.agents;
 
 import io.stoker.control.Input;
 import io.stoker.control.loop.SilentWorker;
+import io.stoker.control.service.ReplicaProbe;
 import io.stoker.model.RunningWorker;
 import io.stoker.protocol.proto.Heartbeat;
 import io.stoker.protocol.proto.WorkerProgress;
@@ -68,6 +69,20 @@ final class NodeNews {
                                                             one.getRank()),
                                                     one.getSilentMillis()))
                                     .toList()));
+        }
+        for (var one : message.getReplicasList()) {
+            if (one.getPort() > 0 && one.getPort() <= 65_535) {
+                shell.tell(
+                        new Input.ReplicaProbed(
+                                id,
+                                new ReplicaProbe(
+                                        one.getJobId(),
+                                        one.getEpoch(),
+                                        one.getPort(),
+                                        one.getReady(),
+                                        one.getDead(),
+                                        NodeLimits.brief(one.getMessage()))));
+            }
         }
         message.getUseList().forEach(use -> shell.viewStore().use(look(id, use)));
     }

@@ -26,6 +26,7 @@ import io.stoker.server.api.explain.DecisionRoutes;
 import io.stoker.server.api.explain.EstimateRoutes;
 import io.stoker.server.api.job.JobRoutes;
 import io.stoker.server.api.job.ScheduleRoutes;
+import io.stoker.server.api.job.ServiceRoutes;
 import io.stoker.server.api.job.WorkflowRoutes;
 import io.stoker.server.api.log.LogRoutes;
 import io.stoker.server.api.node.FaultInjector;
@@ -131,6 +132,7 @@ public final class HttpFaces implements AutoCloseable {
                         new DecisionRoutes(guarded.views()),
                         new WorkflowRoutes(asking),
                         new ScheduleRoutes(asking),
+                        new ServiceRoutes(asking),
                         new QueueRoutes(asking),
                         new PolicyRoutes(asking),
                         new PowerRoutes(asking),

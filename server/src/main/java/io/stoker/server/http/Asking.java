@@ -32,6 +32,17 @@ public final class Asking {
         return done(await(controller.propose(commandAt)));
     }
 
+    /// Refuses a feature until every controller understands its commands.
+    public void requireFeatureLevel(int level, String feature) {
+        if (controller.views().featureLevel() < level) {
+            throw new ProblemException(
+                    Problem.of(
+                            ProblemCode.NOT_READY,
+                            "%s need feature level %d, and the cluster has %d; upgrade every controller"
+                                    .formatted(feature, level, controller.views().featureLevel())));
+        }
+    }
+
     /// Refuses what [#ask] would refuse now, and changes nothing.
     public void dryRun(LongFunction<Command> commandAt) {
         Outcome outcome = await(controller.dryRun(commandAt));

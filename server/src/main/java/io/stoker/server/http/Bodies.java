@@ -1,6 +1,7 @@
 package io.stoker.server.http;
 
 import io.stoker.model.JobSpec;
+import io.stoker.model.ServiceSpec;
 import io.stoker.model.Workflow;
 import io.stoker.server.view.Views;
 import io.stoker.spec.document.Fields;
@@ -10,6 +11,7 @@ import io.stoker.spec.document.MalformedException;
 import io.stoker.spec.document.Tree;
 import io.stoker.spec.document.Trees;
 import io.stoker.spec.jobfile.JobFile;
+import io.stoker.spec.jobfile.ServiceFile;
 import io.stoker.spec.jobfile.WorkflowFile;
 import io.stoker.spec.text.TextInput;
 import java.nio.ByteBuffer;
@@ -82,6 +84,16 @@ public final class Bodies {
             case WorkflowFile.Refused refused ->
                     throw new ProblemException(Problem.ofFields(refused.problems()));
         };
+    }
+
+    /// {@return the service that the body describes}
+    public static ServiceSpec service(Tree body, Request request, long now, Views views) {
+        List<FileProblem> problems = new ArrayList<>();
+        ServiceSpec spec = ServiceFile.parse(body, defaults(request, now, views), problems);
+        if (!problems.isEmpty()) {
+            throw new ProblemException(Problem.ofFields(problems));
+        }
+        return spec;
     }
 
     /// {@return the way from a task_id to the job's number}

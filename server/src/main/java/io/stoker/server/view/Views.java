@@ -16,6 +16,8 @@ import io.stoker.model.QueueSpec;
 import io.stoker.model.ReservationImage;
 import io.stoker.model.Resource;
 import io.stoker.model.ScheduleImage;
+import io.stoker.model.Service;
+import io.stoker.model.ServiceStatus;
 import io.stoker.model.Subject;
 import io.stoker.scheduler.CycleReport;
 import io.stoker.scheduler.running.QueueUse;
@@ -105,6 +107,29 @@ public interface Views {
     /// {@return all schedules, by name}
     default Collection<ScheduleImage> schedules() {
         return resources(Subject.SCHEDULE, ScheduleImage.class);
+    }
+
+    /// {@return all services, by name}
+    default List<Service> services() {
+        return resources(Service.KIND, Service.class);
+    }
+
+    /// {@return the service of this name}
+    default Optional<Service> service(String name) {
+        return services().stream().filter(one -> one.name().equals(name)).findFirst();
+    }
+
+    /// {@return the replicas that may get requests, as of [#index] or later} A replica whose
+    /// attempt has just ended is left out before its status says so.
+    default List<ServiceStatus.Replica> endpoints(Service service) {
+        return service.status().replicas().stream()
+                .filter(replica -> replica.phase() == ServiceStatus.Phase.READY)
+                .filter(replica ->
+                        job(replica.jobId())
+                                .flatMap(JobImage::liveAttempt)
+                                .filter(live -> live.epoch() == replica.epoch())
+                                .isPresent())
+                .toList();
     }
 
     /// {@return all reservations, by name}

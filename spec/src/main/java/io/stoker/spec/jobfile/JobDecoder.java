@@ -46,7 +46,11 @@ final class JobDecoder {
 
     /// {@return the job that a map describes; its problems are the map's}
     static JobFile.Accepted decode(Fields top, JobFile.Defaults defaults) {
-        Optional<Fields> spec = top.map("spec");
+        return decode(top, top.map("spec"), defaults);
+    }
+
+    /// @param spec the map below `spec`, for a caller that has read keys of its own from it
+    static JobFile.Accepted decode(Fields top, Optional<Fields> spec, JobFile.Defaults defaults) {
         Fields fields = spec.orElse(top);
         JobSpec job = JobSpec.named("job").withUser(defaults.user());
         job = envelope(top, spec.isPresent(), job);
@@ -90,7 +94,7 @@ final class JobDecoder {
         if (longForm) {
             top.text("kind")
                     .ifPresent(kind -> {
-                        if (!kind.equals("Job")) {
+                        if (!kind.equals("Job") && !kind.equals(ServiceFile.KIND)) {
                             top.wrong("kind", "expected Job beside spec, found " + kind);
                         }
                     });
@@ -382,6 +386,7 @@ final class JobDecoder {
     }
 
     private static void notYet(Fields fields) {
+        fields.notYet("replicas", "for a service with replicas say `kind: Service`, capital S");
         fields.notYet("matrix", "say `array: 0-3` and choose by STOKER_ARRAY_TASK_ID");
         fields.notYet("preemptible", "say `preemption: {preemptible: false}`");
         fields.notYet("mounts", "workers see the host's files, in an image those of `workdir`");

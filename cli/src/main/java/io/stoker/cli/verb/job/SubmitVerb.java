@@ -6,6 +6,7 @@ import static io.stoker.cli.output.Listing.Column.right;
 import io.stoker.api.job.Job;
 import io.stoker.api.job.Schedule;
 import io.stoker.api.job.SubmittedWorkflow;
+import io.stoker.api.service.InferenceService;
 import io.stoker.cli.core.Arguments;
 import io.stoker.cli.core.CliFailure;
 import io.stoker.cli.core.ExitCode;
@@ -94,6 +95,9 @@ public final class SubmitVerb extends NamedVerb {
         OutputFormat format = Listing.format(arguments);
         if (reply.value() instanceof Schedule schedule) {
             return scheduled(arguments, session, schedule, reply);
+        }
+        if (reply.value() instanceof InferenceService service) {
+            return ServiceVerb.submitted(arguments, session, service, reply);
         }
         if (reply.value() instanceof SubmittedWorkflow workflow) {
             return workflow(arguments, session, workflow, reply);

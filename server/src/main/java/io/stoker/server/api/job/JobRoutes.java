@@ -15,6 +15,7 @@ import io.stoker.api.job.ScaleRequest;
 import io.stoker.api.job.Schedule;
 import io.stoker.api.job.SeriesList;
 import io.stoker.api.job.SubmittedWorkflow;
+import io.stoker.api.service.InferenceService;
 import io.stoker.api.stream.JobChanges;
 import io.stoker.api.stream.RemovedJob;
 import io.stoker.model.AccessRole;
@@ -42,6 +43,7 @@ import io.stoker.server.view.EventJobs;
 import io.stoker.server.view.Views;
 import io.stoker.spec.document.Tree;
 import io.stoker.spec.jobfile.JobFile;
+import io.stoker.spec.jobfile.ServiceFile;
 import io.stoker.spec.jobfile.WorkflowFile;
 import java.util.ArrayList;
 import java.util.List;
@@ -94,7 +96,7 @@ public final class JobRoutes implements ResourceApi {
                 Route.post(
                                 "/api/v1/jobs",
                                 TAG,
-                                "Submits a job file; a file with `schedule` or `jobs` makes a schedule or a workflow",
+                                "Submits a job file; `schedule`, `jobs` or `kind: Service` makes a schedule, workflow or service",
                                 this::submit)
                         .needs(AccessRole.SUBMITTER)
                         .query(
@@ -105,7 +107,11 @@ public final class JobRoutes implements ResourceApi {
                         .takesFile(JobSubmission.class)
                         .idempotency(Route.Idempotency.BY_HANDLER)
                         .replies(Job.class)
-                        .orReplies(JobDryRun.class, Schedule.class, SubmittedWorkflow.class),
+                        .orReplies(
+                                JobDryRun.class,
+                                Schedule.class,
+                                SubmittedWorkflow.class,
+                                InferenceService.class),
                 Route.get("/api/v1/jobs/{id}", TAG, "One job", this::one)
                         .needs(AccessRole.VIEWER)
                         .fields()
@@ -249,6 +255,9 @@ public final class JobRoutes implements ResourceApi {
         Tree body = Bodies.tree(request);
         if (WorkflowFile.isWorkflow(body)) {
             return new WorkflowRoutes(asking).submit(request, body);
+        }
+        if (ServiceFile.isService(body)) {
+            return new ServiceRoutes(asking).submit(request, body);
         }
         JobFile.Accepted file = Bodies.file(body, request, now, views);
         if (file.schedule().isPresent()) {

@@ -25,10 +25,10 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// A job's specification as the API shows it.
-final class JobSpecShape {
+public final class JobSpecShape {
     private JobSpecShape() {}
 
-    static JobSpecification of(JobSpec spec) {
+    public static JobSpecification of(JobSpec spec) {
         WorkerRequest worker = spec.worker();
         int ranks = spec.launch().ranksPerWorker();
         return new JobSpecification(

@@ -1,0 +1,103 @@
+package io.stoker.api.service;
+
+import io.stoker.api.NamedMetadata;
+import io.stoker.api.job.JobSpecification;
+import io.stoker.api.schema.Doc;
+import io.stoker.api.schema.Omitted;
+import io.stoker.api.schema.SchemaName;
+import io.stoker.api.schema.Timestamp;
+import io.stoker.api.schema.Values;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+@Doc("Replicas of one job that answer requests.")
+@SchemaName("Service")
+public record InferenceService(
+        String apiVersion,
+        String kind,
+        NamedMetadata metadata,
+        Spec spec,
+        Status status,
+        @Doc("in the reply to a submission: whether a service of this name existed") @Omitted
+                @Nullable Boolean replaced,
+        @Omitted @Nullable Boolean dryRun) {
+
+    public record Spec(
+            Scaling replicas,
+            Probe readiness,
+            @Nullable Probe liveness,
+            Routing route,
+            Rollout rollout,
+            double drainSeconds,
+            boolean spread,
+            JobSpecification job) {}
+
+    public record Scaling(
+            int min,
+            int max,
+            @Values({"concurrency", "queue", "rate"}) String metric,
+            @Doc("for each replica") double target,
+            double tolerance,
+            double windowSeconds,
+            double cooldownSeconds,
+            double idleSeconds,
+            boolean forecast,
+            double seasonSeconds) {}
+
+    public record Probe(
+            @Doc("null when a connection is enough") @Nullable String http,
+            double periodSeconds,
+            double timeoutSeconds,
+            int failures) {}
+
+    public record Routing(
+            @Values({"round-robin", "least-load", "prefix"}) String balance,
+            int retries,
+            @Doc("requests a second, 0 for no limit") double rateLimit,
+            double tokenRateLimit,
+            int maxConcurrency,
+            int queueSize,
+            double queueTimeoutSeconds,
+            double firstByteTimeoutSeconds,
+            double idleTimeoutSeconds,
+            long maxBodyBytes,
+            List<String> models) {}
+
+    public record Rollout(
+            int surge, int unavailable, double minReadySeconds, double timeoutSeconds) {}
+
+    public record Status(
+            @Values({"READY", "IDLE", "STARTING", "UPDATING", "DEGRADED", "FAILING"}) String state,
+            @Doc("what keeps it from being ready; empty when nothing does") String message,
+            int desired,
+            int ready,
+            @Doc("the revision that new replicas run") int revision,
+            @Doc("why the newest rollout was stopped") @Nullable String rolloutError,
+            @Doc("when the next replica is added after failures") @Timestamp
+                    @Nullable String retryAt,
+            @Doc("mean time from placement until ready") @Nullable Double startSeconds,
+            List<Replica> replicas,
+            @Doc("newest first") List<Revision> revisions,
+            @Doc("changes of the desired number, newest first") List<ScaleDecision> decisions) {}
+
+    public record Replica(
+            long job,
+            int revision,
+            @Values({"PENDING", "STARTING", "READY", "UNREADY", "DRAINING"}) String phase,
+            @Nullable String node,
+            @Nullable String address,
+            @Timestamp @Nullable String since,
+            String message) {}
+
+    public record Revision(
+            int number,
+            @Timestamp @Nullable String createdAt,
+            @Doc("whether its rollout was the last to complete") boolean stable) {}
+
+    public record ScaleDecision(
+            @Timestamp @Nullable String at,
+            int from,
+            int to,
+            @Values({"manual", "reactive", "predictive"}) String trigger,
+            String reason) {}
+}

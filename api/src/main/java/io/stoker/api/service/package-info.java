@@ -1,0 +1,6 @@
+/// Requests and replies about services.
+@NullMarked
+package io.stoker.api.service;
+
+import org.jspecify.annotations.NullMarked;
+

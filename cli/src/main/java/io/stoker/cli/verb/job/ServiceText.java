@@ -1,0 +1,122 @@
+package io.stoker.cli.verb.job;
+
+import io.stoker.api.service.InferenceService;
+import io.stoker.cli.core.CliFailure;
+import io.stoker.cli.core.ExitCode;
+import io.stoker.cli.core.Session;
+import io.stoker.client.Services;
+import java.math.BigDecimal;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+
+/// A service and its rollout, for people.
+final class ServiceText {
+    private static final long POLL_MILLIS = 300;
+
+    private ServiceText() {}
+
+    static String scaling(InferenceService service) {
+        InferenceService.Scaling rules = service.spec().replicas();
+        return rules.min() == rules.max()
+                ? "fixed at " + rules.min()
+                : "%d to %d at %s %s"
+                        .formatted(
+                                rules.min(),
+                                rules.max(),
+                                rules.metric(),
+                                BigDecimal.valueOf(Math.round(rules.target() * 1_000), 3)
+                                        .stripTrailingZeros()
+                                        .toPlainString());
+    }
+
+    static void print(Session session, InferenceService service) {
+        InferenceService.Status status = service.status();
+        var out = session.out();
+        out.printf(
+                "Service %s: %s, %d of %d replicas ready, revision %d%n",
+                service.metadata().name(),
+                status.state(),
+                status.ready(),
+                status.desired(),
+                status.revision());
+        if (!status.message().isEmpty()) {
+            out.printf("  %s%n", status.message());
+        }
+        if (status.retryAt() != null) {
+            out.printf("  backing off until %s%n", status.retryAt());
+        }
+        out.printf("Scaling    %s%n", scaling(service));
+        out.printf(
+                "Route      /s/%s/, or /v1/ with the model %s; %s%n",
+                service.metadata().name(),
+                String.join(", ", service.spec().route().models()),
+                service.spec().route().balance());
+        out.printf(
+                "Queue      %s, user %s%n",
+                service.spec().job().queue(), service.spec().job().user());
+        out.printf(
+                "Revisions  %s%n",
+                status.revisions().stream()
+                        .map(one -> one.number() + (one.stable() ? " (stable)" : ""))
+                        .collect(Collectors.joining(", ")));
+        if (!status.replicas().isEmpty()) {
+            out.printf("%nReplicas%n");
+        }
+        for (InferenceService.Replica one : status.replicas()) {
+            out.println(
+                    "  job %-6d %-9s revision %d  %s  %s  %s"
+                            .formatted(
+                                    one.job(),
+                                    one.phase(),
+                                    one.revision(),
+                                    Objects.toString(one.node(), "-"),
+                                    Objects.toString(one.address(), "-"),
+                                    one.message())
+                            .stripTrailing());
+        }
+        if (!status.decisions().isEmpty()) {
+            out.printf("%nScaling decisions%n");
+        }
+        status.decisions()
+                .forEach(one ->
+                        out.printf(
+                                "  %s  %d -> %d  %s: %s%n",
+                                one.at(), one.from(), one.to(), one.trigger(), one.reason()));
+    }
+
+    /// {@return the exit code, once the rollout is complete or stopped, or the time is over}
+    static int await(Services services, String name, long timeoutMillis, Session session) {
+        long began = System.nanoTime();
+        String shown = "";
+        while (true) {
+            InferenceService.Status status = services.get(name).value().status();
+            if (status.rolloutError() != null) {
+                throw new CliFailure(
+                        ExitCode.FAILURE, "service %s: %s".formatted(name, status.rolloutError()));
+            }
+            String line =
+                    "service %s: %s, %d of %d replicas ready"
+                            .formatted(name, status.state(), status.ready(), status.desired());
+            if (!line.equals(shown)) {
+                session.say(line);
+                shown = line;
+            }
+            if (status.state().equals("READY") || status.state().equals("IDLE")) {
+                return ExitCode.OK;
+            }
+            if (TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - began) >= timeoutMillis) {
+                throw new CliFailure(
+                        ExitCode.FAILURE,
+                        "service %s is not ready after --timeout: %s"
+                                .formatted(name, status.message()));
+            }
+            try {
+                Thread.sleep(POLL_MILLIS);
+            } catch (InterruptedException stopped) {
+                Thread.currentThread().interrupt();
+                return ExitCode.FAILURE;
+            }
+        }
+    }
+}

@@ -1,0 +1,290 @@
+package io.stoker.cli.verb.job;
+
+import static io.stoker.cli.output.Listing.Column.left;
+import static io.stoker.cli.output.Listing.Column.right;
+
+import io.stoker.api.service.InferenceService;
+import io.stoker.api.service.ServiceEndpoint;
+import io.stoker.api.service.ServiceScale;
+import io.stoker.cli.core.Arguments;
+import io.stoker.cli.core.CliFailure;
+import io.stoker.cli.core.ExitCode;
+import io.stoker.cli.core.Options;
+import io.stoker.cli.core.Session;
+import io.stoker.cli.core.Verb;
+import io.stoker.cli.output.Listing;
+import io.stoker.cli.output.Spans;
+import io.stoker.cli.verb.EachName;
+import io.stoker.cli.verb.ListVerb;
+import io.stoker.cli.verb.Servers;
+import io.stoker.client.Reply;
+import io.stoker.client.Services;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Model.CommandSpec;
+
+/// `stoker services` and `stoker service`.
+public final class ServiceVerb {
+    private static final String NAME = "SERVICE";
+
+    private ServiceVerb() {}
+
+    public static Verb listVerb(String name) {
+        return new ListVerb<>(
+                name,
+                "List services and how many of their replicas are ready.",
+                List.of("stoker services", "stoker services -o json"),
+                (client, filters, max) -> client.services().list(filters, max),
+                _ -> listing());
+    }
+
+    public static Verb verb() {
+        return Verb.group(
+                "service",
+                Verb.Group.JOBS,
+                "Show, scale, roll back and delete services.",
+                List.of(
+                        "stoker submit chat.yaml   # a file with `kind: Service` creates or updates one",
+                        "stoker service show chat",
+                        "stoker service scale chat 4",
+                        "stoker service rollback chat"),
+                ServiceVerb::verbs);
+    }
+
+    private static List<Verb> verbs() {
+        return List.of(
+                listVerb("list"),
+                Verb.of(
+                        "show",
+                        "Show one service: its replicas, and why it has so many.",
+                        List.of("stoker service show chat", "stoker service show chat -o yaml"),
+                        ServiceVerb::oneService,
+                        ServiceVerb::show),
+                Verb.of(
+                        "endpoints",
+                        "List the addresses of the replicas that are ready.",
+                        List.of("stoker service endpoints chat"),
+                        ServiceVerb::oneService,
+                        ServiceVerb::endpoints),
+                Verb.of(
+                        "wait",
+                        "Wait until a service's rollout is complete; fail if it is stopped.",
+                        List.of("stoker service wait chat --timeout 10m"),
+                        spec -> {
+                            Options.words(spec, NAME, "Its name.");
+                            Options.text(
+                                    spec, "TIME", "Fail after this time; default 1h.", "--timeout");
+                            Options.server(spec);
+                        },
+                        ServiceVerb::await),
+                Verb.of(
+                        "scale",
+                        "Fix the number of replicas, or set the bounds of autoscaling.",
+                        List.of(
+                                "stoker service scale chat 4",
+                                "stoker service scale chat --min 0 --max 8"),
+                        ServiceVerb::scaleOptions,
+                        ServiceVerb::scale),
+                Verb.of(
+                        "rollback",
+                        "Roll an earlier revision out again.",
+                        List.of(
+                                "stoker service rollback chat",
+                                "stoker service rollback chat --to 2"),
+                        spec -> {
+                            Options.words(spec, NAME, "Its name.");
+                            Options.text(
+                                    spec,
+                                    "REVISION",
+                                    "Default: the one before the present.",
+                                    "--to");
+                            Options.outputAndServer(spec);
+                        },
+                        ServiceVerb::rollback),
+                Verb.of(
+                        "delete",
+                        "Delete services; their replicas finish open requests first.",
+                        List.of("stoker service delete chat"),
+                        spec -> {
+                            Options.words(spec, NAME + "...", "Names of services.");
+                            Options.server(spec);
+                        },
+                        ServiceVerb::delete));
+    }
+
+    private static void oneService(CommandSpec spec) {
+        Options.words(spec, NAME, "Its name.");
+        Options.outputAndServer(spec);
+    }
+
+    private static void scaleOptions(CommandSpec spec) {
+        Options.words(spec, NAME + " [N]", "Its name, and a fixed number of replicas.");
+        Options.text(spec, "N", "The same as N.", "--replicas");
+        Options.text(spec, "N", "Minimum number of replicas.", "--min");
+        Options.text(spec, "N", "Maximum number of replicas.", "--max");
+        Options.outputAndServer(spec);
+    }
+
+    private static String name(Arguments arguments) {
+        return arguments.only("service").replaceFirst("^service/", "");
+    }
+
+    private static int show(Arguments arguments, Session session) {
+        Reply<InferenceService> reply =
+                Servers.client(arguments, session).services().get(name(arguments));
+        return print(arguments, session, reply, () -> ServiceText.print(session, reply.value()));
+    }
+
+    private static int endpoints(Arguments arguments, Session session) {
+        new Listing<ServiceEndpoint>(
+                        "endpoint",
+                        ServiceEndpoint::address,
+                        List.of(
+                                left("ADDRESS", ServiceEndpoint::address),
+                                right("JOB", ServiceEndpoint::job),
+                                left("NODE", ServiceEndpoint::node)))
+                .print(
+                        session,
+                        Listing.format(arguments),
+                        Servers.client(arguments, session).services().discover(name(arguments)));
+        return ExitCode.OK;
+    }
+
+    private static int await(Arguments arguments, Session session) {
+        long millis;
+        try {
+            millis = Spans.millis(arguments.text("--timeout").orElse("1h"));
+        } catch (IllegalArgumentException wrong) {
+            throw CliFailure.usage("--timeout: " + wrong.getMessage());
+        }
+        return ServiceText.await(
+                Servers.client(arguments, session).services(), name(arguments), millis, session);
+    }
+
+    private static int scale(Arguments arguments, Session session) {
+        List<String> words = arguments.positionals();
+        Integer replicas = number(arguments, "--replicas");
+        if (words.size() == 2 && replicas == null && words.getLast().matches("\\d{1,6}")) {
+            replicas = Integer.valueOf(words.getLast());
+        } else if (words.size() != 1) {
+            throw CliFailure.usage(
+                    "expected a service and a number of replicas, such as `chat 4`, found `%s`"
+                            .formatted(String.join(" ", words)));
+        }
+        ServiceScale change =
+                new ServiceScale(replicas, number(arguments, "--min"), number(arguments, "--max"));
+        if ((replicas == null) == (change.min() == null && change.max() == null)) {
+            throw CliFailure.usage("expected either a number of replicas, or --min and --max");
+        }
+        Reply<InferenceService> reply =
+                Servers.client(arguments, session)
+                        .services()
+                        .scale(words.getFirst().replaceFirst("^service/", ""), change);
+        InferenceService service = reply.value();
+        return print(
+                arguments,
+                session,
+                reply,
+                () ->
+                        session.out()
+                                .printf(
+                                        "service %s scaled: %s, %d desired%n",
+                                        service.metadata().name(),
+                                        ServiceText.scaling(service),
+                                        service.status().desired()));
+    }
+
+    private static @Nullable Integer number(Arguments arguments, String option) {
+        return arguments
+                .whole(option, option.equals("--to") ? 1 : 0, Integer.MAX_VALUE)
+                .map(Long::intValue)
+                .orElse(null);
+    }
+
+    private static int rollback(Arguments arguments, Session session) {
+        Reply<InferenceService> reply =
+                Servers.client(arguments, session)
+                        .services()
+                        .rollback(name(arguments), number(arguments, "--to"));
+        return print(
+                arguments,
+                session,
+                reply,
+                () ->
+                        session.out()
+                                .printf(
+                                        "service %s rolls back to revision %d%n",
+                                        name(arguments), reply.value().status().revision()));
+    }
+
+    private static int delete(Arguments arguments, Session session) {
+        Services services = Servers.client(arguments, session).services();
+        return EachName.run(
+                "service",
+                arguments.names(
+                        "service", "expected the name of a service; `stoker services` lists them"),
+                session,
+                name ->
+                        session.out()
+                                .printf(
+                                        "service %s deleted%n",
+                                        services.delete(name).value().metadata().name()));
+    }
+
+    /// Reports a submitted service, and waits for its rollout if asked to.
+    static int submitted(
+            Arguments arguments, Session session, InferenceService service, Reply<?> reply) {
+        String name = service.metadata().name();
+        boolean dry = arguments.has("--dry-run");
+        if (!Listing.format(arguments).forPeople()) {
+            listing().printOne(session, Listing.format(arguments), reply.json(), service);
+        } else if (dry) {
+            session.say("The service is valid. Nothing was submitted.");
+        } else if (arguments.has("--parsable")) {
+            session.out().println(name);
+        } else {
+            session.out()
+                    .printf(
+                            "%s service %s (revision %d). Watch it: stoker service show %2$s%n",
+                            reply.status() == 201 ? "Created" : "Updated",
+                            name,
+                            service.status().revision());
+        }
+        session.out().flush();
+        return !dry && (arguments.has("-W") || arguments.has("-f"))
+                ? ServiceText.await(
+                        Servers.client(arguments, session).services(),
+                        name,
+                        Long.MAX_VALUE,
+                        session)
+                : ExitCode.OK;
+    }
+
+    private static int print(
+            Arguments arguments,
+            Session session,
+            Reply<InferenceService> reply,
+            Runnable forPeople) {
+        if (Listing.format(arguments).forPeople()) {
+            forPeople.run();
+        } else {
+            listing().print(session, Listing.format(arguments), reply);
+        }
+        return ExitCode.OK;
+    }
+
+    private static Listing<InferenceService> listing() {
+        return new Listing<>(
+                "service",
+                one -> one.metadata().name(),
+                List.of(
+                        left("SERVICE", one -> one.metadata().name()),
+                                left("STATE", one -> one.status().state()),
+                        right("READY", one -> one.status().ready() + "/" + one.status().desired()),
+                                left("SCALING", ServiceText::scaling),
+                        right("REVISION", one -> one.status().revision()),
+                                left("QUEUE", one -> one.spec().job().queue()),
+                        left("USER", (InferenceService one) -> one.spec().job().user()).onlyWide(),
+                                left("MESSAGE", one -> one.status().message())));
+    }
+}

@@ -1,0 +1,109 @@
+package io.stoker.control.decide;
+
+import io.stoker.control.state.Attempt;
+import io.stoker.control.state.ClusterState;
+import io.stoker.control.state.Job;
+import io.stoker.model.Cause;
+import io.stoker.model.Event;
+import io.stoker.model.JobSpec;
+import io.stoker.model.JobState;
+import io.stoker.model.Rejection;
+import io.stoker.model.Service;
+import io.stoker.model.ServiceCommand;
+import io.stoker.model.ServiceEvent;
+import io.stoker.model.ServiceStatus;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/// Submits and ends the jobs that a service owns.
+final class ReplicaDecisions {
+    private ReplicaDecisions() {}
+
+    /// {@return why this job cannot be a replica in this cluster}
+    static Optional<Rejection> refuses(ClusterState state, JobSpec job) {
+        if (job.array().isPresent()
+                || !job.dependencies().isNone()
+                || job.externalId().isPresent()
+                || job.time().deadlineAt() != 0
+                || job.time().beginAt() != 0
+                || job.held()) {
+            return Optional.of(
+                    new Rejection.ServiceRefused(
+                            "a service has no array, dependencies, task_id, deadline, begin or held; leave them out"));
+        }
+        return JobDecisions.refuses(state, job)
+                .or(() -> Optional.ofNullable(GangSizes.tooLarge(state, 0, job)));
+    }
+
+    static Decision update(ClusterState state, Service service, ServiceCommand.UpdateReplicas c) {
+        Optional<Service.Revision> target = service.revision(c.status().target());
+        if (service.version() != c.version() || target.isEmpty()) {
+            return Decision.nothing("service %s has changed since".formatted(c.name()));
+        }
+        var events = new ArrayList<Event>();
+        c.stops().forEach(stop -> stop(state, stop, events));
+        ServiceStatus status = c.status();
+        JobSpec job = target.get().template().replica(service.name(), status.target());
+        Optional<Rejection> refusal =
+                c.additions().count() == 0 ? Optional.empty() : refuses(state, job);
+        if (refusal.isPresent()) {
+            String why = "no replica can be submitted: " + refusal.get().message();
+            events.add(
+                    new ServiceEvent.ServiceChanged(
+                            service.withStatus(status.failed(c.at(), why)), why, ""));
+            return Decision.done(events, 0);
+        }
+        if (!c.summary().isEmpty() || c.additions().count() == 0) {
+            events.add(
+                    new ServiceEvent.ServiceChanged(service.withStatus(status), c.summary(), ""));
+        }
+        if (c.additions().count() > 0) {
+            var replicas = new ArrayList<>(status.replicas());
+            var ids = new ArrayList<Long>();
+            for (int i = 0; i < c.additions().count(); i++) {
+                ids.add(state.nextJobId() + i);
+                events.add(JobDecisions.submitted(ids.getLast(), job, c.at()));
+                replicas.add(ServiceStatus.Replica.pending(ids.getLast(), status.target(), c.at()));
+            }
+            events.add(
+                    new ServiceEvent.ReplicasAdded(
+                            service.withStatus(status.withReplicas(replicas)),
+                            List.copyOf(ids),
+                            c.additions().avoidNodes()));
+        }
+        return Decision.done(events, 0);
+    }
+
+    static Decision delete(ClusterState state, Service service, String by) {
+        var events = new ArrayList<Event>();
+        for (ServiceStatus.Replica replica : service.status().replicas()) {
+            stop(
+                    state,
+                    new ServiceCommand.Stop(
+                            replica.jobId(), false, "its service was deleted by " + by),
+                    events);
+        }
+        events.add(new ServiceEvent.ServiceDeleted(service, by));
+        return Decision.done(events, 0);
+    }
+
+    private static void stop(ClusterState state, ServiceCommand.Stop stop, List<Event> events) {
+        Job job = state.jobs().get(stop.jobId());
+        if (job == null || job.state().terminal()) {
+            return;
+        }
+        Cause cause = stop.failed() ? Cause.HANG : Cause.CANCELLED;
+        Attempt live = job.liveAttempt();
+        if (live != null) {
+            events.addAll(JobEnds.endAttempt(job, live, cause, stop.reason()));
+        }
+        JobEnds.finish(
+                job.id(),
+                stop.failed() ? JobState.FAILED : JobState.CANCELLED,
+                cause,
+                0,
+                stop.reason(),
+                events);
+    }
+}

@@ -1,0 +1,215 @@
+package io.stoker.control.decide;
+
+import io.stoker.control.state.ClusterState;
+import io.stoker.model.Event;
+import io.stoker.model.Rejection;
+import io.stoker.model.ReplicaTemplate;
+import io.stoker.model.ScalingRules;
+import io.stoker.model.Service;
+import io.stoker.model.ServiceCommand;
+import io.stoker.model.ServiceEvent;
+import io.stoker.model.ServiceSpec;
+import io.stoker.model.ServiceStatus;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/// Decisions about what users and autoscalers ask of services.
+final class ServiceDecisions {
+    private static final int REVISIONS_KEPT = 5;
+
+    private ServiceDecisions() {}
+
+    static Decision decide(ClusterState state, ServiceCommand command) {
+        Service service = state.services().get(command.name());
+        if (service == null) {
+            return command instanceof ServiceCommand.PutService c
+                    ? put(state, c)
+                    : Decision.refused(new Rejection.UnknownService(command.name()));
+        }
+        return switch (command) {
+            case ServiceCommand.PutService c -> put(state, c);
+            case ServiceCommand.ScaleService c -> scale(service, c);
+            case ServiceCommand.RollbackService c -> rollback(state, service, c);
+            case ServiceCommand.DeleteService c -> ReplicaDecisions.delete(state, service, c.by());
+            case ServiceCommand.UpdateReplicas c -> ReplicaDecisions.update(state, service, c);
+            case ServiceCommand.SetDesiredReplicas c -> {
+                Service scaled = service.scaled(c.at(), c.replicas(), c.trigger(), c.reason());
+                yield scaled.desired() == service.desired()
+                        ? Decision.nothing("service %s has this size".formatted(c.name()))
+                        : changed(
+                                scaled,
+                                "scales from %d to %d: %s"
+                                        .formatted(service.desired(), scaled.desired(), c.reason()),
+                                "");
+            }
+        };
+    }
+
+    /// Answers with 1 when a service of this name existed, with 0 when it is new.
+    private static Decision put(ClusterState state, ServiceCommand.PutService c) {
+        Optional<Decision> replayed = Keys.replayed(state, c.at(), c.idempotencyKey());
+        if (replayed.isPresent()) {
+            return replayed.get();
+        }
+        ServiceSpec spec = c.spec();
+        Optional<Rejection> refusal =
+                ReplicaDecisions.refuses(state, spec.template().job())
+                        .or(() -> conflict(state, spec));
+        if (refusal.isPresent()) {
+            return Decision.refused(refusal.get());
+        }
+        Service before = state.services().get(spec.name());
+        Service after =
+                before == null
+                        ? new Service(
+                                spec,
+                                1,
+                                List.of(new Service.Revision(1, c.at(), spec.template())),
+                                spec.scaling().min(),
+                                List.of(),
+                                ServiceStatus.NEW)
+                        : revised(before, spec, c.at(), c.by());
+        String summary =
+                before == null
+                        ? "was created"
+                        : after.status().target() == before.status().target()
+                                ? "was changed"
+                                : "rolls out revision " + after.status().target();
+        var events = new ArrayList<Event>();
+        events.add(new ServiceEvent.ServiceChanged(after, summary, c.by()));
+        Keys.remember(state, c.at(), c.idempotencyKey(), 0, events);
+        return Decision.done(events, before == null ? 0 : 1);
+    }
+
+    /// A model name reaches one service only, or one tenant could take another's requests.
+    private static Optional<Rejection> conflict(ClusterState state, ServiceSpec spec) {
+        if (!state.services().containsKey(spec.name())
+                && state.services().size() >= Service.MAX_SERVICES) {
+            return Optional.of(
+                    new Rejection.ServiceRefused(
+                            "the cluster has the maximum of %d services; delete one"
+                                    .formatted(Service.MAX_SERVICES)));
+        }
+        return state.services().values().stream()
+                .filter(other -> !other.name().equals(spec.name()))
+                .flatMap(other -> other.spec().models().stream())
+                .filter(spec.models()::contains)
+                .findFirst()
+                .map(model ->
+                        new Rejection.ServiceRefused(
+                                "route.models: another service answers to the model %s; choose another name"
+                                        .formatted(model)));
+    }
+
+    private static Service revised(Service before, ServiceSpec spec, long at, String by) {
+        var revisions = new ArrayList<>(before.revisions());
+        ServiceStatus status = before.status();
+        if (!revisions.getLast().template().equals(spec.template())) {
+            // A known template keeps its number, and so do the replicas that still run it.
+            int number =
+                    revisions.stream()
+                            .filter(one -> one.template().equals(spec.template()))
+                            .mapToInt(Service.Revision::number)
+                            .findFirst()
+                            .orElse(
+                                    1
+                                            + revisions.stream()
+                                                    .mapToInt(Service.Revision::number)
+                                                    .max()
+                                                    .orElse(0));
+            revisions.removeIf(one -> one.number() == number);
+            revisions.add(new Service.Revision(number, at, spec.template()));
+        }
+        int target = revisions.getLast().number();
+        if (target != status.target() || !status.rolloutError().isEmpty()) {
+            status = status.rollingTo(target);
+        }
+        if (revisions.size() > REVISIONS_KEPT) {
+            revisions.remove(revisions.getFirst().number() == status.stable() ? 1 : 0);
+        }
+        return new Service(
+                        spec,
+                        before.version(),
+                        revisions,
+                        before.desired(),
+                        before.decisions(),
+                        status)
+                .scaled(at, before.desired(), Service.Trigger.MANUAL, bounds(spec.scaling(), by));
+    }
+
+    private static String bounds(ScalingRules rules, String by) {
+        return "%s set replicas to %s"
+                .formatted(
+                        by,
+                        rules.min() == rules.max()
+                                ? "" + rules.min()
+                                : rules.min() + " to " + rules.max());
+    }
+
+    private static Decision scale(Service service, ServiceCommand.ScaleService c) {
+        ScalingRules rules;
+        try {
+            rules = service.spec().scaling().withBounds(c.min(), c.max());
+        } catch (IllegalArgumentException invalid) {
+            return Decision.refused(
+                    new Rejection.ServiceRefused(String.valueOf(invalid.getMessage())));
+        }
+        Service after =
+                new Service(
+                                service.spec().withScaling(rules),
+                                service.version(),
+                                service.revisions(),
+                                service.desired(),
+                                service.decisions(),
+                                service.status())
+                        .scaled(
+                                c.at(),
+                                service.desired(),
+                                Service.Trigger.MANUAL,
+                                bounds(rules, c.by()));
+        return changed(after, "was scaled: " + bounds(rules, c.by()), c.by());
+    }
+
+    private static Decision rollback(
+            ClusterState state, Service service, ServiceCommand.RollbackService c) {
+        List<Service.Revision> all = service.revisions();
+        int stable = service.status().stable();
+        // During or after a failed rollout, "back" is the revision that last worked.
+        int previous =
+                stable != 0 && stable != all.getLast().number()
+                        ? stable
+                        : all.size() > 1 ? all.get(all.size() - 2).number() : 0;
+        Optional<Service.Revision> wanted =
+                service.revision(c.revision() == 0 ? previous : c.revision());
+        if (wanted.isEmpty()) {
+            return Decision.refused(
+                    new Rejection.ServiceRefused(
+                            c.revision() == 0
+                                    ? "service %s has no earlier revision".formatted(c.name())
+                                    : "revision: expected one of %s, found %d"
+                                            .formatted(
+                                                    all.stream()
+                                                            .map(Service.Revision::number)
+                                                            .sorted()
+                                                            .toList(),
+                                                    c.revision())));
+        }
+        ReplicaTemplate template = wanted.get().template();
+        return ReplicaDecisions.refuses(state, template.job())
+                .map(Decision::refused)
+                .orElseGet(() ->
+                        changed(
+                                revised(
+                                        service,
+                                        service.spec().withTemplate(template),
+                                        c.at(),
+                                        c.by()),
+                                "rolls back to revision " + wanted.get().number(),
+                                c.by()));
+    }
+
+    private static Decision changed(Service service, String summary, String by) {
+        return Decision.done(new ServiceEvent.ServiceChanged(service, summary, by));
+    }
+}

@@ -1,0 +1,49 @@
+package io.stoker.control.service;
+
+import java.util.List;
+
+/// What one gateway tells the leader, about once a second and at once when a request has no replica
+/// or a drain is over. Replicas are named by the epoch of their attempt.
+///
+/// @param gateway a name that differs between processes
+/// @param index the journal index of the endpoints that it routes by
+/// @param draining replicas that are no longer among those endpoints, and still have open requests
+/// @param healthy replicas that completed an answer in the last minute
+/// @param ejected replicas whose circuit breaker is not closed
+/// @param failing those of them whose breaker opened three times without a success between
+/// @param loads one for each service that it knows
+public record GatewayReport(
+        String gateway,
+        long index,
+        List<Long> draining,
+        List<Long> healthy,
+        List<Long> ejected,
+        List<Long> failing,
+        List<Load> loads) {
+
+    /// A gateway that has not reported for this long counts as gone.
+    public static final long EXPIRY_MILLIS = 10_000;
+
+    /// The load on one service since the gateway's last report.
+    ///
+    /// @param millis the time that it covers
+    /// @param requests that arrived, also those refused for a full queue
+    /// @param concurrency mean number of requests that were open at replicas or waited
+    /// @param queued mean number that waited
+    /// @param waiting requests that wait now
+    public record Load(
+            String service,
+            long millis,
+            long requests,
+            double concurrency,
+            double queued,
+            int waiting) {}
+
+    public GatewayReport {
+        draining = List.copyOf(draining);
+        healthy = List.copyOf(healthy);
+        ejected = List.copyOf(ejected);
+        failing = List.copyOf(failing);
+        loads = List.copyOf(loads);
+    }
+}

@@ -1,0 +1,139 @@
+package io.stoker.control.service;
+
+import io.stoker.control.state.Attempt;
+import io.stoker.control.state.ClusterState;
+import io.stoker.control.state.Job;
+import io.stoker.control.state.Node;
+import io.stoker.model.JobState;
+import io.stoker.model.ServiceStatus.Phase;
+import io.stoker.model.ServiceStatus.Replica;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/// Brings each replica's phase up to date with its job, its probes and the gateways.
+///
+/// @param probes the newest result for each job
+record ReplicaObserver(ClusterState state, Map<Long, ReplicaProbe> probes, Gateways gateways) {
+    /// Failures are forgotten once all replicas have been ready for this long.
+    private static final long SETTLED_MILLIS = 30_000;
+
+    private static final long DRAIN_CHECK_MILLIS = 500;
+
+    void observe(ServiceStep step) {
+        step.service().status().replicas().forEach(replica -> observe(step, replica));
+        List<Replica> active = step.active();
+        if (step.status().failures() > 0
+                && active.size() >= step.service().desired()
+                && active.stream()
+                        .allMatch(one ->
+                                one.phase() == Phase.READY
+                                        && step.reached(one.sinceAt() + SETTLED_MILLIS))) {
+            step.clearFailures();
+            step.note("its replicas stay up again");
+        }
+    }
+
+    private void observe(ServiceStep step, Replica replica) {
+        Job job = state.jobs().get(replica.jobId());
+        if (job == null || job.state().terminal()) {
+            ended(step, replica, job);
+        } else if (job.liveAttempt() instanceof Attempt live) {
+            running(step, replica, live);
+        } else if (replica.phase() != Phase.PENDING) {
+            step.set(Replica.pending(job.id(), replica.revision(), step.now()));
+            step.note("replica %d lost its place and waits for another", job.id());
+        }
+    }
+
+    private static void ended(ServiceStep step, Replica replica, @Nullable Job job) {
+        String why = replica.message();
+        if (replica.phase() != Phase.DRAINING && job != null) {
+            why = job.state() == JobState.COMPLETED ? "it exited with code 0" : job.message();
+            if (job.state() == JobState.CANCELLED || job.state() == JobState.TIMED_OUT) {
+                step.note("replica %d ended: %s", job.id(), why);
+            } else {
+                step.fail(replica, why);
+            }
+        }
+        if (job != null && job.holds()) {
+            step.set(replica.in(Phase.DRAINING, step.now(), why));
+            step.reached(step.now() + DRAIN_CHECK_MILLIS);
+        } else {
+            step.remove(replica);
+            if (replica.phase() == Phase.DRAINING) {
+                step.note("replica %d has stopped", replica.jobId());
+            }
+        }
+    }
+
+    private void running(ServiceStep step, Replica before, Attempt live) {
+        long now = step.now();
+        int nodeId = live.workers().getFirst().allocation().nodeId();
+        Replica replica = before;
+        if (before.epoch() != live.epoch()) {
+            replica =
+                    new Replica(
+                            before.jobId(),
+                            before.revision(),
+                            Phase.STARTING,
+                            live.epoch(),
+                            nodeId,
+                            "",
+                            now,
+                            "no probe has been reported yet");
+            step.set(replica);
+            step.note("replica %d starts", replica.jobId());
+        }
+        // Without a result, as under a new leader, the journalled phase holds.
+        ReplicaProbe probe = probes.get(replica.jobId());
+        if (probe != null && probe.epoch() == live.epoch()) {
+            if (probe.dead()) {
+                step.stop(replica, true, "liveness probe: " + probe.message());
+                return;
+            }
+            replica = probed(step, replica, probe);
+            step.set(replica);
+        }
+        // One at a time and behind the backoff, because the requests may be at fault.
+        if (replica.phase() == Phase.READY
+                && gateways.failing(now, live.epoch())
+                && step.active().size() >= step.service().desired()
+                && step.active().stream().noneMatch(one -> one.phase() == Phase.STARTING)) {
+            step.stop(replica, true, "it passes its probe, but its requests keep failing");
+        }
+    }
+
+    private Replica probed(ServiceStep step, Replica replica, ReplicaProbe probe) {
+        Phase phase =
+                probe.ready()
+                        ? Phase.READY
+                        : replica.phase() == Phase.STARTING ? Phase.STARTING : Phase.UNREADY;
+        String host =
+                state.node(replica.nodeId()) instanceof Node node ? node.spec().address() : "";
+        String address =
+                (host.contains(":") && !host.startsWith("[") ? "[" + host + "]" : host)
+                        + ":"
+                        + probe.port();
+        Replica next =
+                new Replica(
+                                replica.jobId(),
+                                replica.revision(),
+                                replica.phase(),
+                                replica.epoch(),
+                                replica.nodeId(),
+                                address,
+                                replica.sinceAt(),
+                                "")
+                        .in(phase, step.now(), probe.ready() ? "" : probe.message());
+        if (phase == Phase.READY && replica.phase() == Phase.STARTING) {
+            step.started(step.now() - replica.sinceAt());
+        }
+        if (!next.equals(replica)) {
+            step.note(
+                    "replica %d is %s",
+                    replica.jobId(), probe.ready() ? "ready" : "not ready: " + probe.message());
+        }
+        return next;
+    }
+}

@@ -1,0 +1,8 @@
+package io.stoker.control.service;
+
+/// What a node's probes say about one replica.
+///
+/// @param dead whether its liveness probe has failed
+/// @param message why a probe fails
+public record ReplicaProbe(
+        long jobId, long epoch, int port, boolean ready, boolean dead, String message) {}

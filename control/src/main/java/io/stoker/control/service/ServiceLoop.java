@@ -1,0 +1,159 @@
+package io.stoker.control.service;
+
+import io.stoker.control.loop.Actions;
+import io.stoker.control.loop.Loop;
+import io.stoker.control.loop.Subscriptions;
+import io.stoker.control.state.Attempt;
+import io.stoker.control.state.ClusterState;
+import io.stoker.control.state.Job;
+import io.stoker.control.state.Node;
+import io.stoker.model.Command;
+import io.stoker.model.Event;
+import io.stoker.model.Service;
+import io.stoker.model.ServiceEvent;
+import io.stoker.model.ServiceStatus;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/// Plans the next step of each service when something about it changes, one step at a time.
+public final class ServiceLoop implements Loop {
+    /// A step without an event was refused or lost, and is planned again after this time.
+    private static final long RETRY_MILLIS = 1_000;
+
+    private final Gateways gateways;
+    private final TreeMap<Long, String> owners = new TreeMap<>();
+    private final TreeMap<Long, ReplicaProbe> probes = new TreeMap<>();
+    private final TreeMap<String, Long> dueAt = new TreeMap<>();
+    private final TreeSet<String> proposed = new TreeSet<>();
+    private long earliest = Long.MAX_VALUE;
+
+    public ServiceLoop(Gateways gateways) {
+        this.gateways = gateways;
+    }
+
+    /// {@return the replicas that may get requests} A replica whose attempt has just ended is left
+    /// out before its status says so.
+    public static List<ServiceStatus.Replica> endpoints(ClusterState state, Service service) {
+        return service.status().replicas().stream()
+                .filter(replica ->
+                        replica.phase() == ServiceStatus.Phase.READY
+                                && state.jobs().get(replica.jobId()) instanceof Job job
+                                && job.liveAttempt() instanceof Attempt live
+                                && live.epoch() == replica.epoch())
+                .toList();
+    }
+
+    @Override
+    public void lead(long now, ClusterState state, Actions actions) {
+        owners.clear();
+        probes.clear();
+        dueAt.clear();
+        proposed.clear();
+        for (Service service : state.services().values()) {
+            service.status().replicas().forEach(one -> owners.put(one.jobId(), service.name()));
+            due(service.name(), now, actions);
+        }
+    }
+
+    @Override
+    public void subscribe(Subscriptions on) {
+        on.event(
+                ServiceEvent.class,
+                (at, e, _, actions) -> {
+                    String name = e.service().name();
+                    if (e instanceof ServiceEvent.ReplicasAdded added) {
+                        added.jobIds().forEach(id -> owners.put(id, name));
+                    }
+                    proposed.remove(name);
+                    due(name, at, actions);
+                });
+        on.event(Event.GangPlaced.class, (at, e, _, actions) -> touched(e.jobId(), at, actions));
+        on.event(Event.AttemptEnded.class, (at, e, _, actions) -> touched(e.jobId(), at, actions));
+        on.event(
+                Event.JobFinished.class,
+                (at, e, _, actions) -> {
+                    touched(e.jobId(), at, actions);
+                    owners.remove(e.jobId());
+                    probes.remove(e.jobId());
+                });
+        on.event(
+                Event.NodeDrained.class,
+                (at, e, state, actions) -> {
+                    if (state.node(e.nodeId()) instanceof Node node) {
+                        node.holders().forEach(worker -> touched(worker.job().id(), at, actions));
+                    }
+                });
+    }
+
+    /// Takes a probe's result from the node that runs the replica; other nodes are not believed.
+    public void probed(
+            long now, int nodeId, ReplicaProbe probe, ClusterState state, Actions actions) {
+        if (owners.containsKey(probe.jobId())
+                && state.jobs().get(probe.jobId()) instanceof Job job
+                && job.liveAttempt() instanceof Attempt live
+                && live.epoch() == probe.epoch()
+                && live.workers().getFirst().allocation().nodeId() == nodeId
+                && !probe.equals(probes.put(probe.jobId(), probe))) {
+            touched(probe.jobId(), now, actions);
+        }
+    }
+
+    /// Takes a gateway's report.
+    public void reported(long now, GatewayReport report, ClusterState state, Actions actions) {
+        if (gateways.heard(now, report)) {
+            state.services().keySet().forEach(name -> due(name, now, actions));
+        }
+    }
+
+    private void touched(long jobId, long at, Actions actions) {
+        String name = owners.get(jobId);
+        if (name != null) {
+            due(name, at, actions);
+        }
+    }
+
+    private void due(String name, long at, Actions actions) {
+        if (at != Long.MAX_VALUE && !proposed.contains(name)) {
+            dueAt.merge(name, at, Math::min);
+            earliest = Math.min(earliest, at);
+            actions.wakeAt(at);
+        }
+    }
+
+    @Override
+    public void wake(long now, ClusterState state, Actions actions) {
+        if (earliest <= now) {
+            for (String name :
+                    dueAt.entrySet().stream()
+                            .filter(one -> one.getValue() <= now)
+                            .map(Map.Entry::getKey)
+                            .toList()) {
+                dueAt.remove(name);
+                proposed.remove(name);
+                if (state.services().get(name) instanceof Service service) {
+                    plan(now, service, state, actions);
+                }
+            }
+            earliest =
+                    dueAt.values().stream().mapToLong(Long::longValue).min().orElse(Long.MAX_VALUE);
+        }
+        if (earliest != Long.MAX_VALUE) {
+            actions.wakeAt(earliest);
+        }
+    }
+
+    private void plan(long now, Service service, ClusterState state, Actions actions) {
+        var step = new ServiceStep(now, service);
+        new ReplicaObserver(state, probes, gateways).observe(step);
+        new ReplicaPlanner(state, gateways, step).plan();
+        Optional<Command> command = step.command();
+        due(service.name(), command.isPresent() ? now + RETRY_MILLIS : step.recheckAt(), actions);
+        if (command.isPresent()) {
+            proposed.add(service.name());
+            actions.propose(command.get());
+        }
+    }
+}

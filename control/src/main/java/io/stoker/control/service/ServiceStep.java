@@ -1,0 +1,156 @@
+package io.stoker.control.service;
+
+import io.stoker.model.Command;
+import io.stoker.model.Service;
+import io.stoker.model.ServiceCommand;
+import io.stoker.model.ServiceStatus;
+import io.stoker.model.ServiceStatus.Phase;
+import io.stoker.model.ServiceStatus.Replica;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/// The next status of one service, while it is being planned.
+final class ServiceStep {
+    private static final int MAX_NOTES = 4;
+
+    private final long now;
+    private final Service service;
+    private final TreeMap<Long, Replica> replicas = new TreeMap<>();
+    private final List<ServiceCommand.Stop> stops = new ArrayList<>();
+    private final List<String> notes = new ArrayList<>();
+    private ServiceStatus status;
+    private ServiceCommand.Additions additions = ServiceCommand.Additions.NONE;
+    private long recheckAt = Long.MAX_VALUE;
+    private boolean failed;
+
+    ServiceStep(long now, Service service) {
+        this.now = now;
+        this.service = service;
+        this.status = service.status();
+        status.replicas().forEach(this::set);
+    }
+
+    long now() {
+        return now;
+    }
+
+    Service service() {
+        return service;
+    }
+
+    /// {@return the status so far, but for its replicas}
+    ServiceStatus status() {
+        return status;
+    }
+
+    /// {@return the replicas whose jobs have not ended}
+    List<Replica> active() {
+        return replicas.values().stream().filter(one -> one.phase() != Phase.DRAINING).toList();
+    }
+
+    void set(Replica replica) {
+        replicas.put(replica.jobId(), replica);
+    }
+
+    void remove(Replica replica) {
+        replicas.remove(replica.jobId());
+    }
+
+    void stop(Replica replica, boolean failure, String why) {
+        stops.add(new ServiceCommand.Stop(replica.jobId(), failure, why));
+        set(replica.in(Phase.DRAINING, now, why));
+        if (failure) {
+            fail(replica, why);
+        } else {
+            note("replica %d stops: %s", replica.jobId(), why);
+        }
+    }
+
+    /// Replicas that fail together count once; those of another revision do not count.
+    void fail(Replica replica, String why) {
+        String error = "replica %d failed: %s".formatted(replica.jobId(), why);
+        if (!failed && replica.revision() == status.target()) {
+            failed = true;
+            status = status.failed(now, error);
+        }
+        notes.add(error);
+    }
+
+    void clearFailures() {
+        status =
+                new ServiceStatus(
+                        status.target(),
+                        status.stable(),
+                        status.rolloutError(),
+                        List.of(),
+                        0,
+                        0,
+                        "",
+                        status.startMillis());
+    }
+
+    void started(long millis) {
+        long mean = status.startMillis() == 0 ? millis : (3 * status.startMillis() + millis) / 4;
+        status =
+                new ServiceStatus(
+                        status.target(),
+                        status.stable(),
+                        status.rolloutError(),
+                        List.of(),
+                        status.failures(),
+                        status.retryAt(),
+                        status.lastError(),
+                        mean);
+    }
+
+    void rollout(int target, int stable, String error) {
+        status =
+                new ServiceStatus(
+                        target,
+                        stable,
+                        error,
+                        List.of(),
+                        status.failures(),
+                        status.retryAt(),
+                        status.lastError(),
+                        status.startMillis());
+    }
+
+    void add(ServiceCommand.Additions value) {
+        additions = value;
+    }
+
+    void note(String format, Object... values) {
+        notes.add(format.formatted(values));
+    }
+
+    /// {@return whether a time has come; otherwise the service is planned again then}
+    boolean reached(long at) {
+        if (at > now) {
+            recheckAt = Math.min(recheckAt, at);
+        }
+        return at <= now;
+    }
+
+    long recheckAt() {
+        return recheckAt;
+    }
+
+    /// {@return the command; empty when nothing changes}
+    Optional<Command> command() {
+        ServiceStatus next = status.withReplicas(List.copyOf(replicas.values()));
+        if (next.equals(service.status()) && additions.count() == 0) {
+            return Optional.empty();
+        }
+        String summary =
+                String.join("; ", notes.subList(0, Math.min(notes.size(), MAX_NOTES)))
+                        + (notes.size() > MAX_NOTES
+                                ? "; and %d more".formatted(notes.size() - MAX_NOTES)
+                                : "");
+        return Optional.of(
+                new ServiceCommand.UpdateReplicas(
+                        now, service.name(), service.version(), next, additions, stops, summary));
+    }
+}

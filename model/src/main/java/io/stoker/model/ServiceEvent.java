@@ -1,0 +1,28 @@
+package io.stoker.model;
+
+import java.util.List;
+
+/// An event of one [Service].
+public sealed interface ServiceEvent extends Event {
+    /// {@return the service after the event; after a deletion, as it was last}
+    Service service();
+
+    @Override
+    default Subject subject() {
+        return service().subject();
+    }
+
+    /// A service is new or changed.
+    ///
+    /// @param by who asked, empty for the cluster itself
+    record ServiceChanged(Service service, String summary, String by) implements ServiceEvent {}
+
+    /// Jobs were submitted as replicas.
+    ///
+    /// @param avoidNodes nodes that they take only when no other has room
+    record ReplicasAdded(Service service, List<Long> jobIds, List<Integer> avoidNodes)
+            implements ServiceEvent {}
+
+    /// A service is gone.
+    record ServiceDeleted(Service service, String by) implements ServiceEvent {}
+}

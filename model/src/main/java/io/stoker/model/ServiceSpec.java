@@ -1,0 +1,79 @@
+package io.stoker.model;
+
+import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/// What a user submits as a service: replicas of one job, and how they are scaled, replaced and
+/// reached.
+///
+/// @param name a DNS label, because it is part of URLs
+/// @param spread whether replicas prefer racks and nodes that hold the fewest of them
+public record ServiceSpec(
+        String name,
+        ReplicaTemplate template,
+        ScalingRules scaling,
+        RouteRules route,
+        Rollout rollout,
+        boolean spread) {
+    private static final Pattern NAME = Pattern.compile("[a-z0-9]([a-z0-9._-]{0,61}[a-z0-9])?");
+
+    /// How replicas are replaced.
+    ///
+    /// @param surge replicas that may exist above the desired number
+    /// @param unavailable ready replicas that may be missing from the desired number
+    /// @param minReadyMillis how long a new replica is ready before it replaces an old one
+    /// @param timeoutMillis how long a new replica may run without being ready; 0 for no limit
+    public record Rollout(int surge, int unavailable, long minReadyMillis, long timeoutMillis) {
+        /// One more at a time, never fewer.
+        public static final Rollout DEFAULT = new Rollout(1, 0, 2_000, 1_800_000);
+
+        public Rollout {
+            if (surge < 0 || unavailable < 0 || surge == 0 && unavailable == 0) {
+                throw new IllegalArgumentException(
+                        "rollout: expected surge or unavailable above 0, found %d and %d"
+                                .formatted(surge, unavailable));
+            }
+        }
+    }
+
+    public ServiceSpec {
+        if (!NAME.matcher(name).matches()) {
+            throw new IllegalArgumentException(
+                    "name: expected 1 to 63 lower-case letters, digits, '.', '_' or '-' that begin and end with a letter or digit, found "
+                            + name);
+        }
+    }
+
+    /// {@return a service of one replica with the default rules, named as its job}
+    public static ServiceSpec of(JobSpec job) {
+        return new ServiceSpec(
+                job.name(),
+                ReplicaTemplate.of(job),
+                ScalingRules.fixed(1),
+                RouteRules.DEFAULT,
+                Rollout.DEFAULT,
+                true);
+    }
+
+    public ServiceSpec withTemplate(ReplicaTemplate value) {
+        return new ServiceSpec(name, value, scaling, route, rollout, spread);
+    }
+
+    public ServiceSpec withScaling(ScalingRules value) {
+        return new ServiceSpec(name, template, value, route, rollout, spread);
+    }
+
+    public ServiceSpec withRoute(RouteRules value) {
+        return new ServiceSpec(name, template, scaling, value, rollout, spread);
+    }
+
+    public ServiceSpec withRollout(Rollout value) {
+        return new ServiceSpec(name, template, scaling, route, value, spread);
+    }
+
+    /// {@return the values of a request's `model` that reach this service}
+    public List<String> models() {
+        return Stream.concat(Stream.of(name), route.models().stream()).distinct().toList();
+    }
+}

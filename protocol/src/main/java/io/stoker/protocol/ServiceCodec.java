@@ -1,0 +1,205 @@
+package io.stoker.protocol;
+
+import io.stoker.model.Command;
+import io.stoker.model.Service;
+import io.stoker.model.ServiceCommand;
+import io.stoker.model.ServiceStatus;
+import io.stoker.protocol.proto.ServiceCommandRecord;
+import io.stoker.protocol.proto.ServiceRecord;
+import io.stoker.protocol.proto.ServiceStatusRecord;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/// The bytes of [Service] and its commands.
+final class ServiceCodec {
+    private ServiceCodec() {}
+
+    static ServiceRecord.Builder encode(Service service) {
+        var record =
+                ServiceRecord.newBuilder()
+                        .setSpec(ServiceSpecCodec.encode(service.spec()))
+                        .setVersion(service.version())
+                        .setDesired(service.desired())
+                        .setStatus(encode(service.status()));
+        for (Service.Revision one : service.revisions()) {
+            record.addRevisionsBuilder()
+                    .setNumber(one.number())
+                    .setCreatedAt(one.createdAt())
+                    .setTemplate(ServiceSpecCodec.encode(one.template()));
+        }
+        for (Service.ScaleDecision one : service.decisions()) {
+            record.addDecisionsBuilder()
+                    .setAt(one.at())
+                    .setFrom(one.from())
+                    .setTo(one.to())
+                    .setTrigger(one.trigger().name())
+                    .setReason(one.reason());
+        }
+        return record;
+    }
+
+    static Service decode(ServiceRecord record) throws MalformedException {
+        List<Service.Revision> revisions = new ArrayList<>();
+        for (ServiceRecord.Revision one : record.getRevisionsList()) {
+            revisions.add(
+                    new Service.Revision(
+                            one.getNumber(),
+                            one.getCreatedAt(),
+                            ServiceSpecCodec.decode(one.getTemplate())));
+        }
+        return new Service(
+                ServiceSpecCodec.decode(record.getSpec()),
+                record.getVersion(),
+                revisions,
+                record.getDesired(),
+                record.getDecisionsList().stream()
+                        .map(one ->
+                                new Service.ScaleDecision(
+                                        one.getAt(),
+                                        one.getFrom(),
+                                        one.getTo(),
+                                        Service.Trigger.valueOf(one.getTrigger()),
+                                        one.getReason()))
+                        .toList(),
+                decode(record.getStatus()));
+    }
+
+    private static ServiceStatusRecord.Builder encode(ServiceStatus status) {
+        var record =
+                ServiceStatusRecord.newBuilder()
+                        .setTarget(status.target())
+                        .setStable(status.stable())
+                        .setRolloutError(status.rolloutError())
+                        .setFailures(status.failures())
+                        .setRetryAt(status.retryAt())
+                        .setLastError(status.lastError())
+                        .setStartMillis(status.startMillis());
+        for (ServiceStatus.Replica one : status.replicas()) {
+            record.addReplicasBuilder()
+                    .setJobId(one.jobId())
+                    .setRevision(one.revision())
+                    .setPhase(one.phase().name())
+                    .setEpoch(one.epoch())
+                    .setNodeId(one.nodeId())
+                    .setAddress(one.address())
+                    .setSinceAt(one.sinceAt())
+                    .setMessage(one.message());
+        }
+        return record;
+    }
+
+    private static ServiceStatus decode(ServiceStatusRecord record) {
+        return new ServiceStatus(
+                record.getTarget(),
+                record.getStable(),
+                record.getRolloutError(),
+                record.getReplicasList().stream()
+                        .map(one ->
+                                new ServiceStatus.Replica(
+                                        one.getJobId(),
+                                        one.getRevision(),
+                                        ServiceStatus.Phase.valueOf(one.getPhase()),
+                                        one.getEpoch(),
+                                        one.getNodeId(),
+                                        one.getAddress(),
+                                        one.getSinceAt(),
+                                        one.getMessage()))
+                        .toList(),
+                record.getFailures(),
+                record.getRetryAt(),
+                record.getLastError(),
+                record.getStartMillis());
+    }
+
+    static ServiceCommandRecord.Builder encode(ServiceCommand command) {
+        var record = ServiceCommandRecord.newBuilder().setName(command.name());
+        switch (command) {
+            case ServiceCommand.PutService c -> {
+                var put =
+                        record.setBy(c.by())
+                                .getPutBuilder()
+                                .setSpec(ServiceSpecCodec.encode(c.spec()));
+                c.idempotencyKey()
+                        .ifPresent(key -> put.setKey(key.key()).setBodyHash(key.bodyHash()));
+            }
+            case ServiceCommand.ScaleService c ->
+                    record.setBy(c.by()).getScaleBuilder().setMin(c.min()).setMax(c.max());
+            case ServiceCommand.RollbackService c -> record.setBy(c.by()).setRollback(c.revision());
+            case ServiceCommand.DeleteService c -> record.setBy(c.by()).setDelete(true);
+            case ServiceCommand.SetDesiredReplicas c ->
+                    record.getSetDesiredBuilder()
+                            .setReplicas(c.replicas())
+                            .setTrigger(c.trigger().name())
+                            .setReason(c.reason());
+            case ServiceCommand.UpdateReplicas c -> {
+                var update =
+                        record.getUpdateBuilder()
+                                .setVersion(c.version())
+                                .setStatus(encode(c.status()))
+                                .setAdditions(c.additions().count())
+                                .addAllAvoidNodes(c.additions().avoidNodes())
+                                .setSummary(c.summary());
+                c.stops()
+                        .forEach(stop ->
+                                update.addStopsBuilder()
+                                        .setJobId(stop.jobId())
+                                        .setFailed(stop.failed())
+                                        .setReason(stop.reason()));
+            }
+        }
+        return record;
+    }
+
+    static Command decode(long at, ServiceCommandRecord record) throws MalformedException {
+        String name = record.getName();
+        String by = record.getBy();
+        return switch (record.getCommandCase()) {
+            case PUT -> {
+                var put = record.getPut();
+                yield new ServiceCommand.PutService(
+                        at,
+                        ServiceSpecCodec.decode(put.getSpec()),
+                        by,
+                        put.getKey().isEmpty()
+                                ? Optional.empty()
+                                : Optional.of(
+                                        new Command.IdempotencyKey(
+                                                put.getKey(), put.getBodyHash())));
+            }
+            case SCALE ->
+                    new ServiceCommand.ScaleService(
+                            at, name, record.getScale().getMin(), record.getScale().getMax(), by);
+            case ROLLBACK -> new ServiceCommand.RollbackService(at, name, record.getRollback(), by);
+            case DELETE -> new ServiceCommand.DeleteService(at, name, by);
+            case SET_DESIRED -> {
+                var set = record.getSetDesired();
+                yield new ServiceCommand.SetDesiredReplicas(
+                        at,
+                        name,
+                        set.getReplicas(),
+                        Service.Trigger.valueOf(set.getTrigger()),
+                        set.getReason());
+            }
+            case UPDATE -> {
+                var update = record.getUpdate();
+                yield new ServiceCommand.UpdateReplicas(
+                        at,
+                        name,
+                        update.getVersion(),
+                        decode(update.getStatus()),
+                        new ServiceCommand.Additions(
+                                update.getAdditions(), update.getAvoidNodesList()),
+                        update.getStopsList().stream()
+                                .map(stop ->
+                                        new ServiceCommand.Stop(
+                                                stop.getJobId(),
+                                                stop.getFailed(),
+                                                stop.getReason()))
+                                .toList(),
+                        update.getSummary());
+            }
+            case COMMAND_NOT_SET -> throw WordsCodec.unknown("command", record.getCommandCase());
+        };
+    }
+}

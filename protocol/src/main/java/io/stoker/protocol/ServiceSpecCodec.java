@@ -1,0 +1,125 @@
+package io.stoker.protocol;
+
+import io.stoker.model.ReplicaTemplate;
+import io.stoker.model.RouteRules;
+import io.stoker.model.ScalingRules;
+import io.stoker.model.ServiceSpec;
+import io.stoker.protocol.proto.ServiceSpecRecord;
+import java.util.Optional;
+
+/// The bytes of [ServiceSpec].
+final class ServiceSpecCodec {
+    private ServiceSpecCodec() {}
+
+    static ServiceSpecRecord.Builder encode(ServiceSpec spec) {
+        var record =
+                ServiceSpecRecord.newBuilder()
+                        .setName(spec.name())
+                        .setTemplate(encode(spec.template()))
+                        .setSpread(spec.spread());
+        ScalingRules scaling = spec.scaling();
+        record.getScalingBuilder()
+                .setMin(scaling.min())
+                .setMax(scaling.max())
+                .setMetric(scaling.metric().name())
+                .setTarget(scaling.target())
+                .setTolerance(scaling.tolerance())
+                .setWindowMillis(scaling.windowMillis())
+                .setCooldownMillis(scaling.cooldownMillis())
+                .setIdleMillis(scaling.idleMillis())
+                .setForecast(scaling.forecast())
+                .setSeasonMillis(scaling.seasonMillis());
+        RouteRules route = spec.route();
+        record.getRouteBuilder()
+                .setBalance(route.balance().name())
+                .setRetries(route.retries())
+                .setRateLimit(route.rateLimit())
+                .setTokenRateLimit(route.tokenRateLimit())
+                .setMaxConcurrency(route.maxConcurrency())
+                .setQueueSize(route.queueSize())
+                .setQueueTimeoutMillis(route.queueTimeoutMillis())
+                .setFirstByteTimeoutMillis(route.firstByteTimeoutMillis())
+                .setIdleTimeoutMillis(route.idleTimeoutMillis())
+                .setMaxBodyBytes(route.maxBodyBytes())
+                .addAllModels(route.models());
+        ServiceSpec.Rollout rollout = spec.rollout();
+        record.getRolloutBuilder()
+                .setSurge(rollout.surge())
+                .setUnavailable(rollout.unavailable())
+                .setMinReadyMillis(rollout.minReadyMillis())
+                .setTimeoutMillis(rollout.timeoutMillis());
+        return record;
+    }
+
+    static ServiceSpec decode(ServiceSpecRecord record) throws MalformedException {
+        var scaling = record.getScaling();
+        var route = record.getRoute();
+        var rollout = record.getRollout();
+        return new ServiceSpec(
+                record.getName(),
+                decode(record.getTemplate()),
+                new ScalingRules(
+                        scaling.getMin(),
+                        scaling.getMax(),
+                        ScalingRules.Metric.valueOf(scaling.getMetric()),
+                        scaling.getTarget(),
+                        scaling.getTolerance(),
+                        scaling.getWindowMillis(),
+                        scaling.getCooldownMillis(),
+                        scaling.getIdleMillis(),
+                        scaling.getForecast(),
+                        scaling.getSeasonMillis()),
+                new RouteRules(
+                        RouteRules.Balance.valueOf(route.getBalance()),
+                        route.getRetries(),
+                        route.getRateLimit(),
+                        route.getTokenRateLimit(),
+                        route.getMaxConcurrency(),
+                        route.getQueueSize(),
+                        route.getQueueTimeoutMillis(),
+                        route.getFirstByteTimeoutMillis(),
+                        route.getIdleTimeoutMillis(),
+                        route.getMaxBodyBytes(),
+                        route.getModelsList()),
+                new ServiceSpec.Rollout(
+                        rollout.getSurge(),
+                        rollout.getUnavailable(),
+                        rollout.getMinReadyMillis(),
+                        rollout.getTimeoutMillis()),
+                record.getSpread());
+    }
+
+    static ServiceSpecRecord.Template.Builder encode(ReplicaTemplate template) {
+        var record =
+                ServiceSpecRecord.Template.newBuilder()
+                        .setJob(WordsCodec.encode(template.job()))
+                        .setReadiness(encode(template.readiness()))
+                        .setDrainMillis(template.drainMillis());
+        template.liveness().ifPresent(probe -> record.setLiveness(encode(probe)));
+        return record;
+    }
+
+    static ReplicaTemplate decode(ServiceSpecRecord.Template record) throws MalformedException {
+        return new ReplicaTemplate(
+                WordsCodec.decode(record.getJob()),
+                decode(record.getReadiness()),
+                record.hasLiveness() ? Optional.of(decode(record.getLiveness())) : Optional.empty(),
+                record.getDrainMillis());
+    }
+
+    private static ServiceSpecRecord.Probe.Builder encode(ReplicaTemplate.Probe probe) {
+        return ServiceSpecRecord.Probe.newBuilder()
+                .setPath(probe.path())
+                .setPeriodMillis(probe.periodMillis())
+                .setTimeoutMillis(probe.timeoutMillis())
+                .setFailures(probe.failures());
+    }
+
+    private static ReplicaTemplate.Probe decode(ServiceSpecRecord.Probe record) {
+        return new ReplicaTemplate.Probe(
+                record.getPath(),
+                record.getPeriodMillis(),
+                record.getTimeoutMillis(),
+                record.getFailures());
+    }
+}

@@ -1,0 +1,286 @@
+package io.stoker.server.api.job;
+
+import io.stoker.api.service.EndpointChanges;
+import io.stoker.api.service.InferenceService;
+import io.stoker.api.service.ServiceEndpoint;
+import io.stoker.api.service.ServiceRollback;
+import io.stoker.api.service.ServiceScale;
+import io.stoker.api.service.ServiceSubmission;
+import io.stoker.model.AccessRole;
+import io.stoker.model.Command;
+import io.stoker.model.FeatureLevel;
+import io.stoker.model.Rejection;
+import io.stoker.model.ScalingRules;
+import io.stoker.model.Service;
+import io.stoker.model.ServiceCommand;
+import io.stoker.model.ServiceEvent;
+import io.stoker.model.ServiceSpec;
+import io.stoker.model.ServiceStatus;
+import io.stoker.server.api.resource.EventFamily;
+import io.stoker.server.api.resource.EventText;
+import io.stoker.server.api.resource.ResourceApi;
+import io.stoker.server.api.resource.Topic;
+import io.stoker.server.http.Asking;
+import io.stoker.server.http.Bodies;
+import io.stoker.server.http.Callers;
+import io.stoker.server.http.IdempotencyKeys;
+import io.stoker.server.http.Listing;
+import io.stoker.server.http.Problem;
+import io.stoker.server.http.ProblemCode;
+import io.stoker.server.http.ProblemException;
+import io.stoker.server.http.Reply;
+import io.stoker.server.http.Request;
+import io.stoker.server.http.Route;
+import io.stoker.server.view.Views;
+import io.stoker.spec.document.Fields;
+import io.stoker.spec.document.Tree;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.LongFunction;
+
+/// `/api/v1/services`.
+public record ServiceRoutes(Asking asking) implements ResourceApi {
+    private static final String TAG = "services";
+    private static final String PATH = "/api/v1/services";
+    private static final String ONE = PATH + "/{name}";
+
+    @Override
+    public List<Route> routes() {
+        return List.of(
+                Route.get(PATH, TAG, "Services, by name", this::list)
+                        .needs(AccessRole.VIEWER)
+                        .paged()
+                        .lists(InferenceService.class),
+                submission(
+                        Route.post(
+                                PATH,
+                                TAG,
+                                "Creates a service, or starts a rolling update of the one with its name",
+                                request -> submit(request, Bodies.tree(request)))),
+                Route.get(
+                                ONE,
+                                TAG,
+                                "One service with its replicas and scaling decisions",
+                                request -> Listing.one(request, shape().of(known(request))))
+                        .needs(AccessRole.VIEWER)
+                        .fields()
+                        .replies(InferenceService.class),
+                submission(
+                        Route.put(
+                                ONE,
+                                TAG,
+                                "Creates or updates the service of this name",
+                                this::put)),
+                Route.delete(
+                                ONE,
+                                TAG,
+                                "Deletes a service; its replicas finish their requests and stop",
+                                this::delete)
+                        .needs(AccessRole.SUBMITTER)
+                        .replies(InferenceService.class),
+                Route.get(ONE + "/endpoints", TAG, "The replicas that are ready", this::endpoints)
+                        .needs(AccessRole.VIEWER)
+                        .lists(ServiceEndpoint.class),
+                Route.post(
+                                ONE + "/scale",
+                                TAG,
+                                "Sets the number of replicas, or its bounds",
+                                this::scale)
+                        .needs(AccessRole.SUBMITTER)
+                        .takes(ServiceScale.class)
+                        .replies(InferenceService.class),
+                Route.post(
+                                ONE + "/rollback",
+                                TAG,
+                                "Rolls an earlier revision out again",
+                                this::rollback)
+                        .needs(AccessRole.SUBMITTER)
+                        .takes(ServiceRollback.class)
+                        .replies(InferenceService.class));
+    }
+
+    private static Route submission(Route route) {
+        return route.needs(AccessRole.SUBMITTER)
+                .query("dryRun", "boolean", "answer as a submission would, and submit nothing")
+                .query("user", "string", "who submits, when the file names nobody")
+                .takesFile(ServiceSubmission.class)
+                .idempotency(Route.Idempotency.BY_HANDLER)
+                .replies(InferenceService.class);
+    }
+
+    @Override
+    public List<EventFamily<?>> events() {
+        return List.of(new EventFamily<>(ServiceEvent.class, ServiceRoutes::describe));
+    }
+
+    private static EventText describe(ServiceEvent event) {
+        Service service = event.service();
+        EventText text =
+                switch (event) {
+                    case ServiceEvent.ServiceChanged e ->
+                            EventText.of("service %s: %s", service.name(), e.summary())
+                                    .by(e.by())
+                                    .warning(e.summary().contains(" failed: "));
+                    case ServiceEvent.ReplicasAdded e ->
+                            EventText.of(
+                                            "service %s: adds %s of revision %d",
+                                            service.name(),
+                                            e.jobIds().size() == 1
+                                                    ? "replica " + e.jobIds().getFirst()
+                                                    : e.jobIds().size() + " replicas",
+                                            service.status().target())
+                                    .with("jobIds", e.jobIds());
+                    case ServiceEvent.ServiceDeleted e ->
+                            EventText.of("service %s was deleted by %s", service.name(), e.by())
+                                    .by(e.by());
+                };
+        return text.with("desired", service.desired())
+                .with("ready", service.status().count(ServiceStatus.Phase.READY))
+                .about("Service", null, service.name());
+    }
+
+    @Override
+    public List<Topic> topics() {
+        return List.of(Topic.of("endpoints", this::changed));
+    }
+
+    private Optional<Record> changed(Topic.Changes changes) {
+        Set<String> names = new TreeSet<>();
+        changes.events().stream()
+                .filter(one -> one.event() instanceof ServiceEvent)
+                .forEach(one -> names.add(one.event().subject().id()));
+        if (names.isEmpty() && !changes.needsAll()) {
+            return Optional.empty();
+        }
+        List<EndpointChanges.ServiceEndpoints> changed = new ArrayList<>();
+        for (Service service : views().services()) {
+            if (names.remove(service.name()) || changes.needsAll()) {
+                changed.add(
+                        new EndpointChanges.ServiceEndpoints(
+                                service.name(), shape().endpoints(service)));
+            }
+        }
+        return Optional.of(new EndpointChanges(changed, List.copyOf(names), changes.needsAll()));
+    }
+
+    private Views views() {
+        return asking.controller().views();
+    }
+
+    private ServiceShape shape() {
+        return new ServiceShape(views(), asking.controller().now());
+    }
+
+    private Service known(Request request) {
+        return known(request.pathValue("name"));
+    }
+
+    private Service known(String name) {
+        return views().service(name)
+                .orElseThrow(
+                        () -> new ProblemException(Problem.of(new Rejection.UnknownService(name))));
+    }
+
+    private Reply list(Request request) {
+        return Listing.of(request.query())
+                .page(
+                        "ServiceList",
+                        views().index(),
+                        Listing.search(request, views().services(), Service::name),
+                        shape()::of);
+    }
+
+    private Reply endpoints(Request request) {
+        List<ServiceEndpoint> items = shape().endpoints(known(request));
+        return Listing.of(Request.Query.parse("limit=" + ScalingRules.MAX_REPLICAS))
+                .page("ServiceEndpointList", views().index(), items, one -> one);
+    }
+
+    private Reply put(Request request) {
+        ServiceSpec spec =
+                Bodies.service(Bodies.tree(request), request, asking.controller().now(), views());
+        if (!spec.name().equals(request.pathValue("name"))) {
+            throw new ProblemException(
+                    Problem.of(
+                            ProblemCode.INVALID_FIELD,
+                            "name: expected %s as in the path, found %s"
+                                    .formatted(request.pathValue("name"), spec.name())));
+        }
+        return submit(request, spec);
+    }
+
+    Reply submit(Request request, Tree body) {
+        return submit(request, Bodies.service(body, request, asking.controller().now(), views()));
+    }
+
+    private Reply submit(Request request, ServiceSpec spec) {
+        asking.requireFeatureLevel(FeatureLevel.SERVICES, "services");
+        LongFunction<Command> put =
+                at ->
+                        new ServiceCommand.PutService(
+                                at, spec, Callers.by(request), IdempotencyKeys.of(request));
+        if (request.query().flag("dryRun")) {
+            asking.dryRun(put);
+            Service planned =
+                    new Service(
+                            spec, 0, List.of(), spec.scaling().min(), List.of(), ServiceStatus.NEW);
+            return Reply.json(shape().of(planned, views().service(spec.name()).isPresent(), true));
+        }
+        Asking.Done done = asking.ask(put);
+        boolean replaced = done.subject() == 1;
+        Reply.Full reply =
+                Reply.json(
+                                replaced || done.replayed() ? 200 : 201,
+                                shape().of(known(spec.name()), replaced, null))
+                        .with("Location", PATH + "/" + spec.name());
+        return done.replayed() ? reply.with("Idempotency-Replayed", "true") : reply;
+    }
+
+    private Reply scale(Request request) {
+        Service service = known(request);
+        ScalingRules rules =
+                Bodies.fields(request, fields -> bounds(fields, service.spec().scaling()));
+        asking.ask(at ->
+                new ServiceCommand.ScaleService(
+                        at, service.name(), rules.min(), rules.max(), Callers.by(request)));
+        return Reply.json(shape().of(known(request)));
+    }
+
+    private static ScalingRules bounds(Fields fields, ScalingRules before) {
+        OptionalLong replicas = fields.whole("replicas", 0, ScalingRules.MAX_REPLICAS);
+        OptionalLong min = fields.whole("min", 0, ScalingRules.MAX_REPLICAS);
+        OptionalLong max = fields.whole("max", 0, ScalingRules.MAX_REPLICAS);
+        if (fields.has("replicas") == (fields.has("min") || fields.has("max"))) {
+            fields.wrong("replicas", "expected either replicas, or min and max");
+        }
+        return fields.made(
+                "min",
+                before,
+                () ->
+                        before.withBounds(
+                                (int) replicas.orElse(min.orElse(before.min())),
+                                (int) replicas.orElse(max.orElse(before.max()))));
+    }
+
+    private Reply rollback(Request request) {
+        String name = known(request).name();
+        int revision =
+                Bodies.fields(
+                        request,
+                        fields -> (int) fields.whole("revision", 1, Integer.MAX_VALUE).orElse(0));
+        asking.ask(
+                at -> new ServiceCommand.RollbackService(at, name, revision, Callers.by(request)));
+        return Reply.json(shape().of(known(request)));
+    }
+
+    private Reply delete(Request request) {
+        InferenceService last = shape().of(known(request));
+        asking.ask(at ->
+                new ServiceCommand.DeleteService(at, last.metadata().name(), Callers.by(request)));
+        return Reply.json(last);
+    }
+}
