@@ -1,0 +1,86 @@
+package io.stoker.control.route;
+
+import io.stoker.model.RouteRules;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Chooses the replica for one request. Equal replicas take turns.
+final class Balancer {
+    /// Affinity holds up to this multiple of the mean load, plus the slack.
+    private static final double LOAD_FACTOR = 1.25;
+
+    private static final int SLACK = 2;
+    private static final int RECENT_FOR_EACH = 64;
+
+    private int next;
+    private int picks;
+
+    /// {@return null if no replica can take the request now}
+    @Nullable Replica choose(long now, List<Replica> replicas, RouteRules rules, Ticket<?> ticket) {
+        int usable = 0;
+        double open = 0;
+        double recent = 0;
+        for (Replica replica : replicas) {
+            if (usable(now, replica, rules)) {
+                usable++;
+                open += replica.open;
+                recent += replica.recent;
+            }
+        }
+        if (usable == 0) {
+            return null;
+        }
+        int best = 0;
+        long bestScore = Long.MIN_VALUE;
+        for (int step = 0; step < replicas.size(); step++) {
+            int index = (next + step) % replicas.size();
+            Replica replica = replicas.get(index);
+            if (!usable(now, replica, rules) || replica == ticket.previous && usable > 1) {
+                continue;
+            }
+            long score =
+                    switch (rules.balance()) {
+                        case ROUND_ROBIN -> 0;
+                        case LEAST_LOAD -> -replica.open;
+                        case PREFIX ->
+                                (affinity(replica, ticket.blocks, open / usable, recent / usable)
+                                                << 32)
+                                        - replica.open;
+                    };
+            if (score > bestScore) {
+                best = index;
+                bestScore = score;
+            }
+        }
+        next = best + 1;
+        Replica chosen = replicas.get(best);
+        if (rules.balance() == RouteRules.Balance.PREFIX) {
+            remember(replicas, chosen, ticket.blocks);
+        }
+        return chosen;
+    }
+
+    private static boolean usable(long now, Replica replica, RouteRules rules) {
+        return replica.breaker.admits(now)
+                && (rules.maxConcurrency() == 0 || replica.open < rules.maxConcurrency());
+    }
+
+    private static long affinity(Replica replica, long[] blocks, double open, double recent) {
+        if (replica.open >= LOAD_FACTOR * open + SLACK) {
+            return 0;
+        }
+        int match = replica.prefixes.match(blocks);
+        // Under light load, a short opening that all prompts share would draw them to one replica.
+        boolean weak = 2 * match < blocks.length;
+        return weak && replica.recent >= LOAD_FACTOR * recent + SLACK ? 0 : match;
+    }
+
+    private void remember(List<Replica> replicas, Replica chosen, long[] blocks) {
+        chosen.prefixes.add(blocks);
+        chosen.recent++;
+        if (++picks >= RECENT_FOR_EACH * replicas.size()) {
+            picks = 0;
+            replicas.forEach(replica -> replica.recent /= 2);
+        }
+    }
+}
