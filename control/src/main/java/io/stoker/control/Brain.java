@@ -17,6 +17,7 @@ import io.stoker.control.loop.Subscriptions;
 import io.stoker.control.loop.TimerLoop;
 import io.stoker.control.loop.WitnessAnswer;
 import io.stoker.control.loop.WitnessLoop;
+import io.stoker.control.scale.ScaleLoop;
 import io.stoker.control.service.DrainLoop;
 import io.stoker.control.service.Gateways;
 import io.stoker.control.service.ServiceLoop;
@@ -49,6 +50,7 @@ public final class Brain {
     private final GangWatch gangs = new GangWatch();
     private final Gateways gateways = new Gateways();
     private final ServiceLoop services = new ServiceLoop(gateways);
+    private final ScaleLoop scaling = new ScaleLoop();
 
     /// What Stoker does on its own, in the order in which it does it.
     private final List<Loop> loops;
@@ -82,6 +84,7 @@ public final class Brain {
                         gangs,
                         new GeneratorLoop(),
                         services,
+                        scaling,
                         scheduling);
     }
 
@@ -147,6 +150,7 @@ public final class Brain {
             case Input.GatewayReported g -> {
                 if (leading) {
                     services.reported(now, g.report(), state(), out);
+                    scaling.reported(now, g.report(), state(), out);
                 }
             }
             case Input.Connected c -> {

@@ -1,0 +1,134 @@
+package io.stoker.control.scale;
+
+import io.stoker.model.ScalingRules;
+import io.stoker.model.Service;
+import io.stoker.model.Service.Trigger;
+import java.util.Optional;
+
+/// Turns measured load into a number of replicas: up at once, down to the peak of the cooldown.
+/// Load is compared with the desired replicas, so those that are still starting count.
+final class ReactiveRule {
+    /// Load at this multiple of the target is answered from the panic window.
+    private static final double PANIC_FACTOR = 2;
+
+    /// Within the cooldown after a scale-down, a smaller excess counts as noise.
+    static final double REVERSAL_TOLERANCE = 0.3;
+
+    record Change(int replicas, Trigger trigger, String reason) {}
+
+    private final ScalingRules rules;
+    private final MeasuredLoad load;
+    private final MovingMaximum peaks;
+    private long panicUntilAt = Long.MIN_VALUE;
+
+    ReactiveRule(ScalingRules rules, MeasuredLoad load) {
+        this.rules = rules;
+        this.load = load;
+        this.peaks = new MovingMaximum(rules.cooldownMillis());
+    }
+
+    static int replicas(ScalingRules rules, double load) {
+        return (int) Math.min(1e6, Math.ceil(load / rules.target() - 1e-6));
+    }
+
+    Optional<Change> decide(long now, Service service, boolean used) {
+        int desired = service.desired();
+        double capacity = desired * rules.target();
+        double mean = load.mean();
+        double unreported = load.unreported();
+        double peak = peaks.add(now, mean + unreported);
+        if (desired == 0) {
+            return used
+                    ? Optional.of(
+                            change(
+                                    Math.max(1, replicas(rules, load.recent())),
+                                    "a request arrived while the service had no replica"))
+                    : Optional.empty();
+        }
+        double recent = load.recent();
+        if (recent >= PANIC_FACTOR * capacity) {
+            panicUntilAt = now + rules.windowMillis();
+        }
+        boolean panic = now < panicUntilAt && recent > mean;
+        double level = panic ? recent : mean;
+        double tolerance =
+                changedWithinCooldown(now, service, -1)
+                        ? Math.max(REVERSAL_TOLERANCE, rules.tolerance())
+                        : rules.tolerance();
+        if (level > capacity * (1 + tolerance)) {
+            long millis =
+                    panic
+                            ? Math.min(MeasuredLoad.PANIC_MILLIS, rules.windowMillis())
+                            : rules.windowMillis();
+            return desired == rules.max()
+                    ? Optional.empty()
+                    : Optional.of(
+                            sized(
+                                    replicas(rules, level),
+                                    "%s over the last %s"
+                                            .formatted(
+                                                    Words.load(rules.metric(), level),
+                                                    Words.duration(millis))));
+        }
+        if (rules.min() == 0
+                && unreported == 0
+                && !used
+                && load.idleMillis() >= rules.idleMillis()) {
+            return Optional.of(change(0, "no request for " + Words.duration(load.idleMillis())));
+        }
+        return shrink(now, service, peak);
+    }
+
+    private Optional<Change> shrink(long now, Service service, double peak) {
+        int desired = service.desired();
+        double capacity = desired * rules.target();
+        // An empty queue does not tell how many replicas are spare.
+        boolean oneByOne = rules.metric() == ScalingRules.Metric.QUEUE;
+        int needed =
+                rules.clamp(
+                        Math.max(oneByOne ? Math.max(1, desired - 1) : 1, replicas(rules, peak)));
+        if (needed >= desired
+                || peak >= capacity * (1 - rules.tolerance())
+                || load.coveredMillis() < Math.max(rules.cooldownMillis(), rules.windowMillis())
+                || changedWithinCooldown(now, service, 1)
+                || oneByOne && changedWithinCooldown(now, service, -1)) {
+            return Optional.empty();
+        }
+        return Optional.of(
+                sized(
+                        needed,
+                        "at most %s in the last %s"
+                                .formatted(
+                                        Words.load(rules.metric(), peak),
+                                        Words.duration(
+                                                Math.max(
+                                                        rules.cooldownMillis(),
+                                                        rules.windowMillis())))));
+    }
+
+    private boolean changedWithinCooldown(long now, Service service, int direction) {
+        if (service.decisions().isEmpty()) {
+            return false;
+        }
+        Service.ScaleDecision last = service.decisions().getLast();
+        return Integer.signum(last.to() - last.from()) == direction
+                && now - last.at() < rules.cooldownMillis();
+    }
+
+    private Change sized(int replicas, String measured) {
+        return change(
+                replicas,
+                "%s, and the target is %s for each replica%s"
+                        .formatted(
+                                measured,
+                                Words.number(rules.target()),
+                                replicas > rules.max()
+                                        ? "; %d are needed, but max is %d"
+                                                .formatted(replicas, rules.max())
+                                        : ""));
+    }
+
+    private Change change(int replicas, String reason) {
+        return new Change(rules.clamp(replicas), Trigger.REACTIVE, reason);
+    }
+}

@@ -1,0 +1,45 @@
+package io.stoker.control.scale;
+
+import io.stoker.control.loop.Actions;
+import io.stoker.control.loop.Loop;
+import io.stoker.control.loop.Subscriptions;
+import io.stoker.control.service.GatewayReport;
+import io.stoker.control.state.ClusterState;
+import io.stoker.model.Service;
+import io.stoker.model.ServiceEvent;
+import java.util.TreeMap;
+
+/// Sets the desired replicas of services. It acts only when a gateway reports, so a lack of reports
+/// never removes a replica.
+public final class ScaleLoop implements Loop {
+    private final TreeMap<String, ServiceScaler> scalers = new TreeMap<>();
+
+    @Override
+    public void lead(long now, ClusterState state, Actions actions) {
+        scalers.clear();
+    }
+
+    @Override
+    public void subscribe(Subscriptions on) {
+        on.event(
+                ServiceEvent.ServiceDeleted.class,
+                (_, e, _, _) -> scalers.remove(e.service().name()));
+    }
+
+    @Override
+    public void wake(long now, ClusterState state, Actions actions) {}
+
+    /// Takes a gateway's report.
+    public void reported(long now, GatewayReport report, ClusterState state, Actions actions) {
+        for (GatewayReport.Load load : report.loads()) {
+            if (state.services().get(load.service()) instanceof Service service) {
+                ServiceScaler scaler = scalers.get(service.name());
+                if (scaler == null || !scaler.continues(now, service, load)) {
+                    scaler = new ServiceScaler(now, service, load);
+                    scalers.put(service.name(), scaler);
+                }
+                scaler.reported(now, report.gateway(), load, service, actions);
+            }
+        }
+    }
+}

@@ -1,0 +1,7 @@
+/// Autoscaling of a service's replicas. [ScaleLoop] adds up the gateways' reports in a
+/// [MeasuredLoad], and [ReactiveRule] turns that load into a number of replicas.
+@NullMarked
+package io.stoker.control.scale;
+
+import org.jspecify.annotations.NullMarked;
+

@@ -1,0 +1,144 @@
+package io.stoker.control.scale;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.stoker.control.Input;
+import io.stoker.control.Theatre;
+import io.stoker.control.service.GatewayReport;
+import io.stoker.model.JobSpec;
+import io.stoker.model.ScalingRules;
+import io.stoker.model.ScalingRules.Metric;
+import io.stoker.model.Service;
+import io.stoker.model.ServiceCommand;
+import io.stoker.model.ServiceSpec;
+import io.stoker.model.ServiceStatus;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.SplittableRandom;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+class ReactiveScalingTest {
+    private final Theatre cluster = new Theatre();
+
+    private void create(int min, Metric metric) {
+        var rules =
+                new ScalingRules(
+                        min, 50, metric, 4, 0.1, 30_000, 300_000, 60_000, false, 86_400_000);
+        cluster.ask(
+                new ServiceCommand.PutService(
+                        cluster.now,
+                        ServiceSpec.of(JobSpec.named("chat")).withScaling(rules),
+                        "ada",
+                        Optional.empty()));
+    }
+
+    private Service service() {
+        return Objects.requireNonNull(cluster.state().services().get("chat"));
+    }
+
+    /// Each gateway reports its level once a second, in every metric.
+    private void load(int seconds, double... levels) {
+        for (int second = 0; second < seconds; second++) {
+            cluster.pass(1_000);
+            for (int gateway = 0; gateway < levels.length; gateway++) {
+                double level = levels[gateway];
+                report(
+                        "g" + gateway,
+                        new GatewayReport.Load("chat", 1_000, Math.round(level), level, level, 0));
+            }
+        }
+    }
+
+    private void report(String gateway, GatewayReport.Load load) {
+        cluster.step(
+                new Input.GatewayReported(
+                        new GatewayReport(
+                                gateway,
+                                0,
+                                List.of(),
+                                List.of(),
+                                List.of(),
+                                List.of(),
+                                List.of(load))));
+    }
+
+    @ParameterizedTest
+    @EnumSource(Metric.class)
+    void aStepOverAllGatewaysIsOrderedOnceThoughNoReplicaGetsReady(Metric metric) {
+        create(1, metric);
+        load(60, 2, 2);
+        load(8, 20, 20);
+        assertThat(service().desired()).isEqualTo(10);
+        assertThat(service().decisions().getLast().reason())
+                .contains("over the last 6 s, and the target is 4 for each replica");
+        load(900, 20, 20);
+        assertThat(service().desired()).isEqualTo(10);
+        assertThat(service().status().count(ServiceStatus.Phase.READY)).isZero();
+    }
+
+    @Test
+    void aSmallStepIsOrderedWithinTheWindowAndRemovedAfterTheCooldown() {
+        create(1, Metric.CONCURRENCY);
+        load(60, 16);
+        load(30, 24);
+        assertThat(service().desired()).isEqualTo(6);
+        load(295, 8);
+        assertThat(service().desired()).isEqualTo(6);
+        load(45, 8);
+        assertThat(service().desired()).isEqualTo(2);
+    }
+
+    @Test
+    void noiseCausesNoReversalWithinTheCooldown() {
+        create(1, Metric.CONCURRENCY);
+        var random = new SplittableRandom(1);
+        var decisions = new LinkedHashSet<Service.ScaleDecision>();
+        for (int step = 0; step < 8_000; step++) {
+            load(1 + random.nextInt(5), 30 * random.nextDouble(0.4, 1.6));
+            decisions.addAll(service().decisions());
+        }
+        var all = List.copyOf(decisions);
+        assertThat(all).hasSizeGreaterThan(3);
+        for (int i = 1; i < all.size(); i++) {
+            var before = all.get(i - 1);
+            var after = all.get(i);
+            if (before.to() > before.from() != after.to() > after.from()) {
+                assertThat(after.at() - before.at())
+                        .as("%s", after)
+                        .isGreaterThanOrEqualTo(300_000);
+            }
+        }
+    }
+
+    @Test
+    void goesToZeroWhenIdleAndBackWithTheFirstRequest() {
+        create(0, Metric.RATE);
+        load(10, 3);
+        load(59, 0);
+        assertThat(service().desired()).isOne();
+        load(1, 0);
+        assertThat(service().desired()).isZero();
+        cluster.pass(5);
+        report("g0", new GatewayReport.Load("chat", 5, 1, 0, 0, 1));
+        assertThat(service().desired()).isOne();
+    }
+
+    @Test
+    void missingReportsRemoveNothing() {
+        create(0, Metric.CONCURRENCY);
+        load(400, 0, 40);
+
+        load(290, 0);
+        assertThat(service().desired()).as("one gateway is away").isEqualTo(10);
+        cluster.pass(3_600_000);
+        load(50, 0);
+        assertThat(service().desired()).as("all were away").isEqualTo(10);
+        cluster.step(new Input.Lead());
+        load(50, 0);
+        assertThat(service().desired()).as("a new leader").isEqualTo(10);
+    }
+}
