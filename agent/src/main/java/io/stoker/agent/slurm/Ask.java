@@ -2,6 +2,7 @@ package io.stoker.agent.slurm;
 
 import io.stoker.agent.slurm.CommandLine.Misuse;
 import io.stoker.model.edge.AtomicFile;
+import io.stoker.model.edge.SmallFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -24,6 +25,8 @@ import java.util.TreeMap;
 /// @param environment what the script exports
 /// @param directory where the script is
 record Ask(Path folder, List<String> words, SortedMap<String, String> environment, Path directory) {
+
+    static final int MAX_NOTE_BYTES = 1 << 20;
 
     /// More than Linux lets a program be started with.
     private static final int MOST_BYTES = 8 << 20;
@@ -109,7 +112,7 @@ record Ask(Path folder, List<String> words, SortedMap<String, String> environmen
     List<Long> noted(String name) throws IOException {
         Path file = folder.resolve(name);
         return Files.exists(file)
-                ? Files.readAllLines(file).stream().map(Long::valueOf).toList()
+                ? SmallFile.regularText(file, MAX_NOTE_BYTES).lines().map(Long::valueOf).toList()
                 : List.of();
     }
 
@@ -145,7 +148,9 @@ record Ask(Path folder, List<String> words, SortedMap<String, String> environmen
     /// {@return the names of the signals that the command has got for its tasks, in order}
     List<String> signals() throws IOException {
         Path file = folder.resolve("signals");
-        return Files.isRegularFile(file) ? Files.readAllLines(file) : List.of();
+        return Files.isRegularFile(file)
+                ? SmallFile.regularText(file, MAX_NOTE_BYTES).lines().toList()
+                : List.of();
     }
 
     /// Has the command copy its standard input, once: `stream` or `spool`.

@@ -4,6 +4,7 @@ import io.stoker.agent.core.WorkerKey;
 import io.stoker.agent.process.ProcessWorkers;
 import io.stoker.agent.slurm.CommandLine.Misuse;
 import io.stoker.model.HostList;
+import io.stoker.model.edge.SmallFile;
 import io.stoker.protocol.proto.GangWord;
 import io.stoker.protocol.proto.SlurmAnswer;
 import io.stoker.protocol.proto.SlurmAsk;
@@ -235,10 +236,13 @@ public final class SlurmDesk implements AutoCloseable {
     private static int number(Ask ask) throws IOException {
         Path given = ask.folder().resolve("step");
         if (Files.exists(given)) {
-            return Integer.parseInt(Files.readString(given).strip());
+            return Integer.parseInt(SmallFile.regularText(given, Ask.MAX_NOTE_BYTES).strip());
         }
         Path last = ask.folder().resolveSibling("steps");
-        int number = Files.exists(last) ? Integer.parseInt(Files.readString(last).strip()) : 0;
+        int number =
+                Files.exists(last)
+                        ? Integer.parseInt(SmallFile.regularText(last, Ask.MAX_NOTE_BYTES).strip())
+                        : 0;
         Files.writeString(last, (number + 1) + "\n");
         Files.writeString(given, number + "\n");
         return number;

@@ -32,6 +32,13 @@ record Scancel(Views views, Question question, JobActions actions) {
             String errors = answers.stream().map(Answer::errors).collect(Collectors.joining());
             return new Answer(errors.isEmpty() ? 0 : 1, "", errors);
         }
+        String users = question.options().getOrDefault("user", question.user());
+        if (ids.isEmpty()
+                && Stream.of(users.split(",")).noneMatch(question.user()::equalsIgnoreCase)) {
+            throw new IllegalArgumentException(
+                    "--user: expected %s, found %s; operators end others' jobs with `stoker cancel`"
+                            .formatted(question.user(), users));
+        }
         if (filters) {
             var filter = new JobFilter(views, question.options(), question.user()).without("name");
             var finder = new JobIds(views);
