@@ -24,6 +24,7 @@ export const SCREENS = [
   { name: 'overview', title: 'Overview', key: 'o', view: () => html`<overview-screen></overview-screen>`, topics: () => [...nodes(), 'events', 'heatmap'], cli: () => 'stoker status', icon: 'M2 13V8m4 5V3m4 10V6m4 7V9' },
   { name: 'jobs', title: 'Jobs', key: 'j', view: () => html`<jobs-screen></jobs-screen>`, topics: () => ['jobs'], cli: (_, filters) => jobsCommand(filters), icon: 'M2.5 4h11M2.5 8h11M2.5 12h7' },
   { name: 'job', title: 'Job', parent: 'jobs', view: (id) => html`<job-screen .jobId=${id}></job-screen>`, topics: (id) => [`job:${id}`, 'events'], cli: (id) => `stoker job ${id}` },
+  { name: 'services', title: 'Services', key: 'v', view: () => html`<services-screen></services-screen>`, topics: () => [], cli: (_, { open }) => (/^[\w.-]+$/.test(open ?? '') ? `stoker service show ${open}` : 'stoker services'), icon: 'M2 8h4m0 0l3-4.5h5M6 8h8M6 8l3 4.5h5' },
   { name: 'nodes', title: 'Nodes', key: 'n', view: () => html`<nodes-screen></nodes-screen>`, topics: nodes, cli: () => 'stoker nodes', icon: 'M2.5 3h11v4h-11zM2.5 9h11v4h-11zM5 5h.01M5 11h.01' },
   { name: 'gpus', title: 'GPUs', key: 'h', help: 'GPU heatmap', view: () => html`<gpus-screen></gpus-screen>`, topics: () => ['heatmap'], cli: () => 'stoker gpus', icon: 'M4.5 4.5h7v7h-7zM6.5 2v2.5M9.5 2v2.5M6.5 11.5V14M9.5 11.5V14M2 6.5h2.5M2 9.5h2.5M11.5 6.5H14M11.5 9.5H14' },
   { name: 'queues', title: 'Queues', key: 'q', view: () => html`<queues-screen></queues-screen>`, topics: () => [], cli: () => 'stoker queues', icon: 'M2.5 3.5h11M4 8h8M5.5 12.5h5' },

@@ -21,15 +21,18 @@ public record ServiceSpec(
     /// How replicas are replaced.
     ///
     /// @param surge replicas that may exist above the desired number
-    /// @param unavailable ready replicas that may be missing from the desired number
+    /// @param unavailable ready replicas that may be missing from the desired number, or [#AUTO]
     /// @param minReadyMillis how long a new replica is ready before it replaces an old one
     /// @param timeoutMillis how long a new replica may run without being ready; 0 for no limit
     public record Rollout(int surge, int unavailable, long minReadyMillis, long timeoutMillis) {
-        /// One more at a time, never fewer.
-        public static final Rollout DEFAULT = new Rollout(1, 0, 2_000, 1_800_000);
+        /// None, but one of several when a new revision of the same size finds no room beside them.
+        public static final int AUTO = -1;
+
+        /// One more at a time.
+        public static final Rollout DEFAULT = new Rollout(1, AUTO, 2_000, 1_800_000);
 
         public Rollout {
-            if (surge < 0 || unavailable < 0 || surge == 0 && unavailable == 0) {
+            if (surge < 0 || unavailable < AUTO || surge == 0 && unavailable <= 0) {
                 throw new IllegalArgumentException(
                         "rollout: expected surge or unavailable above 0, found %d and %d"
                                 .formatted(surge, unavailable));

@@ -8,6 +8,7 @@ import io.stoker.model.Cause;
 import io.stoker.model.Command;
 import io.stoker.model.Draws;
 import io.stoker.model.FaultKind;
+import io.stoker.model.FeatureLevel;
 import io.stoker.model.JobSpec;
 import io.stoker.model.RunningWorker;
 import io.stoker.model.Workload;
@@ -136,7 +137,8 @@ class CommandCodecTest {
     @Test
     void refusesABatchOfANewerVersion() {
         assertMalformed(
-                BatchRecord.newBuilder().setFormat(99), "batch.format: expected 1 to 4, found 99");
+                BatchRecord.newBuilder().setFormat(99),
+                "batch.format: expected 1 to %d, found 99".formatted(FeatureLevel.NEWEST));
     }
 
     @Test

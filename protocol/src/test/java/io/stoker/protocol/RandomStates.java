@@ -84,7 +84,9 @@ final class RandomStates extends RandomCluster {
                         3,
                         () ->
                                 draws.happens(0.3)
-                                        ? new IssuerUser("ada", "https://a", "" + number())
+                                        ? (draws.happens(0.5)
+                                                ? ServiceExamples.service(job())
+                                                : new IssuerUser("ada", "https://a", "" + number()))
                                         : new NodeLease(
                                                 whole(),
                                                 number(),

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 @SchemaName("JobFile")
 public record JobSubmission(
         @Values({"stoker/v1"}) @Nullable String apiVersion,
-        @Values({"training", "batch", "service", "Job"}) @Nullable String kind,
+        @Values({"training", "batch", "service", "Job", "Service"}) @Nullable String kind,
         @Nullable Metadata metadata,
         @Doc("the long form: the other keys, one level down") @Nullable Map<String, Object> spec,
         @Nullable String name,

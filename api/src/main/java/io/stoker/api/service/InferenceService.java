@@ -64,7 +64,10 @@ public record InferenceService(
             List<String> models) {}
 
     public record Rollout(
-            int surge, int unavailable, double minReadySeconds, double timeoutSeconds) {}
+            int surge,
+            @Doc("null: one, and only where the cluster is full") @Nullable Integer unavailable,
+            double minReadySeconds,
+            double timeoutSeconds) {}
 
     public record Status(
             @Values({"READY", "IDLE", "STARTING", "UPDATING", "DEGRADED", "FAILING"}) String state,

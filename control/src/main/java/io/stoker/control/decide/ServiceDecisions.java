@@ -72,9 +72,9 @@ final class ServiceDecisions {
                         : revised(before, spec, c.at(), c.by());
         String summary =
                 before == null
-                        ? "was created"
+                        ? "created"
                         : after.status().target() == before.status().target()
-                                ? "was changed"
+                                ? "settings changed"
                                 : "rolls out revision " + after.status().target();
         var events = new ArrayList<Event>();
         events.add(new ServiceEvent.ServiceChanged(after, summary, c.by()));
@@ -168,7 +168,7 @@ final class ServiceDecisions {
                                 service.desired(),
                                 Service.Trigger.MANUAL,
                                 bounds(rules, c.by()));
-        return changed(after, "was scaled: " + bounds(rules, c.by()), c.by());
+        return changed(after, bounds(rules, c.by()), c.by());
     }
 
     private static Decision rollback(

@@ -22,7 +22,10 @@ record ReplicaObserver(ClusterState state, Map<Long, ReplicaProbe> probes, Gatew
 
     void observe(ServiceStep step) {
         step.service().status().replicas().forEach(replica -> observe(step, replica));
-        List<Replica> active = step.active();
+        List<Replica> active =
+                step.active().stream()
+                        .filter(one -> one.revision() == step.status().target())
+                        .toList();
         if (step.status().failures() > 0
                 && active.size() >= step.service().desired()
                 && active.stream()

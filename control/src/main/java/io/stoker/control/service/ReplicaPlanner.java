@@ -5,7 +5,9 @@ import io.stoker.control.state.ClusterState;
 import io.stoker.control.state.Job;
 import io.stoker.control.state.Node;
 import io.stoker.model.JobSpec;
+import io.stoker.model.Service;
 import io.stoker.model.ServiceCommand;
+import io.stoker.model.ServiceSpec;
 import io.stoker.model.ServiceStatus;
 import io.stoker.model.ServiceStatus.Phase;
 import io.stoker.model.ServiceStatus.Replica;
@@ -18,6 +20,9 @@ import java.util.TreeMap;
 /// than the target, or stands on a drained node; both are replaced by the rules of a rollout.
 record ReplicaPlanner(ClusterState state, Gateways gateways, ServiceStep step) {
     private static final int FAILURES_THAT_STOP_A_ROLLOUT = 3;
+
+    /// How long a rollout waits for room before it makes some.
+    private static final long FULL_CLUSTER_MILLIS = 10_000;
 
     /// How long further replicas wait for the last one's place, which they need to spread.
     private static final long PLACEMENT_MILLIS = 1_000;
@@ -85,7 +90,7 @@ record ReplicaPlanner(ClusterState state, Gateways gateways, ServiceStep step) {
                 leastUseful(step.active().stream().filter(this::outdated).toList());
         long serving =
                 available() + outdated.stream().filter(one -> one.phase() == Phase.READY).count();
-        int floor = desired - step.service().spec().rollout().unavailable();
+        int floor = desired - unavailable(desired);
         for (Replica replica : outdated) {
             boolean ready = replica.phase() == Phase.READY;
             if (!ready || serving > floor) {
@@ -98,6 +103,33 @@ record ReplicaPlanner(ClusterState state, Gateways gateways, ServiceStep step) {
                                 : "revision %d replaces it".formatted(step.status().target()));
             }
         }
+    }
+
+    private int unavailable(int desired) {
+        Service service = step.service();
+        if (service.spec().rollout().unavailable() != ServiceSpec.Rollout.AUTO) {
+            return service.spec().rollout().unavailable();
+        }
+        JobSpec next = service.revision(step.status().target()).orElseThrow().template().job();
+        // Only then does stopping an old replica make room for a new one.
+        boolean sameSize =
+                step.status().stable() != step.status().target()
+                        && service.revision(step.status().stable())
+                                .map(old -> old.template().job())
+                                .filter(old ->
+                                        old.worker().equals(next.worker())
+                                                && old.workers() == next.workers()
+                                                && old.queue().equals(next.queue()))
+                                .isPresent();
+        return desired > 1
+                        && sameSize
+                        && current().stream()
+                                .anyMatch(one ->
+                                        one.phase() == Phase.PENDING
+                                                && step.reached(
+                                                        one.sinceAt() + FULL_CLUSTER_MILLIS))
+                ? 1
+                : 0;
     }
 
     private void add(int desired) {

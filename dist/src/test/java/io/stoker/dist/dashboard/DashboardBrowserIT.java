@@ -43,7 +43,15 @@ class DashboardBrowserIT {
     private static final double WITHIN_MILLIS = 20_000;
     private static final String HOSTILE = "<img src=x onerror=alert(1)>";
     private static final List<String> SCREENS =
-            List.of("overview", "jobs", "nodes", "gpus", "queues", "faults", "simulator");
+            List.of(
+                    "overview",
+                    "jobs",
+                    "services",
+                    "nodes",
+                    "gpus",
+                    "queues",
+                    "faults",
+                    "simulator");
 
     private final List<String> complaints = new ArrayList<>();
     private final List<String> dialogs = new ArrayList<>();

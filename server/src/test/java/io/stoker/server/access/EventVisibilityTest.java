@@ -9,6 +9,10 @@ import io.stoker.model.IssuerUserEvent;
 import io.stoker.model.JobSpec;
 import io.stoker.model.Level;
 import io.stoker.model.QueueSpec;
+import io.stoker.model.Service;
+import io.stoker.model.ServiceEvent;
+import io.stoker.model.ServiceSpec;
+import io.stoker.model.ServiceStatus;
 import io.stoker.server.http.TestCluster;
 import io.stoker.server.view.Views;
 import java.util.List;
@@ -40,6 +44,15 @@ class EventVisibilityTest {
                     new Event.QueueDeleted("researchers", "root"),
                     new Event.ScheduleDeleted("nightly", "bo"),
                     new Event.ScheduleRan("nightly", 1, 2, 3),
+                    new ServiceEvent.ServiceDeleted(
+                            new Service(
+                                    ServiceSpec.of(JobSpec.named("chat")),
+                                    1,
+                                    List.of(),
+                                    1,
+                                    List.of(),
+                                    ServiceStatus.NEW),
+                            "bo"),
                     new IssuerUserEvent.IssuerUserUnlinked("bo", "root"),
                     new Event.TokenRevoked("id", "bo", "root"));
 

@@ -121,7 +121,15 @@ class DashboardFilesTest {
 
         assertThat(screens)
                 .contains(
-                        "overview", "jobs", "job", "nodes", "gpus", "queues", "faults", "simulator")
+                        "overview",
+                        "jobs",
+                        "job",
+                        "services",
+                        "nodes",
+                        "gpus",
+                        "queues",
+                        "faults",
+                        "simulator")
                 .allSatisfy(name ->
                         assertThat(root.resolve("screens/" + name + ".js")).isRegularFile());
     }

@@ -51,6 +51,7 @@ final class ApiTour {
             errors();
             deadline();
             cluster();
+            new ServiceTour(cluster).run();
             calls = cluster.calls;
             streamed = cluster.streamed;
         }

@@ -223,7 +223,11 @@ public final class ServiceFile {
         int surge = count(fields, "surge", ScalingRules.MAX_REPLICAS, usual.surge());
         return new ServiceSpec.Rollout(
                 surge,
-                count(fields, "unavailable", ScalingRules.MAX_REPLICAS, surge == 0 ? 1 : 0),
+                count(
+                        fields,
+                        "unavailable",
+                        ScalingRules.MAX_REPLICAS,
+                        surge == 0 ? 1 : usual.unavailable()),
                 millis(fields, "minReady", usual.minReadyMillis()),
                 millis(fields, "timeout", usual.timeoutMillis()));
     }

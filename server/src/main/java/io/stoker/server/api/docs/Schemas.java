@@ -2,6 +2,7 @@ package io.stoker.server.api.docs;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.stoker.api.Page;
+import io.stoker.api.schema.AlsoKeysOf;
 import io.stoker.api.schema.AnyOf;
 import io.stoker.api.schema.Doc;
 import io.stoker.api.schema.Quantity;
@@ -109,6 +110,11 @@ final class Schemas {
             if (request && !nullable) {
                 schema.withArray("required").add(property.name());
             }
+        }
+        if (type.getAnnotation(AlsoKeysOf.class) instanceof AlsoKeysOf other) {
+            object(other.value())
+                    .withObjectProperty("properties")
+                    .forEachEntry(properties::putIfAbsent);
         }
         return request ? schema.put("additionalProperties", false) : schema;
     }

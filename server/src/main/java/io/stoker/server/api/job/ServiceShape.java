@@ -79,7 +79,7 @@ record ServiceShape(Views views, long now) {
                         spec.models()),
                 new InferenceService.Rollout(
                         rollout.surge(),
-                        rollout.unavailable(),
+                        rollout.unavailable() < 0 ? null : rollout.unavailable(),
                         seconds(rollout.minReadyMillis()),
                         seconds(rollout.timeoutMillis())),
                 seconds(template.drainMillis()),
@@ -156,7 +156,7 @@ record ServiceShape(Views views, long now) {
                 && (ready < service.desired() || status.target() != status.stable())) {
             return status.lastError();
         }
-        boolean blocked = ready >= service.desired() && service.spec().rollout().unavailable() == 0;
+        boolean blocked = ready >= service.desired() && service.spec().rollout().unavailable() <= 0;
         return replicas.stream()
                 .filter(one -> !one.message().isEmpty() && !one.phase().equals("DRAINING"))
                 .findFirst()

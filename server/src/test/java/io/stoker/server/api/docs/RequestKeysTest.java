@@ -3,6 +3,8 @@ package io.stoker.server.api.docs;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.stoker.model.Command;
+import io.stoker.model.FeatureLevel;
 import io.stoker.model.Realm;
 import io.stoker.server.http.Route;
 import io.stoker.server.http.TestServer;
@@ -31,6 +33,8 @@ class RequestKeysTest {
     @Test
     void schemasHaveTheKeysOfTheDecoders() {
         server.cluster.join("1", Realm.REAL, 1);
+        server.cluster.ask(at -> new Command.RaiseFeatureLevel(at, FeatureLevel.NEWEST));
+        server.send("PUT", "/api/v1/services/1", "{\"name\":\"1\",\"run\":\"x\",\"replicas\":0}");
         for (Route route : server.routes()) {
             route.body()
                     .ifPresent(type -> {

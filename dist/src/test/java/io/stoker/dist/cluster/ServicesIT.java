@@ -1,0 +1,105 @@
+package io.stoker.dist.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import io.stoker.api.service.ServiceEndpoint;
+import io.stoker.client.Services;
+import io.stoker.client.StokerClient;
+import io.stoker.client.wire.EventStream;
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/// A service of real processes, as a user of the command line and of the Java client sees it.
+@Timeout(180)
+class ServicesIT {
+    private static final String FILE =
+            """
+            kind: Service
+            name: web
+            gpus: 0
+            workdir: %s
+            run: [/usr/bin/python3, -m, http.server, $PORT, --bind, $STOKER_HOST]
+            readiness: {http: /ready, period: 200ms, failures: 1}
+            liveness: {http: /alive, period: 200ms, failures: 2}
+            rollout: {minReady: 0s}
+            """;
+
+    @Test
+    void probesDecideWhoIsFoundAlsoAfterARestartOfAgentAndController(@TempDir Path folder)
+            throws Exception {
+        assumeTrue(Files.isExecutable(Path.of("/usr/bin/python3")), "skipped: no python3");
+        Path files = Files.createDirectory(folder.resolve("files"));
+        Files.writeString(folder.resolve("web.yaml"), FILE.formatted(files));
+        try (LiveProcess up = LiveProcess.start("up", folder, "--insecure-loopback");
+                HttpClient http = HttpClient.newHttpClient()) {
+            StokerClient client = StokerClient.of(URI.create(up.url()), Optional.empty(), http);
+            Services services = client.services();
+            try {
+                assertThat(up.shell().run("submit", "web.yaml").out())
+                        .contains("Created service web");
+                await(() ->
+                        up.shell()
+                                .run("service", "show", "web")
+                                .out()
+                                .contains("GET /ready answered 404"));
+                assertThat(services.discover("web").values()).isEmpty();
+
+                Files.createFile(files.resolve("alive"));
+                Files.createFile(files.resolve("ready"));
+                assertThat(up.shell().run("service", "wait", "web").code()).isZero();
+                ServiceEndpoint first = services.discover("web").values().getFirst();
+                assertThat(first.job())
+                        .as("liveness does not count before it is ready")
+                        .isEqualTo(1);
+                try (EventStream stream = client.stream("endpoints")) {
+                    stream.next();
+                    assertThat(stream.next().orElseThrow().toString()).contains(first.address());
+                }
+
+                up.killAndRestart();
+                assertThat(services.discover("web").values()).containsExactly(first);
+                Files.delete(files.resolve("ready"));
+                await(() -> services.discover("web").values().isEmpty());
+
+                Files.delete(files.resolve("alive"));
+                await(() -> client.jobs().get("1").value().status().state().equals("FAILED"));
+                assertThat(up.shell().run("job", "1").out())
+                        .contains("liveness probe: GET /alive answered 404");
+            } finally {
+                up.shell().run("service", "delete", "web");
+                up.stop();
+                // Workers outlive their agent on purpose.
+                ProcessHandle.allProcesses()
+                        .filter(one -> runsIn(one, files))
+                        .forEach(ProcessHandle::destroyForcibly);
+            }
+        }
+    }
+
+    private static boolean runsIn(ProcessHandle process, Path folder) {
+        try {
+            return Files.isSameFile(Path.of("/proc/" + process.pid() + "/cwd"), folder);
+        } catch (IOException gone) {
+            return false;
+        }
+    }
+
+    private static void await(BooleanSupplier condition) {
+        long until = System.nanoTime() + TimeUnit.SECONDS.toNanos(60);
+        while (!condition.getAsBoolean()) {
+            assertThat(System.nanoTime() - until).as("time left").isNegative();
+            LockSupport.parkNanos(100_000_000);
+        }
+    }
+}

@@ -1,0 +1,132 @@
+// Services: how many replicas each has, why, and what keeps it from being ready.
+import { Part, Watch, Fresh, html, nothing } from '../core/part.js';
+import { call, get, post } from '../core/api.js';
+import { link, router } from '../core/router.js';
+import { attempt, confirm } from '../core/says.js';
+import { count, duration, trim } from '../core/format.js';
+import { agoMark, bar, clockMark, empty, problemMark, realmMark } from '../parts/marks.js';
+
+/**
+ * The parts of the API's `Service` that this screen reads.
+ * @typedef {{min: number, max: number, metric: string, target: number}} Scaling
+ * @typedef {{job: number, revision: number, phase: string, node: ?string, address: ?string, since: string, message: string}} Replica
+ * @typedef {{at: string, from: number, to: number, trigger: string, reason: string}} Decision
+ * @typedef {object} Service
+ * @property {{name: string}} metadata
+ * @property {{replicas: Scaling, route: {balance: string, models: string[]}, job: {queue: string, user: string, realm: string}}} spec
+ * @property {{state: string, message: string, desired: number, ready: number, revision: number, startSeconds: ?number,
+ *   replicas: Replica[], revisions: {number: number}[], decisions: Decision[]}} status
+ */
+
+/** @type {Record<string, [string, string]>} tone and shape of each state and phase */
+const LOOKS = {
+  READY: ['good', 'dot'], IDLE: ['idle', 'ring'], PENDING: ['idle', 'ring'], STARTING: ['changing', 'half'], UPDATING: ['changing', 'half'],
+  DRAINING: ['idle', 'half'], DEGRADED: ['warn', 'square'], UNREADY: ['warn', 'square'], FAILING: ['danger', 'cross'],
+};
+
+/** @param {string} state */
+function stateMark(state) {
+  const [tone, shape] = LOOKS[state] ?? LOOKS.IDLE;
+  return html`<span class="state" data-tone=${tone} data-shape=${shape}><i></i>${state.toLowerCase()}</span>`;
+}
+
+/** @param {Scaling} rules */
+const scaling = ({ min, max, metric, target }) => (min === max ? `fixed at ${min}` : `${min} to ${max} at ${metric} ${trim(target, 2)}`);
+
+/** @param {Service} service */
+const path = (service) => `/api/v1/services/${encodeURIComponent(service.metadata.name)}`;
+
+class ServicesScreen extends Part {
+  constructor() {
+    super();
+    new Watch(this, router, 'route');
+    this.services = new Fresh(this, (/** @type {AbortSignal} */ signal) => get('/api/v1/services?limit=1000', signal), 1_000);
+  }
+
+  render() {
+    /** @type {Service[] | undefined} */
+    const services = this.services.value?.items;
+    const wanted = new URLSearchParams(location.hash.split('?')[1]).get('open');
+    const open = services?.find((one) => one.metadata.name === wanted) ?? services?.[0];
+    const none = services ? empty('No service yet', html`Submit a file with <code>kind: Service</code>.`) : html`<div class="empty">Reading services…</div>`;
+    return html`<div class="screen-head"><h1>Services</h1></div>
+      ${problemMark(this.services.problem)}
+      <div class="stack">
+        <section class="panel">${services?.length ? html`<div class="table-wrap capped">${this.table(services)}</div>` : none}</section>
+        ${open ? this.details(open) : nothing}</div>`;
+  }
+
+  /** @param {Service[]} services */
+  table(services) {
+    return html`<table><thead><tr><th>Service</th><th>State</th><th>Replicas</th><th class="num">Ready</th><th>Scaling</th>
+      <th class="num">Revision</th><th>Queue</th><th>Message</th></tr></thead><tbody>${services.map(({ metadata, spec, status }) => html`<tr data-service=${metadata.name}>
+        <td><a class="name" href=${link('services', '', { open: metadata.name })}>${metadata.name}</a> ${realmMark(spec.job.realm)}</td>
+        <td>${stateMark(status.state)}</td>
+        <td>${bar(status.ready / Math.max(1, spec.replicas.max), undefined, `${status.ready} of at most ${spec.replicas.max} replicas`)}</td>
+        <td class="num">${count(status.ready)} / ${count(status.desired)}</td><td class="one-line">${scaling(spec.replicas)}</td>
+        <td class="num">${status.revision}</td><td>${spec.job.queue}</td><td class="clip muted" title=${status.message}>${status.message}</td></tr>`)}</tbody></table>`;
+  }
+
+  /** @param {Service} service */
+  details(service) {
+    const { metadata, spec, status } = service;
+    return html`<section class="panel"><header><h2>${metadata.name}</h2><span class="grow"></span>
+          <button class="small" ?disabled=${status.revisions.length < 2} @click=${() => this.rollBack(service)}>Roll back</button>
+          <button class="small" @click=${() => this.removeService(service)}>Delete</button></header>
+        <div class="body"><dl class="facts">
+          <div><dt>Path</dt><dd class="mono">/s/${metadata.name}/</dd></div><div><dt>Models</dt><dd>${spec.route.models.join(', ')}</dd></div>
+          <div><dt>Balance</dt><dd>${spec.route.balance}</dd></div><div><dt>User</dt><dd>${spec.job.user}</dd></div>
+          <div><dt>Cold start</dt><dd>${duration(status.startSeconds)}</dd></div>
+          ${status.message ? html`<div class="whole"><dt>Message</dt><dd>${status.message}</dd></div>` : nothing}</dl></div>
+        <form class="pager" @submit=${(/** @type {SubmitEvent} */ event) => this.scale(event, service)}>
+          <label>Minimum <input name="min" type="number" min="0" max="1000" required .value=${String(spec.replicas.min)}></label>
+          <label>Maximum <input name="max" type="number" min="0" max="1000" required .value=${String(spec.replicas.max)}></label>
+          <button class="small">Scale</button></form></section>
+      <section class="panel"><header><h2>Replicas</h2></header>${status.replicas.length ? this.replicas(status.replicas) : empty('No replica', '')}</section>
+      <section class="panel"><header><h2>Scaling decisions</h2></header>
+        ${status.decisions.length ? this.decisions(status.decisions) : empty('The number of replicas has not changed', '')}</section>`;
+  }
+
+  /** @param {Replica[]} replicas */
+  replicas(replicas) {
+    return html`<div class="table-wrap capped"><table><thead><tr><th>Job</th><th>Phase</th><th>Since</th><th class="num">Revision</th><th>Node</th><th>Address</th><th>Message</th></tr></thead>
+      <tbody>${replicas.map((one) => html`<tr data-replica=${one.job}><td><a href=${link('job', String(one.job))}>${one.job}</a></td>
+        <td>${stateMark(one.phase)}</td><td>${agoMark(Date.parse(one.since))}</td><td class="num">${one.revision}</td>
+        <td class="mono">${one.node ?? '–'}</td><td class="mono">${one.address ?? '–'}</td><td class="clip muted" title=${one.message}>${one.message}</td></tr>`)}</tbody></table></div>`;
+  }
+
+  /** @param {Decision[]} decisions */
+  decisions(decisions) {
+    return html`<div class="table-wrap"><table><thead><tr><th>Time</th><th>Replicas</th><th>Trigger</th><th>Reason</th></tr></thead>
+      <tbody>${decisions.map((one) => html`<tr><td class="mono">${clockMark(Date.parse(one.at))}</td><td class="one-line">${one.from} → ${one.to}</td>
+        <td><span class="badge">${one.trigger}</span></td><td>${one.reason}</td></tr>`)}</tbody></table></div>`;
+  }
+
+  /**
+   * @param {SubmitEvent} event
+   * @param {Service} service
+   */
+  async scale(event, service) {
+    event.preventDefault();
+    const form = new FormData(/** @type {HTMLFormElement} */ (event.target));
+    const bounds = { min: Number(form.get('min')), max: Number(form.get('max')) };
+    if (await attempt(`Service ${service.metadata.name} scaled`, () => post(`${path(service)}/scale`, bounds))) this.services.refresh();
+  }
+
+  /** @param {Service} service */
+  async rollBack(service) {
+    const { name } = service.metadata;
+    if (await confirm({ title: `Roll ${name} back?`, text: 'The previous revision replaces the replicas one after the other.', yes: 'Roll back' })) {
+      await attempt(`Service ${name} rolls back`, () => post(`${path(service)}/rollback`));
+    }
+  }
+
+  /** @param {Service} service */
+  async removeService(service) {
+    const { name } = service.metadata;
+    if (await confirm({ title: `Delete ${name}?`, text: 'Its replicas finish their open requests and stop. New requests get 404.', yes: 'Delete the service' })) {
+      await attempt(`Service ${name} deleted`, () => call('DELETE', path(service)));
+    }
+  }
+}
+customElements.define('services-screen', ServicesScreen);
