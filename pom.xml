@@ -29,6 +29,7 @@
     <module>server</module>
     <module>chaos</module>
     <module>cli</module>
+    <module>gateway</module>
     <module>dist</module>
     <module>bench</module>
     <module>rules</module>
@@ -90,6 +91,7 @@
       <dependency><groupId>io.stoker</groupId><artifactId>stoker-agent</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.stoker</groupId><artifactId>stoker-simulator</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.stoker</groupId><artifactId>stoker-server</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.stoker</groupId><artifactId>stoker-gateway</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.stoker</groupId><artifactId>stoker-chaos</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.stoker</groupId><artifactId>stoker-cli</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.stoker</groupId><artifactId>stoker-dist</artifactId><version>${project.version}</version></dependency>

@@ -9,6 +9,7 @@
   <dependencies>
     <dependency><groupId>io.stoker</groupId><artifactId>stoker-cli</artifactId></dependency>
     <dependency><groupId>io.stoker</groupId><artifactId>stoker-server</artifactId></dependency>
+    <dependency><groupId>io.stoker</groupId><artifactId>stoker-gateway</artifactId></dependency>
     <dependency><groupId>io.stoker</groupId><artifactId>stoker-agent</artifactId></dependency>
     <dependency><groupId>io.stoker</groupId><artifactId>stoker-simulator</artifactId></dependency>
     <dependency><groupId>io.stoker</groupId><artifactId>stoker-chaos</artifactId></dependency>

@@ -18,6 +18,8 @@ import io.stoker.api.policy.Policy;
 import io.stoker.client.wire.EventStream;
 import io.stoker.client.wire.JdkTransport;
 import io.stoker.client.wire.ServerClient;
+import io.stoker.client.wire.Transport;
+import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.util.Map;
@@ -52,6 +54,15 @@ public record StokerClient(ServerClient connection) {
 
     public Services services() {
         return new Services(api("services"));
+    }
+
+    public Gateways gateways() {
+        return new Gateways(api("gateways"));
+    }
+
+    /// Posts JSON to a path of a service through a gateway; see [Gateways#route].
+    public Transport.Answer route(String service, String path, String json) throws IOException {
+        return gateways().route(service, "POST", path, json);
     }
 
     public Nodes nodes() {

@@ -38,6 +38,7 @@ import io.stoker.dist.verb.admin.AgentVerb;
 import io.stoker.dist.verb.admin.AuditVerb;
 import io.stoker.dist.verb.admin.BackupVerb;
 import io.stoker.dist.verb.admin.CertsVerb;
+import io.stoker.dist.verb.admin.GatewayVerb;
 import io.stoker.dist.verb.admin.ReplayVerb;
 import io.stoker.dist.verb.admin.RestoreVerb;
 import io.stoker.dist.verb.admin.UpVerb;
@@ -64,6 +65,7 @@ public final class Verbs {
                 new UpVerb(UpVerb.Kind.DEMO),
                 new UpVerb(UpVerb.Kind.CONTROLLER),
                 new AgentVerb(),
+                new GatewayVerb(),
                 new ControllersVerb(),
                 new DashboardVerb(),
                 TokenVerb.verb(),

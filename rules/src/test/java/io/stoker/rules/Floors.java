@@ -31,7 +31,8 @@ final class Floors {
         table.put("chaos", List.of("control", "agent"));
         table.put("client", List.of("api", "spec"));
         table.put("cli", List.of("client", "scheduler", "protocol", "trust"));
-        table.put("dist", List.of("cli", "server", "agent", "simulator", "chaos"));
+        table.put("gateway", List.of("server", "client"));
+        table.put("dist", List.of("cli", "server", "gateway", "agent", "simulator", "chaos"));
         table.put("bench", List.of("dist"));
         return java.util.Collections.unmodifiableMap(table);
     }

@@ -18,6 +18,16 @@ public enum Setting {
             "127.0.0.1:8002",
             Kind.ADDRESSES,
             "where agents reach the controller; an agent may be given several"),
+    GATEWAY(
+            "gateway",
+            "",
+            Kind.ADDRESS_OR_OFF,
+            "where the gateway takes requests for services, or off; default the http port plus 3, and off for `stoker controller`"),
+    GATEWAY_CERTIFICATE(
+            "gatewayCertificate",
+            "",
+            Kind.TEXT,
+            "PEM file with the gateway's certificate chain and PKCS #8 key; default the controller's certificate"),
     DATA_DIR(
             "dataDir",
             "",
@@ -238,6 +248,7 @@ public enum Setting {
     public enum Kind {
         ADDRESS,
         ADDRESSES,
+        ADDRESS_OR_OFF,
         TEXT,
         TRUTH,
         SPAN,

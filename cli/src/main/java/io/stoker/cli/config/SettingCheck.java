@@ -46,6 +46,11 @@ final class SettingCheck {
     private static void check(Setting setting, String value) {
         switch (setting.kind()) {
             case ADDRESS -> Address.parse(value);
+            case ADDRESS_OR_OFF -> {
+                if (!value.equals("off")) {
+                    Address.parse(value);
+                }
+            }
             case ADDRESSES -> Address.parseAll(value);
             case TRUTH -> oneOf(value, List.of("true", "false"));
             case SPAN -> span(value);

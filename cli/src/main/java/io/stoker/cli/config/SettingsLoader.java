@@ -50,7 +50,7 @@ public final class SettingsLoader {
 
     private static String label(Setting setting) {
         return switch (setting.kind()) {
-            case ADDRESS -> "HOST:PORT";
+            case ADDRESS, ADDRESS_OR_OFF -> "HOST:PORT";
             case ADDRESSES -> "HOST:PORT,...";
             case GPUS, COUNT -> "N";
             case SPAN -> "TIME";

@@ -74,6 +74,17 @@ public final class ServerClient {
         return tokens.getOrDefault(server(), Optional.empty());
     }
 
+    /// {@return every controller with its token, in the order in which they are asked}
+    public Map<URI, Optional<String>> servers() {
+        Map<URI, Optional<String>> all = new LinkedHashMap<>();
+        servers.forEach(server -> all.put(server, tokens.getOrDefault(server, Optional.empty())));
+        return all;
+    }
+
+    public Transport transport() {
+        return transport;
+    }
+
     /// {@return the address it talks to}
     public URI server() {
         return servers.get(current);

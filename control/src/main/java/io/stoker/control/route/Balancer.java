@@ -11,6 +11,7 @@ final class Balancer {
 
     private static final int SLACK = 2;
     private static final int RECENT_FOR_EACH = 64;
+    private static final long BUSY_PENALTY = 1L << 62;
 
     private int next;
     private int picks;
@@ -47,6 +48,7 @@ final class Balancer {
                                                 << 32)
                                         - replica.open;
                     };
+            score -= now < replica.busyUntilAt ? BUSY_PENALTY : 0;
             if (score > bestScore) {
                 best = index;
                 bestScore = score;

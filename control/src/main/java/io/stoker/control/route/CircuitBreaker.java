@@ -51,7 +51,7 @@ final class CircuitBreaker {
                 failures = 0;
                 openings = 0;
             }
-            case FAILURE -> {
+            case FAILURE, ERROR -> {
                 if (openings > 0 || ++failures >= MAX_FAILURES) {
                     open(now);
                 }

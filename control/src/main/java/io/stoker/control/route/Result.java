@@ -8,7 +8,9 @@ public enum Result {
     NEUTRAL,
     /// The replica declined with 429 or 503. No failure, but another replica may have room.
     BUSY,
-    /// Another 5xx answer, garbage, a broken connection or a timeout.
+    /// Another 5xx answer. It counts as a failure unless the replica serves other callers well.
+    ERROR,
+    /// Garbage, a broken connection or a timeout.
     FAILURE,
     /// No connection could be made, so the replica has not seen the request.
     UNREACHABLE

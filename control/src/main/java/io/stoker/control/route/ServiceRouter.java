@@ -97,7 +97,7 @@ public final class ServiceRouter<T> {
     ///   read only by the balance `PREFIX`
     public Ticket<T> arrive(long now, T request, String caller, long[] blocks) {
         wake(now);
-        Ticket<T> ticket = new Ticket<>(nextId++, now, request, blocks);
+        Ticket<T> ticket = new Ticket<>(nextId++, now, request, caller, blocks);
         RateLimiter.Limited limited = limiter.admit(now, rules, caller);
         if (limited != null) {
             refuse(ticket, limited.reason(), limited.waitMillis());
@@ -236,12 +236,9 @@ public final class ServiceRouter<T> {
         ticket.replica = null;
         ticket.previous = replica;
         open--;
-        replica.open--;
+
         int openings = replica.breaker.openings();
-        replica.breaker.end(now, ticket.generation, result);
-        if (result == Result.SUCCESS) {
-            replica.succeededAt = now;
-        }
+        replica.ended(now, ticket, result);
         urgent |= openings != replica.breaker.openings();
         urgent |= replica.open == 0 && draining.remove(replica.epoch) != null;
     }

@@ -9,6 +9,7 @@ public final class Ticket<T> {
     final long id;
     final long arrivedAt;
     final long[] blocks;
+    final String caller;
     private final T request;
 
     /// Where it is open now.
@@ -24,7 +25,8 @@ public final class Ticket<T> {
     int tries;
     boolean over;
 
-    Ticket(long id, long arrivedAt, T request, long[] blocks) {
+    Ticket(long id, long arrivedAt, T request, String caller, long[] blocks) {
+        this.caller = caller;
         this.id = id;
         this.arrivedAt = arrivedAt;
         this.request = request;

@@ -9,6 +9,7 @@ import io.stoker.cli.core.ExitCode;
 import io.stoker.cli.core.Version;
 import io.stoker.control.BrainConfig;
 import io.stoker.dist.recovery.RealWork;
+import io.stoker.gateway.Gateway;
 import io.stoker.model.Command;
 import io.stoker.model.GeneratorSpec;
 import io.stoker.model.PolicySpec;
@@ -45,6 +46,7 @@ public final class ClusterProcess implements AutoCloseable {
     private final Address http;
     private final HttpFaces faces;
     private final int agentsPort;
+    private final Optional<Gateway> gateway;
 
     private ClusterProcess(ClusterPlan plan, Parts parts) throws JournalException, IOException {
         this.plan = plan;
@@ -87,6 +89,15 @@ public final class ClusterProcess implements AutoCloseable {
         this.faces = parts.keep(HttpFaces.start(config, shell, injector, metrics));
         this.http = PortGuard.advertised(settings, new Address(wanted.host(), faces.port()));
         guard.tell(agentsPort, http.port());
+        this.gateway =
+                GatewayProcess.builtIn(
+                                settings,
+                                plan.data(),
+                                guard,
+                                faces.gateways(),
+                                URI.create(url()),
+                                metrics.registry())
+                        .map(parts::keep);
         if (plan.localAgent()) {
             LocalNode node =
                     parts.keep(
@@ -137,6 +148,11 @@ public final class ClusterProcess implements AutoCloseable {
     /// {@return the API's address}
     public String url() {
         return (PortGuard.guards(plan.settings(), Setting.HTTP) ? "https://" : "http://") + http;
+    }
+
+    /// {@return the address of the built-in gateway, if it runs}
+    public Optional<String> gatewayUrl() {
+        return gateway.map(Gateway::url);
     }
 
     /// {@return how an agent gets to this controller, as people type it}

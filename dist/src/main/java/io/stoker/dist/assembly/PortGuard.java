@@ -55,7 +55,19 @@ final class PortGuard implements AutoCloseable {
 
     /// Refuses settings that would let other machines in without TLS, or without a token.
     static void require(Settings settings) {
-        for (Setting port : PORTS) {
+        require(settings, ports(settings));
+        requireAdvertised(settings);
+    }
+
+    /// {@return the settings of the ports that a controller opens}
+    private static List<Setting> ports(Settings settings) {
+        boolean placed = !List.of("", "off").contains(settings.text(Setting.GATEWAY));
+        return placed ? Stream.concat(PORTS.stream(), Stream.of(Setting.GATEWAY)).toList() : PORTS;
+    }
+
+    /// The same for these ports alone.
+    static void require(Settings settings, List<Setting> ports) {
+        for (Setting port : ports) {
             Address address = settings.address(port);
             if (!address.loopback() && !guards(settings, port)) {
                 throw CliFailure.usage(
@@ -68,8 +80,19 @@ final class PortGuard implements AutoCloseable {
                                         address,
                                         settings.value(Setting.TLS).origin()));
             }
+            if (port == Setting.GATEWAY
+                    && !address.loopback()
+                    && settings.truth(Setting.INSECURE_LOOPBACK)) {
+                throw CliFailure.usage(
+                        "insecureLoopback (%s): other machines can reach the gateway at %s (%s) without a token.%n  Leave insecureLoopback out, or use --gateway 127.0.0.1:8003."
+                                .formatted(
+                                        settings.value(Setting.INSECURE_LOOPBACK).origin(),
+                                        address,
+                                        settings.value(port).origin()));
+            }
         }
-        if (!settings.address(Setting.HTTP).loopback()
+        if (ports.contains(Setting.HTTP)
+                && !settings.address(Setting.HTTP).loopback()
                 && settings.truth(Setting.INSECURE_LOOPBACK)) {
             throw CliFailure.usage(
                     ("insecureLoopback (%s): other machines can reach %s (%s), and whoever does could run"
@@ -89,8 +112,12 @@ final class PortGuard implements AutoCloseable {
                                     settings.text(Setting.PUBLIC_URL),
                                     settings.value(Setting.PUBLIC_URL).origin()));
         }
+    }
+
+    private static void requireAdvertised(Settings settings) {
         if (!settings.text(Setting.ADVERTISE).isEmpty()
-                && PORTS.stream().noneMatch(port -> advertises(settings, settings.address(port)))) {
+                && ports(settings).stream()
+                        .noneMatch(port -> advertises(settings, settings.address(port)))) {
             throw CliFailure.usage(
                     ("advertise (%s): nobody could reach %s, because every port listens on this machine"
                                     + " alone.%n  Add --listen 0.0.0.0, or an address of this machine.")
@@ -131,7 +158,7 @@ final class PortGuard implements AutoCloseable {
     ///
     /// @param name of the controller
     static PortGuard open(Settings settings, Path data, String name) throws IOException {
-        boolean needed = PORTS.stream().anyMatch(port -> guards(settings, port));
+        boolean needed = ports(settings).stream().anyMatch(port -> guards(settings, port));
         return new PortGuard(
                 settings,
                 data,
@@ -211,7 +238,7 @@ final class PortGuard implements AutoCloseable {
     /// {@return every name and address under which this machine may be called}
     static List<String> hosts(Settings settings) throws IOException {
         SortedSet<String> hosts = new TreeSet<>(List.of("localhost", "127.0.0.1"));
-        PORTS.forEach(port -> hosts.add(settings.address(port).host()));
+        ports(settings).forEach(port -> hosts.add(settings.address(port).host()));
         hosts.add(settings.text(Setting.ADVERTISE));
         Stream.of(settings.text(Setting.CERTIFICATE_NAMES).split(","))
                 .map(String::strip)

@@ -1,6 +1,8 @@
 package io.stoker.server.access;
 
 import io.stoker.control.Outcome;
+import io.stoker.control.service.GatewayReport;
+import io.stoker.model.AccessRole;
 import io.stoker.model.Command;
 import io.stoker.model.JobImage;
 import io.stoker.model.StateImage;
@@ -81,6 +83,12 @@ public final class GuardedController implements Controller {
     @Override
     public long now() {
         return all.now();
+    }
+
+    @Override
+    public void gatewayReported(GatewayReport report) {
+        new Permission(AccessRole.OPERATOR, true).require(caller.identity());
+        all.gatewayReported(report);
     }
 
     @Override

@@ -24,6 +24,8 @@ import io.stoker.server.api.docs.DocsRoutes;
 import io.stoker.server.api.docs.StaticFiles;
 import io.stoker.server.api.explain.DecisionRoutes;
 import io.stoker.server.api.explain.EstimateRoutes;
+import io.stoker.server.api.gateway.GatewayHub;
+import io.stoker.server.api.gateway.GatewayRoutes;
 import io.stoker.server.api.job.JobRoutes;
 import io.stoker.server.api.job.ScheduleRoutes;
 import io.stoker.server.api.job.ServiceRoutes;
@@ -61,6 +63,7 @@ public final class HttpFaces implements AutoCloseable {
     private final SignInCodes codes = new SignInCodes();
     private final Pulse pulse = new Pulse();
     private final Tokens tokens;
+    private final GatewayHub gateways;
     private final Optional<AuditLog> audit;
     private final Stream stream;
     private final RouteTable table;
@@ -84,6 +87,7 @@ public final class HttpFaces implements AutoCloseable {
             throws IOException {
         this.whole = whole;
         this.tokens = new Tokens(whole, config.access().issuer());
+        this.gateways = new GatewayHub(whole, tokens, config.access().open());
         Optional<Path> folder = config.access().audit();
         this.audit =
                 folder.isPresent() ? Optional.of(AuditLog.open(folder.get())) : Optional.empty();
@@ -105,6 +109,7 @@ public final class HttpFaces implements AutoCloseable {
             this.edge = HttpEdge.open(config, front);
         } catch (IOException | RuntimeException cannotOpen) {
             end(subscription);
+            gateways.close();
             front.close();
             throw cannotOpen;
         }
@@ -133,6 +138,7 @@ public final class HttpFaces implements AutoCloseable {
                         new WorkflowRoutes(asking),
                         new ScheduleRoutes(asking),
                         new ServiceRoutes(asking),
+                        new GatewayRoutes(gateways, whole.views()),
                         new QueueRoutes(asking),
                         new PolicyRoutes(asking),
                         new PowerRoutes(asking),
@@ -172,6 +178,11 @@ public final class HttpFaces implements AutoCloseable {
         return SessionRoutes.path(codes.make(starter, whole.now()));
     }
 
+    /// {@return what a gateway in this process talks to}
+    public GatewayHub gateways() {
+        return gateways;
+    }
+
     /// {@return the port that is open}
     public int port() {
         return edge.port();
@@ -189,6 +200,7 @@ public final class HttpFaces implements AutoCloseable {
     public void close() {
         stream.close();
         end(subscription);
+        gateways.close();
         edge.close();
         audit.ifPresent(AuditLog::close);
     }

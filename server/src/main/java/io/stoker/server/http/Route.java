@@ -20,6 +20,7 @@ public final class Route {
     // A route that names no role is for administrators only.
     private Optional<Permission> permission = Optional.of(new Permission(AccessRole.ADMIN, true));
     private boolean audited;
+    private boolean routine;
     private Source source;
     private Idempotency idempotency;
     private Optional<Class<?>> body = Optional.empty();
@@ -113,6 +114,12 @@ public final class Route {
         return this;
     }
 
+    /// Keeps the call out of the audit log unless it is refused: it changes nothing that is stored.
+    public Route routine() {
+        routine = true;
+        return idempotency(Idempotency.NONE);
+    }
+
     public Route from(Source whose) {
         source = whose;
         return this;
@@ -198,6 +205,10 @@ public final class Route {
     /// {@return what a caller needs; empty when the route is open to everybody}
     public Optional<Permission> permission() {
         return permission;
+    }
+
+    public boolean isRoutine() {
+        return routine;
     }
 
     public boolean isAudited() {

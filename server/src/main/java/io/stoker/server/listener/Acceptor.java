@@ -21,9 +21,12 @@ import org.jspecify.annotations.Nullable;
 final class Acceptor extends ChannelInboundHandlerAdapter implements Transport {
 
     private final HttpLimits limits;
+    private final boolean halfClosure;
     private final Set<Connection> open = ConcurrentHashMap.newKeySet();
 
-    Acceptor(HttpLimits limits) {
+    /// @param halfClosure whether a client that has closed its sending side still gets its response
+    Acceptor(HttpLimits limits, boolean halfClosure) {
+        this.halfClosure = halfClosure;
         this.limits = limits;
     }
 
@@ -31,7 +34,7 @@ final class Acceptor extends ChannelInboundHandlerAdapter implements Transport {
     public void channelRead(ChannelHandlerContext listening, Object accepted) {
         Channel channel = (Channel) accepted;
         Connection connection = new Connection(limits);
-        channel.config().setOption(ChannelOption.ALLOW_HALF_CLOSURE, true);
+        channel.config().setOption(ChannelOption.ALLOW_HALF_CLOSURE, halfClosure);
         channel.pipeline().addFirst(connection);
         open.add(connection);
         acceptIfBelowLimit(listening);

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Tracks what the server is waiting for on one connection, and since when. Belongs to the event
 /// loop.
-final class Connection extends ChannelInboundHandlerAdapter {
+public final class Connection extends ChannelInboundHandlerAdapter {
 
     private final HttpLimits limits;
     private @Nullable ChannelHandlerContext head;
@@ -24,7 +24,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
         this.limits = limits;
     }
 
-    static Connection of(HttpServerRequest request) {
+    public static Connection of(HttpServerRequest request) {
         return ((ConnectionBase) request.connection()).channel().pipeline().get(Connection.class);
     }
 
@@ -43,19 +43,19 @@ final class Connection extends ChannelInboundHandlerAdapter {
         }
     }
 
-    void requestStarted() {
+    public void requestStarted() {
         hadRequest = true;
         serving = true;
     }
 
-    void writeStarted(boolean last) {
+    public void writeStarted(boolean last) {
         serving &= !last;
         if (pendingWrites++ == 0) {
             waitingSinceNanos = System.nanoTime();
         }
     }
 
-    void writeEnded() {
+    public void writeEnded() {
         pendingWrites--;
         waitingSinceNanos = System.nanoTime();
     }
@@ -78,7 +78,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
     }
 
     /// Closes the socket itself: Vert.x would first wait for the client to read what is pending.
-    void abort() {
+    public void abort() {
         if (head != null) {
             head.close();
         }

@@ -17,6 +17,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
 import javax.net.ssl.SSLContext;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -52,14 +53,38 @@ public final class HttpListener implements AutoCloseable {
     public static HttpListener open(
             InetSocketAddress address, Optional<SSLContext> tls, HttpLimits limits, Handler handler)
             throws IOException {
-        Acceptor acceptor = new Acceptor(limits);
+        return open(
+                address,
+                tls,
+                new Acceptor(limits, true),
+                vertx ->
+                        request -> {
+                            Context eventLoop = vertx.getOrCreateContext();
+                            Exchange exchange = new Exchange(request, eventLoop, limits);
+                            Thread.startVirtualThread(() -> exchange.run(handler));
+                        });
+    }
+
+    /// {@return a listener whose handler runs on the event loop} The handler must not block, checks
+    /// for [Violations] itself and tells each [Connection] what it does. A client that closes its
+    /// sending side counts as gone.
+    public static HttpListener openOnEventLoop(
+            InetSocketAddress address,
+            Optional<SSLContext> tls,
+            HttpLimits limits,
+            Function<Vertx, io.vertx.core.Handler<HttpServerRequest>> handler)
+            throws IOException {
+        return open(address, tls, new Acceptor(limits, false), handler);
+    }
+
+    private static HttpListener open(
+            InetSocketAddress address,
+            Optional<SSLContext> tls,
+            Acceptor acceptor,
+            Function<Vertx, io.vertx.core.Handler<HttpServerRequest>> handler)
+            throws IOException {
         Vertx vertx = vertx(acceptor);
-        io.vertx.core.Handler<HttpServerRequest> dispatch =
-                request -> {
-                    Context eventLoop = vertx.getOrCreateContext();
-                    Exchange exchange = new Exchange(request, eventLoop, limits);
-                    Thread.startVirtualThread(() -> exchange.run(handler));
-                };
+        io.vertx.core.Handler<HttpServerRequest> dispatch = handler.apply(vertx);
         HttpServer server =
                 vertx.createHttpServer(options(tls))
                         .requestHandler(dispatch)
@@ -123,8 +148,13 @@ public final class HttpListener implements AutoCloseable {
     /// Stops accepting, gives running requests half a second, and closes every connection.
     @Override
     public void close() {
+        close(SHUTDOWN_GRACE);
+    }
+
+    /// The same with another time for running requests.
+    public void close(Duration grace) {
         if (closed.compareAndSet(false, true)) {
-            await(server.shutdown(SHUTDOWN_GRACE));
+            await(server.shutdown(grace));
             await(vertx.close());
         }
     }

@@ -9,7 +9,7 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /// Finds out how a request's head breaks the rules of HTTP.
-final class Violations {
+public final class Violations {
 
     /// RFC 3986, section 3.2.2.
     private static final Pattern HOST =
@@ -20,7 +20,7 @@ final class Violations {
     private Violations() {}
 
     /// {@return what is wrong, without quoting the request: its headers may hold a token}
-    static Optional<String> of(HttpServerRequest request) {
+    public static Optional<String> of(HttpServerRequest request) {
         if (request.decoderResult().isFailure()) {
             return Optional.of(describe(request.decoderResult().cause()));
         }

@@ -1,6 +1,7 @@
 package io.stoker.server.port;
 
 import io.stoker.control.Outcome;
+import io.stoker.control.service.GatewayReport;
 import io.stoker.model.Command;
 import io.stoker.model.StateImage;
 import io.stoker.server.view.Views;
@@ -43,6 +44,9 @@ public interface Controller extends JobSignals {
 
     /// Plans at once instead of when something changes next.
     void planNow();
+
+    /// Passes a gateway's report on to the brain, which ignores it unless it leads.
+    void gatewayReported(GatewayReport report);
 
     /// Reads a piece of a worker's log from its node.
     ///

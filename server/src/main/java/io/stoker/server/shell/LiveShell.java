@@ -11,6 +11,7 @@ import io.stoker.control.edge.FleetInbox;
 import io.stoker.control.loop.PlanningFailure;
 import io.stoker.control.replica.ControllerCore;
 import io.stoker.control.replica.Reply;
+import io.stoker.control.service.GatewayReport;
 import io.stoker.control.state.ClusterState;
 import io.stoker.model.Command;
 import io.stoker.model.Order;
@@ -275,6 +276,11 @@ public final class LiveShell implements Controller, FleetInbox, AutoCloseable {
     @Override
     public long now() {
         return clock.millis();
+    }
+
+    @Override
+    public void gatewayReported(GatewayReport report) {
+        tell(new Input.GatewayReported(report));
     }
 
     @Override

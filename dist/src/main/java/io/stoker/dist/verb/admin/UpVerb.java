@@ -91,6 +91,8 @@ public record UpVerb(Kind kind) implements Verb {
                 Setting.HTTP,
                 Setting.RAFT,
                 Setting.AGENTS,
+                Setting.GATEWAY,
+                Setting.GATEWAY_CERTIFICATE,
                 Setting.TLS,
                 Setting.NODE_ADDRESS,
                 Setting.GPUS,
@@ -152,6 +154,9 @@ public record UpVerb(Kind kind) implements Verb {
     @Override
     public int run(Arguments arguments, Session session) throws IOException {
         Settings settings = SettingsLoader.load(arguments, session);
+        if (kind == Kind.CONTROLLER && settings.text(Setting.GATEWAY).isEmpty()) {
+            settings = settings.with(Setting.GATEWAY, "off", "controller");
+        }
         boolean demo = kind == Kind.DEMO;
         Path data = demo ? Files.createTempDirectory("stoker-demo-") : settings.dataDirectory();
         Optional<String> join = arguments.text("--join");
@@ -227,6 +232,7 @@ public record UpVerb(Kind kind) implements Verb {
         boolean link =
                 process.token().isEmpty() || session.terminal().outInteractive() && process.leads();
         out.println("  dashboard  " + (link ? process.dashboard() : "stoker dashboard" + server));
+        process.gatewayUrl().ifPresent(url -> out.println("  gateway    " + url));
         out.println(
                 "  data       "
                         + plan.data()

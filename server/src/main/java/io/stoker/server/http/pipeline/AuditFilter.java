@@ -52,7 +52,8 @@ final class AuditFilter implements Filter {
         long at = now.getAsLong();
         log.noteCounts(at);
         Identity who = request.knownCaller().orElse(STRANGER);
-        boolean audited = request.changes() || request.route().isAudited();
+        boolean audited =
+                request.changes() && !request.route().isRoutine() || request.route().isAudited();
         if (!audited && status != 401 && status != 403) {
             return;
         }

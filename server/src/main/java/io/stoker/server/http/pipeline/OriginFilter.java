@@ -14,37 +14,48 @@ import java.util.Optional;
 /// server by rebinding its own name; a request that changes something and names an `Origin` must
 /// come from this server's own pages, so that a page elsewhere cannot forge it. The public URL of a
 /// reverse proxy counts as this server's own name.
-final class OriginFilter implements Filter {
+public final class OriginFilter implements Filter {
     private final HttpConfig config;
+    private final String flag;
 
     OriginFilter(HttpConfig config) {
+        this(config, "--http");
+    }
+
+    /// @param flag the setting that moves the port, for messages
+    public OriginFilter(HttpConfig config, String flag) {
         this.config = config;
+        this.flag = flag;
     }
 
     @Override
     public Reply apply(Request request, Route.Handler next) {
-        String host = request.header("host").orElse("");
+        require(
+                request.header("host").orElse(""),
+                request.header("origin").filter(_ -> request.changes()));
+        return next.handle(request);
+    }
+
+    /// Checks the headers `Host` and `Origin`.
+    ///
+    /// @throws ProblemException if one of them is foreign
+    public void require(String host, Optional<String> origin) {
         if (config.onLoopback()
                 && !HttpConfig.isLoopbackName(Gate.withoutPort(host))
                 && !isPublicHost(host)) {
             throw new ProblemException(
                     Problem.of(
                             ProblemCode.FOREIGN_HOST,
-                            "Host: expected localhost or a loopback address, found %s; bind another address with --http HOST:PORT, or name a reverse proxy with --public-url URL"
-                                    .formatted(host.isEmpty() ? "nothing" : host)));
+                            "Host: expected localhost or a loopback address, found %s; bind another address with %s HOST:PORT, or name a reverse proxy with --public-url URL"
+                                    .formatted(host.isEmpty() ? "nothing" : host, flag)));
         }
-        Optional<String> origin = request.header("origin");
-        if (request.changes()
-                && origin.isPresent()
-                && !sameSite(origin.get(), host)
-                && !isPublicOrigin(origin.get())) {
+        if (origin.isPresent() && !sameSite(origin.get(), host) && !isPublicOrigin(origin.get())) {
             throw new ProblemException(
                     Problem.of(
                             ProblemCode.FOREIGN_ORIGIN,
                             "Origin: expected this server's own (%s), found %s; name a reverse proxy with --public-url URL"
                                     .formatted(host, origin.get())));
         }
-        return next.handle(request);
     }
 
     /// Proxies often pass the name on without its port.

@@ -1,0 +1,287 @@
+package io.stoker.gateway;
+
+import io.stoker.control.route.Result;
+import io.stoker.control.route.Ticket;
+import io.stoker.model.RouteRules;
+import io.stoker.server.access.Identity;
+import io.stoker.server.listener.Connection;
+import io.vertx.core.Future;
+import io.vertx.core.MultiMap;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.http.HttpServerRequest;
+import io.vertx.core.http.HttpServerResponse;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// The caller's side of one request: reads its body, writes its answer, and frees what it holds
+/// however it ends. Belongs to the event loop.
+final class Call {
+    private static final Logger LOG = LoggerFactory.getLogger(Call.class);
+
+    /// What an open request counts beside its body.
+    private static final int OVERHEAD_BYTES = 16 << 10;
+
+    /// Closing while the caller still sends would reset the connection before it reads the error.
+    private static final long DISCARD_MILLIS = 5_000;
+
+    private static final int CALLER_LEFT = 499;
+    private static final long[] NO_BLOCKS = {};
+
+    private final HttpServerRequest request;
+    private final HttpServerResponse response;
+    private final Connection connection;
+    private final OpenCalls calls;
+    private final long startNanos = System.nanoTime();
+    private Buffer body = Buffer.buffer(0);
+    private Object payer = "";
+    private long heldBytes;
+    private String service = "";
+    private String token = "";
+    private String prefix = "";
+    private @Nullable Upstream upstream;
+    private @Nullable Ticket<Call> ticket;
+    private @Nullable Forward forward;
+    private boolean over;
+
+    Call(HttpServerRequest request, OpenCalls calls) {
+        this.request = request;
+        this.response = request.response();
+        this.connection = Connection.of(request);
+        this.calls = calls;
+        connection.requestStarted();
+        response.closeHandler(_ -> callerLeft());
+        calls.add(this);
+    }
+
+    HttpServerRequest request() {
+        return request;
+    }
+
+    HttpServerResponse response() {
+        return response;
+    }
+
+    Buffer body() {
+        return body;
+    }
+
+    /// Runs a step unless the call has ended, and answers with the error that it throws.
+    void guarded(Runnable step) {
+        try {
+            if (!over) {
+                step.run();
+            }
+        } catch (RuntimeException failure) {
+            fail(failure);
+        }
+    }
+
+    void belongsTo(Upstream target) {
+        service = target.name();
+    }
+
+    /// Reads the whole body, which retries and routing by prompt need.
+    void read(Identity who, long maxBytes, Consumer<byte[]> then) {
+        String length = request.getHeader("Content-Length");
+        requireSize(length == null ? 0 : Long.parseLong(length), maxBytes);
+        payer = who;
+        hold(OVERHEAD_BYTES);
+        request.handler(chunk ->
+                guarded(() -> {
+                    requireSize((long) body.length() + chunk.length(), maxBytes);
+                    hold(chunk.length());
+                    body =
+                            body.length() == 0
+                                    ? Buffer.buffer(chunk.getBytes())
+                                    : body.appendBuffer(chunk);
+                }));
+        request.exceptionHandler(_ ->
+                fail(new GatewayError(400, "bad_request", "the body breaks the rules of HTTP")));
+        request.endHandler(_ -> guarded(() -> then.accept(body.getBytes())));
+        request.resume();
+    }
+
+    private void requireSize(long bytes, long maxBytes) {
+        if (bytes > maxBytes) {
+            throw new GatewayError(
+                    413,
+                    "body_too_large",
+                    "the body is over %d bytes (route.maxBody)".formatted(maxBytes));
+        }
+        long room = calls.memory.maxShareBytes() - OVERHEAD_BYTES;
+        if (bytes > room) {
+            throw new GatewayError(
+                    413,
+                    "body_too_large",
+                    "the body is over %d bytes, which this gateway can hold; raise its STOKER_HEAP"
+                            .formatted(room));
+        }
+    }
+
+    private void hold(long bytes) {
+        if (!calls.memory.take(payer, bytes)) {
+            throw new GatewayError(
+                    503,
+                    "overloaded",
+                    "the open requests of this service or token have used up their share of the gateway's memory",
+                    1_000);
+        }
+        heldBytes += bytes;
+    }
+
+    private void release(long bytes) {
+        calls.memory.release(payer, bytes);
+        heldBytes -= bytes;
+    }
+
+    /// Hands the request to a service.
+    ///
+    /// @param pathPrefix the part of the path that the replica does not get
+    void submit(Upstream target, Identity who, String callerToken, String pathPrefix) {
+        belongsTo(target);
+        requireSize(body.length(), target.rules().maxBodyBytes());
+        release(heldBytes);
+        payer = target;
+        hold(OVERHEAD_BYTES + body.length());
+        token = callerToken;
+        prefix = pathPrefix;
+        upstream = target;
+        long[] blocks =
+                target.rules().balance() == RouteRules.Balance.PREFIX
+                        ? Prompts.blocks(body.getBytes())
+                        : NO_BLOCKS;
+        // Tokens of jobs and issuers come and go, so they count by their user.
+        ticket =
+                target.arrive(
+                        this,
+                        who.tokenId().isEmpty() ? "user " + who.user() : who.tokenId(),
+                        blocks);
+    }
+
+    /// {@return path and query for the replica}
+    String replicaUri() {
+        String rest = request.uri().substring(prefix.length());
+        return rest.startsWith("/") ? rest : "/" + rest;
+    }
+
+    void copyHeaders(MultiMap out) {
+        Headers.toReplica(request, token, prefix, out);
+    }
+
+    void forwardedBy(Forward next) {
+        forward = next;
+    }
+
+    /// The answer begins, so there is no further try.
+    void begin(int status) {
+        response.setStatusCode(status);
+        release(body.length());
+        body = Buffer.buffer(0);
+        if (status < 400) {
+            calls.metrics.firstToken(service, System.nanoTime() - startNanos);
+        }
+    }
+
+    void write(Buffer chunk) {
+        connection.writeStarted(false);
+        response.write(chunk).onComplete(_ -> connection.writeEnded());
+    }
+
+    /// Ends a replica's answer.
+    void complete(Buffer last) {
+        if (response.getStatusCode() < 400) {
+            calls.metrics.completed(service, System.nanoTime() - startNanos);
+        }
+        end(last);
+    }
+
+    void reply(int status, String contentType, byte[] bytes) {
+        if (!over) {
+            response.setStatusCode(status)
+                    .putHeader("Content-Type", contentType)
+                    .putHeader("X-Content-Type-Options", "nosniff");
+            end(Buffer.buffer(bytes));
+        }
+    }
+
+    private void end(Buffer last) {
+        close(response.getStatusCode());
+        connection.writeStarted(true);
+        Future<Void> written = response.end(last);
+        written.onComplete(_ -> connection.writeEnded());
+        if (request.decoderResult().isFailure() || request.version() == null) {
+            written.onComplete(_ -> connection.abort());
+        } else if (!request.isEnded()) {
+            long timer = calls.loop.after(DISCARD_MILLIS, connection::abort);
+            request.handler(null).endHandler(_ -> calls.loop.cancel(timer)).resume();
+        }
+    }
+
+    /// Answers with an error, or breaks the connection if the answer has begun: a cut answer must
+    /// never end like a whole one.
+    void fail(Throwable failure) {
+        if (!(failure instanceof GatewayError)) {
+            LOG.error("a request failed in the gateway", failure);
+        }
+        if (over) {
+            return;
+        }
+        if (response.headWritten()) {
+            calls.metrics.cut(service);
+            close(response.getStatusCode());
+            // What the replica did send still reaches the caller.
+            connection.writeStarted(true);
+            request.connection().close();
+            return;
+        }
+        GatewayError error =
+                failure instanceof GatewayError known
+                        ? known
+                        : new GatewayError(
+                                500, "internal_error", "a bug in the gateway; see its log");
+        response.headers().clear();
+        if (error.retryAfterSeconds() > 0) {
+            response.putHeader("Retry-After", Long.toString(error.retryAfterSeconds()));
+        }
+        if (error.status() == 401) {
+            response.putHeader("WWW-Authenticate", "Bearer");
+        }
+        boolean openAi = request.uri().contains("/v1/");
+        reply(
+                error.status(),
+                openAi ? "application/json" : "application/problem+json",
+                openAi ? error.openAi() : error.problem());
+    }
+
+    private void callerLeft() {
+        if (!over) {
+            close(response.headWritten() ? response.getStatusCode() : CALLER_LEFT);
+        }
+    }
+
+    private void close(int status) {
+        over = true;
+        calls.remove(this);
+        release(heldBytes);
+        calls.metrics.answered(service, status);
+        if (forward != null) {
+            forward.cancel();
+        }
+        if (upstream != null && ticket != null) {
+            upstream.finish(ticket, Result.NEUTRAL);
+        }
+    }
+
+    void checkTimeout(long now) {
+        if (forward != null) {
+            forward.checkTimeout(now);
+        } else if (upstream == null && now - startNanos / 1_000_000 > calls.bodyTimeoutMillis) {
+            throw new GatewayError(
+                    408,
+                    "request_timeout",
+                    "the body did not arrive within %d ms".formatted(calls.bodyTimeoutMillis));
+        }
+    }
+}

@@ -1,0 +1,242 @@
+package io.stoker.gateway;
+
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.stoker.api.service.RoutingTable;
+import io.stoker.server.access.Identity;
+import io.stoker.server.http.Json;
+import io.stoker.server.http.ProblemException;
+import io.stoker.server.http.pipeline.OriginFilter;
+import io.stoker.server.listener.Violations;
+import io.vertx.core.Future;
+import io.vertx.core.http.HttpMethod;
+import io.vertx.core.http.HttpServerRequest;
+import io.vertx.core.net.SocketAddress;
+import java.net.URLDecoder;
+import java.nio.charset.StandardCharsets;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.regex.Pattern;
+
+/// Checks each request, finds its service and answers the gateway's own paths. Belongs to the event
+/// loop.
+final class Dispatcher {
+    private static final String BEARER = "Bearer ";
+    private static final String SERVICES = "/s/";
+    private static final String MODELS = "/v1/models";
+
+    /// Also in the forms that servers decode: `%2e`, `%2f`, backslashes and path parameters.
+    private static final Pattern PARENT =
+            Pattern.compile("(?i)(?:[/\\\\]|%2f|%5c)(?:\\.|%2e){2}(?:$|[/\\\\;]|%2f|%5c)");
+
+    private final GatewayConfig config;
+    private final EventLoop loop;
+    private final GatewayMetrics metrics;
+    private final OriginFilter origins;
+    private final TokenCache tokens;
+    private final Upstreams services;
+    private final OpenCalls calls;
+    private String acceptedHost = "";
+    private boolean loaded;
+    private boolean connected;
+    private boolean open;
+
+    Dispatcher(
+            GatewayConfig config,
+            EventLoop loop,
+            ControlPlane controllers,
+            GatewayMetrics metrics) {
+        this.config = config;
+        this.loop = loop;
+        this.metrics = metrics;
+        this.origins = new OriginFilter(config.http(), "--gateway");
+        this.tokens = new TokenCache(loop, controllers);
+        this.services = new Upstreams(loop, metrics);
+        this.calls =
+                new OpenCalls(
+                        loop,
+                        new MemoryBudget(config.memoryBytes()),
+                        metrics,
+                        config.limits().bodyTimeout().toMillis());
+    }
+
+    EventLoop loop() {
+        return loop;
+    }
+
+    Upstreams services() {
+        return services;
+    }
+
+    void update(RoutingTable table, Map<Long, SocketAddress> addresses) {
+        loaded = true;
+        connected = true;
+        metrics.connected(true);
+        open =
+                config.http().access().open()
+                        || table.open()
+                                && config.http().onLoopback()
+                                && config.http().publicUrl().isEmpty();
+        tokens.update(table);
+        services.update(table, addresses);
+    }
+
+    void disconnected() {
+        connected = false;
+        metrics.connected(false);
+    }
+
+    void handle(HttpServerRequest request) {
+        Call call = new Call(request, calls);
+        call.guarded(() -> {
+            check(request);
+            if ("/healthz".equals(request.path())) {
+                call.reply(200, "text/plain", "ok\n".getBytes(StandardCharsets.UTF_8));
+                return;
+            }
+            String token = token(request);
+            Future<Identity> identity =
+                    open
+                            ? Future.succeededFuture(Identity.ANYBODY)
+                            : tokens.identify(token, connected);
+            if (!identity.isComplete()) {
+                request.pause();
+            }
+            identity.onComplete(who -> call.guarded(() -> route(call, who, token)), call::fail);
+        });
+    }
+
+    private void check(HttpServerRequest request) {
+        Violations.of(request)
+                .ifPresent(message -> {
+                    throw new GatewayError(400, "bad_request", message);
+                });
+        String host = Objects.requireNonNull(request.getHeader("Host"));
+        String origin = request.getHeader("Origin");
+        if (origin != null || !host.equals(acceptedHost)) {
+            try {
+                origins.require(host, Optional.ofNullable(origin));
+            } catch (ProblemException foreign) {
+                throw GatewayError.of(foreign.problem());
+            }
+            acceptedHost = host;
+        }
+        if (!request.uri().startsWith("/")
+                || request.method() == HttpMethod.CONNECT
+                || PARENT.matcher(request.path()).find()) {
+            throw new GatewayError(
+                    400,
+                    "bad_path",
+                    "URL: expected a path without `..`, such as /s/SERVICE/PATH; the gateway is no general proxy");
+        }
+        if (!loaded) {
+            throw new GatewayError(
+                    503, "no_controller", "this gateway has not reached a controller yet", 1_000);
+        }
+    }
+
+    private String token(HttpServerRequest request) {
+        if (open) {
+            return "";
+        }
+        String header = Objects.requireNonNullElse(request.getHeader("Authorization"), "");
+        String token =
+                header.regionMatches(true, 0, BEARER, 0, BEARER.length())
+                        ? header.substring(BEARER.length()).strip()
+                        : "";
+        if (token.isEmpty() || !token.chars().allMatch(c -> c > ' ' && c <= '~')) {
+            throw new GatewayError(
+                    401,
+                    "unauthorized",
+                    "Authorization: expected Bearer and a token; `stoker token create` makes one");
+        }
+        return token;
+    }
+
+    private void route(Call call, Identity who, String token) {
+        HttpServerRequest request = call.request();
+        String path = Objects.requireNonNull(request.path());
+        if (path.startsWith(SERVICES)) {
+            int slash = path.indexOf('/', SERVICES.length());
+            String prefix = slash < 0 ? path : path.substring(0, slash);
+            String name = prefix.substring(SERVICES.length());
+            if (path.startsWith("//", prefix.length())) {
+                throw new GatewayError(
+                        400,
+                        "bad_path",
+                        "URL: expected one slash after the service's name, found two");
+            }
+            Upstream service = services.named(name, who);
+            call.belongsTo(service);
+            // Looked up again: the service may be gone by the end of the body.
+            call.read(
+                    who,
+                    service.rules().maxBodyBytes(),
+                    _ -> call.submit(services.named(name, who), who, token, prefix));
+        } else if (request.method() == HttpMethod.GET
+                && (path.equals(MODELS) || path.startsWith(MODELS + "/"))) {
+            call.reply(
+                    200,
+                    "application/json",
+                    Json.bytes(models(path.substring(MODELS.length()), who)));
+        } else if (path.startsWith("/v1/")) {
+            call.read(
+                    who,
+                    services.maxBodyBytes(),
+                    body ->
+                            call.submit(
+                                    services.serving(Prompts.model(body), who), who, token, ""));
+        } else if (path.equals("/metrics") && !config.builtIn()) {
+            scrape(call, who);
+        } else {
+            throw new GatewayError(
+                    404,
+                    "unknown_path",
+                    "URL: expected /s/SERVICE/PATH or /v1/..., found " + GatewayError.quoted(path));
+        }
+    }
+
+    private void scrape(Call call, Identity who) {
+        if (!who.everywhere()) {
+            throw new GatewayError(
+                    403,
+                    "forbidden",
+                    "metrics concern the whole cluster, and the token is bound to queues");
+        }
+        String accept = call.request().getHeader("Accept");
+        CompletableFuture.supplyAsync(() -> metrics.page(accept))
+                .whenCompleteAsync(
+                        (page, failure) -> {
+                            if (failure == null) {
+                                call.reply(200, page.contentType(), page.body());
+                            } else {
+                                call.fail(failure);
+                            }
+                        },
+                        loop);
+    }
+
+    private ObjectNode models(String rest, Identity who) {
+        if (rest.length() > 1) {
+            return model(
+                    URLDecoder.decode(
+                            rest.substring(1).replace("+", "%2B"), StandardCharsets.UTF_8),
+                    who);
+        }
+        ObjectNode list = Json.object().put("object", "list");
+        ArrayNode data = list.putArray("data");
+        services.models(who).forEach(id -> data.add(model(id, who)));
+        return list;
+    }
+
+    private ObjectNode model(String id, Identity who) {
+        Upstream service = services.serving(id, who);
+        return Json.object()
+                .put("id", id)
+                .put("object", "model")
+                .put("created", service.createdAt() / 1_000)
+                .put("owned_by", service.name());
+    }
+}

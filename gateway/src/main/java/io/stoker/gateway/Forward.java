@@ -1,0 +1,227 @@
+package io.stoker.gateway;
+
+import io.stoker.control.route.Result;
+import io.stoker.control.route.Ticket;
+import io.stoker.model.RouteRules;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.http.HttpClient;
+import io.vertx.core.http.HttpClientRequest;
+import io.vertx.core.http.HttpClientResponse;
+import io.vertx.core.http.HttpServerResponse;
+import io.vertx.core.http.RequestOptions;
+import io.vertx.core.net.SocketAddress;
+import org.jspecify.annotations.Nullable;
+
+/// One try of a call at one replica. The answer's headers are held until its body begins, so that a
+/// replica which dies before its first token costs the caller nothing. Belongs to the event loop.
+final class Forward {
+    /// A stream that flowed this recently when its caller left counts as a success.
+    private static final long FLOWING_MILLIS = 1_000;
+
+    private final Upstream service;
+    private final Ticket<Call> ticket;
+    private final Call call;
+    private @Nullable HttpClientRequest request;
+
+    /// The only chunk of an answer, kept for one write together with the headers and the end.
+    private Buffer whole = Buffer.buffer(0);
+
+    private Result verdict = Result.NEUTRAL;
+    private long lengthBytes = -1;
+    private long receivedBytes;
+    private long heardAt = EventLoop.now();
+    private boolean begun;
+    private boolean paused;
+    private boolean over;
+
+    Forward(Upstream service, Ticket<Call> ticket) {
+        this.service = service;
+        this.ticket = ticket;
+        this.call = ticket.request();
+    }
+
+    void start(HttpClient client, SocketAddress address) {
+        RequestOptions options =
+                new RequestOptions()
+                        .setServer(address)
+                        .setHost(address.host())
+                        .setPort(address.port())
+                        .setMethod(call.request().method())
+                        .setURI(call.replicaUri());
+        client.request(options)
+                .onComplete(
+                        this::connected,
+                        _ ->
+                                failed(
+                                        Result.UNREACHABLE,
+                                        502,
+                                        "replica_unreachable",
+                                        "cannot be reached"));
+    }
+
+    private void connected(HttpClientRequest connected) {
+        request = connected;
+        // Without a handler, Vert.x logs each failure that the response reports too.
+        connected.exceptionHandler(_ -> {});
+        connected.connection().exceptionHandler(_ -> {});
+        if (over) {
+            connected.reset();
+            return;
+        }
+        call.guarded(() -> {
+            call.copyHeaders(connected.headers());
+            connected
+                    .response()
+                    .onComplete(response -> call.guarded(() -> answered(response)), this::broken);
+            boolean bodiless =
+                    call.body().length() == 0
+                            && !call.request().headers().contains("Content-Length");
+            var _ = bodiless ? connected.end() : connected.end(call.body());
+        });
+    }
+
+    private void answered(HttpClientResponse response) {
+        response.exceptionHandler(this::broken);
+        int status = response.statusCode();
+        if (over || status < 200 || status > 599) {
+            failed(Result.FAILURE, 502, "replica_failed", "answered with the status " + status);
+            return;
+        }
+        verdict = verdict(status);
+        if (verdict != Result.SUCCESS && verdict != Result.NEUTRAL && retried(verdict)) {
+            return;
+        }
+        String length = response.getHeader("Content-Length");
+        lengthBytes =
+                length == null || response.headers().contains("Transfer-Encoding")
+                        ? -1
+                        : Long.parseLong(length);
+        response.handler(chunk -> call.guarded(() -> received(response, chunk)));
+        response.endHandler(_ -> call.guarded(() -> ended(response)));
+    }
+
+    private static Result verdict(int status) {
+        return switch (status) {
+            case 429, 503 -> Result.BUSY;
+            // The caller chose a method that the replica does not have.
+            case 501 -> Result.NEUTRAL;
+            default -> status < 400 ? Result.SUCCESS : status < 500 ? Result.NEUTRAL : Result.ERROR;
+        };
+    }
+
+    private void received(HttpClientResponse response, Buffer chunk) {
+        if (over || chunk.length() == 0) {
+            return;
+        }
+        heardAt = EventLoop.now();
+        receivedBytes += chunk.length();
+        if (!begun && receivedBytes == lengthBytes) {
+            whole = chunk;
+            return;
+        }
+        HttpServerResponse out = call.response();
+        if (!begun) {
+            begin(response);
+            out.setChunked(lengthBytes < 0);
+        }
+        call.write(chunk);
+        if (out.writeQueueFull()) {
+            paused = true;
+            response.pause();
+            out.drainHandler(_ -> {
+                paused = false;
+                heardAt = EventLoop.now();
+                response.resume();
+            });
+        }
+    }
+
+    private void begin(HttpClientResponse response) {
+        begun = true;
+        Headers.toCaller(response.headers(), call.response().headers());
+        if (lengthBytes >= 0) {
+            call.response().putHeader("Content-Length", Long.toString(lengthBytes));
+        }
+        call.begin(response.statusCode());
+    }
+
+    private void ended(HttpClientResponse response) {
+        if (over) {
+            return;
+        }
+        over = true;
+        if (!begun) {
+            begin(response);
+        }
+        service.finish(ticket, verdict);
+        call.complete(whole);
+    }
+
+    private void broken(Throwable cause) {
+        failed(
+                Result.FAILURE,
+                502,
+                "replica_failed",
+                "closed the connection, or did not answer in HTTP");
+    }
+
+    void checkTimeout(long now) {
+        RouteRules rules = service.rules();
+        long limitMillis = begun ? rules.idleTimeoutMillis() : rules.firstByteTimeoutMillis();
+        if (!paused && now - heardAt > limitMillis) {
+            failed(
+                    Result.FAILURE,
+                    504,
+                    "replica_timeout",
+                    "did not answer within %d ms (route.firstByteTimeout)".formatted(limitMillis));
+        }
+    }
+
+    private void failed(Result result, int status, String code, String what) {
+        if (over || !begun && retried(result)) {
+            return;
+        }
+        disconnect();
+        service.finish(ticket, result);
+        call.fail(
+                new GatewayError(
+                        status,
+                        code,
+                        "a replica of %s %s; tries: %d"
+                                .formatted(service.name(), what, ticket.tries())));
+    }
+
+    private boolean retried(Result result) {
+        // Set first: the next try may start, and end the call, from within `retry`.
+        over = true;
+        over = service.retry(ticket, result);
+        if (over) {
+            disconnect();
+        }
+        return over;
+    }
+
+    /// The call has ended. Closing the connection tells the replica to stop its work.
+    void cancel() {
+        if (!over) {
+            disconnect();
+            boolean flowing =
+                    begun
+                            && verdict == Result.SUCCESS
+                            && EventLoop.now() - heardAt < FLOWING_MILLIS;
+            service.finish(ticket, flowing ? Result.SUCCESS : Result.NEUTRAL);
+        }
+    }
+
+    /// Closes the socket itself: Vert.x would first wait for the replica to read the whole body.
+    private void disconnect() {
+        over = true;
+        if (request != null) {
+            ((io.vertx.core.net.impl.ConnectionBase) request.connection())
+                    .channel()
+                    .pipeline()
+                    .firstContext()
+                    .close();
+        }
+    }
+}

@@ -1,0 +1,27 @@
+package io.stoker.gateway;
+
+import io.stoker.server.http.pipeline.HttpConfig;
+import io.stoker.server.listener.HttpLimits;
+
+/// How a gateway runs.
+///
+/// @param http its address, its TLS and whether it asks for tokens
+/// @param advertisedHost the host in its URL
+/// @param builtIn whether it runs inside a controller, which then serves its metrics
+/// @param memoryBytes for open requests and their bodies
+public record GatewayConfig(
+        HttpConfig http,
+        String advertisedHost,
+        boolean builtIn,
+        HttpLimits limits,
+        long memoryBytes) {
+    /// {@return the default limits, with a quarter of the heap for requests}
+    public static GatewayConfig of(HttpConfig http, String advertisedHost, boolean builtIn) {
+        return new GatewayConfig(
+                http,
+                advertisedHost,
+                builtIn,
+                HttpLimits.DEFAULT,
+                Runtime.getRuntime().maxMemory() / 4);
+    }
+}

@@ -1,0 +1,34 @@
+package io.stoker.gateway;
+
+import io.stoker.api.service.GatewayCaller;
+import io.stoker.api.service.GatewayUpdate;
+import io.stoker.api.service.RoutingTable;
+import io.stoker.server.api.gateway.GatewayHub;
+import io.stoker.server.http.ProblemException;
+import java.io.IOException;
+
+/// The controller in the gateway's own process.
+///
+/// @param leader takes the reports while another controller leads
+public record LocalControlPlane(GatewayHub hub, ControlPlane leader) implements ControlPlane {
+    @Override
+    public RoutingTable poll(String knownVersion) throws InterruptedException {
+        return hub.poll(knownVersion);
+    }
+
+    @Override
+    public void report(String gateway, GatewayUpdate update) throws IOException {
+        if (!hub.report(gateway, update)) {
+            leader.report(gateway, update);
+        }
+    }
+
+    @Override
+    public GatewayCaller identify(String token) {
+        try {
+            return hub.identify(token);
+        } catch (ProblemException refused) {
+            throw GatewayError.of(refused.problem());
+        }
+    }
+}

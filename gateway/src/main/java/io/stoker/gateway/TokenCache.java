@@ -1,0 +1,148 @@
+package io.stoker.gateway;
+
+import io.stoker.api.service.GatewayCaller;
+import io.stoker.api.service.RoutingTable;
+import io.stoker.model.AccessRole;
+import io.stoker.server.access.Identity;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Set;
+
+/// Remembers who holds a token, so that a request waits for no controller and goes on without one.
+/// Belongs to the event loop.
+final class TokenCache {
+    private static final int MAX_TOKENS = 20_000;
+    private static final int MAX_CHECKS = 256;
+
+    /// For tokens of jobs and issuers. The table tells of the revocation of any other.
+    private static final long RECHECK_MILLIS = 2_000;
+
+    /// For the others, only so that the controller sees them in use.
+    private static final long REFRESH_MILLIS = 30_000;
+
+    private record Grant(Identity who, long checkedAt) {}
+
+    private final EventLoop loop;
+    private final ControlPlane controllers;
+    private final LinkedHashMap<String, Grant> grants = new LinkedHashMap<>(16, 0.75f, true);
+    private final Map<String, Future<Identity>> checks = new HashMap<>();
+    private Set<String> validIds = Set.of();
+
+    TokenCache(EventLoop loop, ControlPlane controllers) {
+        this.loop = loop;
+        this.controllers = controllers;
+    }
+
+    /// Forgets revoked tokens.
+    void update(RoutingTable table) {
+        if (table.changed()) {
+            validIds = Set.copyOf(table.tokenIds());
+        }
+        grants.values()
+                .removeIf(grant ->
+                        !grant.who().tokenId().isEmpty()
+                                && !validIds.contains(grant.who().tokenId()));
+    }
+
+    /// {@return who holds the token; fails with a [GatewayError]}
+    ///
+    /// @param connected whether a controller is likely to answer
+    Future<Identity> identify(String token, boolean connected) {
+        Grant grant = grants.get(token);
+        if (grant == null) {
+            return check(token);
+        }
+        Identity who = grant.who();
+        if (who.expiresAt() != 0 && System.currentTimeMillis() >= who.expiresAt()) {
+            return Future.failedFuture(
+                    new GatewayError(
+                            401,
+                            "expired_token",
+                            "Authorization: the token ended at %s; ask for another one"
+                                    .formatted(Instant.ofEpochMilli(who.expiresAt()))));
+        }
+        boolean listed = validIds.contains(who.tokenId());
+        if (connected
+                && EventLoop.now() - grant.checkedAt()
+                        >= (listed ? REFRESH_MILLIS : RECHECK_MILLIS)) {
+            Future<Identity> checked = check(token);
+            if (!listed) {
+                return checked.recover(failure ->
+                        grants.containsKey(token)
+                                ? Future.succeededFuture(who)
+                                : Future.failedFuture(failure));
+            }
+        }
+        return Future.succeededFuture(who);
+    }
+
+    private Future<Identity> check(String token) {
+        Future<Identity> running = checks.get(token);
+        if (running != null) {
+            return running;
+        }
+        if (checks.size() >= MAX_CHECKS) {
+            return Future.failedFuture(
+                    new GatewayError(
+                            503, "overloaded", "too many new tokens are being checked", 1_000));
+        }
+        Promise<Identity> promise = Promise.promise();
+        checks.put(token, promise.future());
+        Thread.startVirtualThread(() -> {
+            try {
+                GatewayCaller caller = controllers.identify(token);
+                loop.execute(() -> granted(token, caller, promise));
+            } catch (IOException | RuntimeException failure) {
+                loop.execute(() -> denied(token, failure, promise));
+            }
+        });
+        return promise.future();
+    }
+
+    private void granted(String token, GatewayCaller caller, Promise<Identity> promise) {
+        checks.remove(token);
+        // Only a cluster that asks for no tokens names no user, and it accepts any text.
+        if (caller.user().isEmpty()) {
+            promise.fail(
+                    new GatewayError(
+                            401,
+                            "invalid_token",
+                            "Authorization: the cluster runs with --insecure-loopback and checks no tokens"));
+            return;
+        }
+        var who =
+                new Identity(
+                        caller.user(),
+                        AccessRole.VIEWER,
+                        caller.queues(),
+                        caller.tokenId(),
+                        caller.expiresAt(),
+                        caller.job());
+        grants.put(token, new Grant(who, EventLoop.now()));
+        if (grants.size() > MAX_TOKENS) {
+            grants.pollFirstEntry();
+        }
+        promise.complete(who);
+    }
+
+    private void denied(String token, Exception failure, Promise<Identity> promise) {
+        checks.remove(token);
+        if (failure instanceof GatewayError) {
+            grants.remove(token);
+            promise.fail(failure);
+        } else {
+            grants.computeIfPresent(token, (_, grant) -> new Grant(grant.who(), EventLoop.now()));
+            promise.fail(
+                    new GatewayError(
+                            503,
+                            "no_controller",
+                            "this gateway has not seen the token before, and no controller answers",
+                            1_000));
+        }
+    }
+}

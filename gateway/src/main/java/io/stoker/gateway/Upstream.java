@@ -1,0 +1,168 @@
+package io.stoker.gateway;
+
+import io.stoker.api.service.RoutingTable;
+import io.stoker.control.route.BreakerState;
+import io.stoker.control.route.Refusal;
+import io.stoker.control.route.Result;
+import io.stoker.control.route.ServiceRouter;
+import io.stoker.control.route.Ticket;
+import io.stoker.model.RouteRules;
+import io.vertx.core.net.SocketAddress;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Stream;
+
+/// One service: runs its [ServiceRouter] on the real clock. Belongs to the event loop.
+final class Upstream implements ServiceRouter.Listener<Call> {
+    private final EventLoop loop;
+    private final GatewayMetrics metrics;
+    private final Runnable reportNow;
+    private final ServiceRouter<Call> router;
+    private RoutingTable.Entry entry;
+    private RouteRules rules;
+    private Map<Long, SocketAddress> addresses = Map.of();
+    private boolean deleted;
+    private boolean reported;
+    private long timer;
+    private long timerAt = Long.MAX_VALUE;
+
+    Upstream(RoutingTable.Entry entry, EventLoop loop, GatewayMetrics metrics, Runnable reportNow) {
+        this.entry = entry;
+        this.rules = rules(entry.rules());
+        this.loop = loop;
+        this.metrics = metrics;
+        this.reportNow = reportNow;
+        this.router =
+                new ServiceRouter<>(EventLoop.now(), entry.name(), rules, System.nanoTime(), this);
+    }
+
+    private static RouteRules rules(RoutingTable.Rules rules) {
+        return new RouteRules(
+                // A newer controller may know another balance.
+                Stream.of(RouteRules.Balance.values())
+                        .filter(one -> one.name().equals(rules.balance()))
+                        .findFirst()
+                        .orElse(RouteRules.Balance.LEAST_LOAD),
+                rules.retries(),
+                rules.rateLimit(),
+                rules.tokenRateLimit(),
+                rules.maxConcurrency(),
+                rules.queueSize(),
+                rules.queueTimeoutMillis(),
+                rules.firstByteTimeoutMillis(),
+                rules.idleTimeoutMillis(),
+                rules.maxBodyBytes(),
+                rules.models());
+    }
+
+    String name() {
+        return entry.name();
+    }
+
+    String queue() {
+        return entry.queue();
+    }
+
+    long createdAt() {
+        return entry.createdAt();
+    }
+
+    RouteRules rules() {
+        return rules;
+    }
+
+    boolean deleted() {
+        return deleted;
+    }
+
+    ServiceRouter<Call> router() {
+        return router;
+    }
+
+    void update(RoutingTable.Entry next, Map<Long, SocketAddress> resolved) {
+        entry = next;
+        rules = rules(next.rules());
+        addresses = resolved;
+        deleted = false;
+        router.update(
+                EventLoop.now(),
+                rules,
+                next.targets().stream()
+                        .map(RoutingTable.Target::epoch)
+                        .filter(resolved::containsKey)
+                        .toList());
+        settle();
+    }
+
+    void delete() {
+        deleted = true;
+        router.delete(EventLoop.now());
+        settle();
+    }
+
+    Ticket<Call> arrive(Call call, String caller, long[] blocks) {
+        Ticket<Call> ticket = router.arrive(EventLoop.now(), call, caller, blocks);
+        settle();
+        return ticket;
+    }
+
+    void finish(Ticket<Call> ticket, Result result) {
+        router.finish(EventLoop.now(), ticket, result);
+        settle();
+    }
+
+    boolean retry(Ticket<Call> ticket, Result result) {
+        boolean again = router.retry(EventLoop.now(), ticket, result);
+        if (again) {
+            metrics.retried(name());
+            settle();
+        }
+        return again;
+    }
+
+    @Override
+    public void send(Ticket<Call> ticket, long epoch) {
+        Forward forward = new Forward(this, ticket);
+        ticket.request().forwardedBy(forward);
+        forward.start(loop.client(), Objects.requireNonNull(addresses.get(epoch)));
+    }
+
+    @Override
+    public void refuse(Ticket<Call> ticket, Refusal reason, long retryAfterMillis) {
+        ticket.request().fail(GatewayError.of(reason, retryAfterMillis, name(), rules));
+    }
+
+    private void settle() {
+        if (router.urgent() && !reported) {
+            reported = true;
+            reportNow.run();
+        }
+        long at = router.wakeAt();
+        if (at < timerAt) {
+            if (timerAt != Long.MAX_VALUE) {
+                loop.cancel(timer);
+            }
+            timerAt = at;
+            timer =
+                    loop.after(
+                            at - EventLoop.now(),
+                            () -> {
+                                timerAt = Long.MAX_VALUE;
+                                router.wake(EventLoop.now());
+                                settle();
+                            });
+        }
+    }
+
+    /// {@return its numbers at the time of a report}
+    GatewayMetrics.Gauges gauges() {
+        reported = false;
+        Map<Long, Long> jobs = new HashMap<>();
+        entry.targets().forEach(target -> jobs.put(target.epoch(), target.job()));
+        Map<Long, BreakerState> breakers = new HashMap<>();
+        router.replicas(EventLoop.now())
+                .forEach(one -> breakers.put(jobs.getOrDefault(one.epoch(), 0L), one.breaker()));
+        return new GatewayMetrics.Gauges(name(), router.open(), router.waiting(), breakers);
+    }
+}

@@ -1,0 +1,228 @@
+package io.stoker.server.api.gateway;
+
+import io.stoker.api.service.GatewayCaller;
+import io.stoker.api.service.GatewayInfo;
+import io.stoker.api.service.GatewayUpdate;
+import io.stoker.api.service.RoutingTable;
+import io.stoker.control.service.GatewayReport;
+import io.stoker.model.AccessToken;
+import io.stoker.model.Event;
+import io.stoker.model.RouteRules;
+import io.stoker.model.Service;
+import io.stoker.model.ServiceEvent;
+import io.stoker.server.access.Identity;
+import io.stoker.server.access.Sessions;
+import io.stoker.server.access.Tokens;
+import io.stoker.server.http.Json;
+import io.stoker.server.http.Problem;
+import io.stoker.server.http.ProblemCode;
+import io.stoker.server.http.ProblemException;
+import io.stoker.server.port.Controller;
+import io.stoker.server.view.Views;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.Comparator;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+
+/// What gateways ask of a controller, over the API or from within its process. Safe for any thread.
+public final class GatewayHub implements AutoCloseable {
+    /// A poll ends after this long without a change, so that a drain soon sees the newest index.
+    private static final long POLL_MILLIS = 1_000;
+
+    /// Events come before the views show them, and in bursts.
+    private static final long SETTLE_MILLIS = 2;
+
+    private static final int MAX_GATEWAYS = 1_000;
+
+    private record Seen(GatewayInfo info, long at) {}
+
+    private final Controller controller;
+    private final Tokens tokens;
+    private final boolean open;
+    private final AutoCloseable subscription;
+    private final Map<String, Seen> seen = new ConcurrentHashMap<>();
+    private volatile CompletableFuture<Void> nextChange = new CompletableFuture<>();
+    private volatile long changedIndex;
+
+    /// @param controller the whole one, not a guarded one
+    /// @param open whether the API asks for no tokens
+    public GatewayHub(Controller controller, Tokens tokens, boolean open) {
+        this.controller = controller;
+        this.tokens = tokens;
+        this.open = open;
+        this.subscription = controller.views().subscribe(this::heard);
+    }
+
+    private void heard(Views.Recorded recorded) {
+        if (recorded.event() instanceof ServiceEvent
+                || recorded.event() instanceof Event.AccessEvent) {
+            changedIndex = recorded.index();
+            CompletableFuture<Void> waiters = nextChange;
+            nextChange = new CompletableFuture<>();
+            waiters.complete(null);
+        }
+    }
+
+    /// {@return the table, as soon as its version is not the known one, or after a second}
+    public RoutingTable poll(String knownVersion) throws InterruptedException {
+        long untilNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(POLL_MILLIS);
+        while (true) {
+            CompletableFuture<Void> change = nextChange;
+            while (controller.views().index() < changedIndex && System.nanoTime() < untilNanos) {
+                Thread.sleep(SETTLE_MILLIS);
+            }
+            RoutingTable table = table();
+            long leftNanos = untilNanos - System.nanoTime();
+            if (!table.version().equals(knownVersion)) {
+                return table;
+            }
+            if (leftNanos <= 0) {
+                return new RoutingTable(
+                        knownVersion, table.index(), false, open, List.of(), List.of());
+            }
+            try {
+                change.get(leftNanos, TimeUnit.NANOSECONDS);
+                Thread.sleep(SETTLE_MILLIS);
+            } catch (ExecutionException | TimeoutException quiet) {
+                // The next round reads the newest index.
+            }
+        }
+    }
+
+    private RoutingTable table() {
+        Views views = controller.views();
+        // First: what is read after it is at least as new.
+        long index = views.index();
+        List<RoutingTable.Entry> services =
+                views.services().stream().map(one -> entry(views, one)).toList();
+        List<String> tokenIds =
+                views.access().tokens().values().stream()
+                        .filter(token -> !Sessions.isNote(token.note()))
+                        .map(AccessToken::id)
+                        .sorted()
+                        .toList();
+        return new RoutingTable(
+                digest(List.of(services, tokenIds)), index, true, open, services, tokenIds);
+    }
+
+    private static RoutingTable.Entry entry(Views views, Service service) {
+        RouteRules rules = service.spec().route();
+        return new RoutingTable.Entry(
+                service.name(),
+                service.spec().template().job().queue(),
+                service.revisions().getLast().createdAt(),
+                new RoutingTable.Rules(
+                        rules.balance().name(),
+                        rules.retries(),
+                        rules.rateLimit(),
+                        rules.tokenRateLimit(),
+                        rules.maxConcurrency(),
+                        rules.queueSize(),
+                        rules.queueTimeoutMillis(),
+                        rules.firstByteTimeoutMillis(),
+                        rules.idleTimeoutMillis(),
+                        rules.maxBodyBytes(),
+                        rules.models()),
+                views.endpoints(service).stream()
+                        .map(one ->
+                                new RoutingTable.Target(one.epoch(), one.jobId(), one.address()))
+                        .toList());
+    }
+
+    private static String digest(Object value) {
+        try {
+            return HexFormat.of()
+                    .formatHex(
+                            MessageDigest.getInstance("SHA-256").digest(Json.bytes(value)), 0, 16);
+        } catch (NoSuchAlgorithmException impossible) {
+            throw new IllegalStateException("the JDK has no SHA-256", impossible);
+        }
+    }
+
+    /// Takes a gateway's report.
+    ///
+    /// @return false if this controller does not lead
+    public boolean report(String name, GatewayUpdate update) {
+        if (!controller.views().ready()) {
+            return false;
+        }
+        controller.gatewayReported(
+                new GatewayReport(
+                        name,
+                        update.index(),
+                        update.draining(),
+                        update.healthy(),
+                        update.ejected(),
+                        update.failing(),
+                        update.loads().stream()
+                                .map(one ->
+                                        new GatewayReport.Load(
+                                                one.service(),
+                                                one.millis(),
+                                                one.requests(),
+                                                one.concurrency(),
+                                                one.queued(),
+                                                one.waiting()))
+                                .toList()));
+        if (seen.containsKey(name) || gateways().size() < MAX_GATEWAYS) {
+            // A gateway that has restarted replaces its former self.
+            seen.values()
+                    .removeIf(one ->
+                            one.info().url().equals(update.url())
+                                    && !one.info().name().equals(name));
+            seen.put(
+                    name,
+                    new Seen(
+                            new GatewayInfo(name, update.url(), update.builtIn()),
+                            controller.now()));
+        }
+        return true;
+    }
+
+    /// {@return the gateways that report to this controller, built-in ones first}
+    List<GatewayInfo> gateways() {
+        long now = controller.now();
+        seen.values().removeIf(one -> now - one.at() > GatewayReport.EXPIRY_MILLIS);
+        return seen.values().stream()
+                .map(Seen::info)
+                .sorted(
+                        Comparator.comparing((GatewayInfo one) -> !one.builtIn())
+                                .thenComparing(GatewayInfo::name))
+                .toList();
+    }
+
+    /// {@return who holds a token} May block.
+    ///
+    /// @throws ProblemException if it is not valid
+    public GatewayCaller identify(String token) {
+        Identity who = io.stoker.server.http.pipeline.Gate.known(tokens.identify(token));
+        if (tokens.isSession(who)) {
+            throw new ProblemException(
+                    Problem.of(
+                            ProblemCode.INVALID_TOKEN,
+                            "Authorization: expected a token from `stoker token create`, found a dashboard session"));
+        }
+        return caller(who);
+    }
+
+    static GatewayCaller caller(Identity who) {
+        return new GatewayCaller(
+                who.user(), who.queues(), who.tokenId(), who.expiresAt(), who.jobId());
+    }
+
+    @Override
+    public void close() {
+        try {
+            subscription.close();
+        } catch (Exception never) {
+            throw new IllegalStateException("ending a subscription cannot fail", never);
+        }
+    }
+}
