@@ -15,6 +15,7 @@ import io.stoker.api.explain.Estimate;
 import io.stoker.api.explain.SchedulingPlan;
 import io.stoker.api.node.Gpu;
 import io.stoker.api.policy.Policy;
+import io.stoker.api.pool.AutoscalerStatus;
 import io.stoker.client.wire.EventStream;
 import io.stoker.client.wire.JdkTransport;
 import io.stoker.client.wire.ServerClient;
@@ -63,6 +64,15 @@ public record StokerClient(ServerClient connection) {
     /// Posts JSON to a path of a service through a gateway; see [Gateways#route].
     public Transport.Answer route(String service, String path, String json) throws IOException {
         return gateways().route(service, "POST", path, json);
+    }
+
+    public Pools pools() {
+        return new Pools(api("pools"));
+    }
+
+    /// {@return the newest decision of the node autoscaler}
+    public Reply<AutoscalerStatus> autoscaler() {
+        return api("autoscaler").get(AutoscalerStatus.class);
     }
 
     public Nodes nodes() {

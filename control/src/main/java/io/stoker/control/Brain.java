@@ -18,6 +18,7 @@ import io.stoker.control.loop.TimerLoop;
 import io.stoker.control.loop.WitnessAnswer;
 import io.stoker.control.loop.WitnessLoop;
 import io.stoker.control.scale.ScaleLoop;
+import io.stoker.control.pool.PoolLoop;
 import io.stoker.control.service.DrainLoop;
 import io.stoker.control.service.Gateways;
 import io.stoker.control.service.ServiceLoop;
@@ -85,7 +86,8 @@ public final class Brain {
                         new GeneratorLoop(),
                         services,
                         scaling,
-                        scheduling);
+                        scheduling,
+                        new PoolLoop());
     }
 
     /// {@return the state, for reading on the stepping thread}

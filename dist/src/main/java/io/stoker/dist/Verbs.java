@@ -95,6 +95,8 @@ public final class Verbs {
                 ServiceVerb.verb(),
                 new StatusVerb(),
                 NodeLists.nodes(),
+                PoolVerb.listVerb("pools"),
+                PoolVerb.verb(),
                 NodeLists.gpus(),
                 QueueVerb.listVerb("queues"),
                 new PolicyVerb(),

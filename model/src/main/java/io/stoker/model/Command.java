@@ -20,6 +20,7 @@ public sealed interface Command
                 Command.AccessCommand,
                 Command.ClusterCommand,
                 IssuerUserCommand,
+                PoolCommand,
                 ServiceCommand {
 
     /// {@return when the leader accepted it, epoch milliseconds}

@@ -19,6 +19,7 @@ public sealed interface Event
                 Event.AccessEvent,
                 Event.ClusterEvent,
                 IssuerUserEvent,
+                PoolEvent,
                 ServiceEvent {
 
     /// {@return what the event is about}

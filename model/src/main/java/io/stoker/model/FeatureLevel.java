@@ -96,6 +96,10 @@ public final class FeatureLevel {
             case IssuerUserCommand.LinkIssuerUser _, IssuerUserCommand.UnlinkIssuerUser _ ->
                     ISSUER_USERS;
             case ServiceCommand.PutService _,
+                    PoolCommand.PutPool _,
+                    PoolCommand.DeletePool _,
+                    PoolCommand.UpdatePool _,
+                    PoolCommand.ReportPoolCall _,
                     ServiceCommand.ScaleService _,
                     ServiceCommand.RollbackService _,
                     ServiceCommand.DeleteService _,

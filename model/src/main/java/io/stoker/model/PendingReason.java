@@ -237,6 +237,25 @@ public sealed interface PendingReason {
         }
     }
 
+    /// A pool starts nodes for it, or has failed to and will try again.
+    ///
+    /// @param nodes those that are starting; empty during a backoff
+    /// @param error why the last resume failed, or empty
+    record NodesResuming(String pool, List<String> nodes, String error, long retryAt)
+            implements PendingReason {
+        public String code() {
+            return "NodesResuming";
+        }
+
+        public String message() {
+            return nodes.isEmpty()
+                    ? "pool %s has to resume nodes for it, but %s; it tries again at %s"
+                            .formatted(pool, error, java.time.Instant.ofEpochMilli(retryAt))
+                    : "nodes of pool %s are being resumed for it: %s"
+                            .formatted(pool, HostList.of(nodes));
+        }
+    }
+
     /// No open node has GPUs of the types or the memory it wants.
     record NoCapacityOfType(List<String> types, long memoryMib) implements PendingReason {
         public String code() {

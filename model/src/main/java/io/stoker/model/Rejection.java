@@ -471,6 +471,28 @@ public sealed interface Rejection {
         }
     }
 
+    /// No such pool.
+    record UnknownPool(String name) implements Rejection {
+        public String code() {
+            return "unknown_pool";
+        }
+
+        public String message() {
+            return "pool %s does not exist; `stoker pools` lists the ones that do".formatted(name);
+        }
+    }
+
+    /// A pool cannot be made or changed in this way.
+    record PoolRefused(String why) implements Rejection {
+        public String code() {
+            return "pool_refused";
+        }
+
+        public String message() {
+            return why;
+        }
+    }
+
     /// Nothing to change.
     record NothingToDo(String why) implements Rejection {
         public String code() {

@@ -7,6 +7,7 @@ import io.stoker.model.Command;
 import io.stoker.model.FeatureLevel;
 import io.stoker.model.IssuerUserCommand;
 import io.stoker.model.NodeSpec;
+import io.stoker.model.PoolCommand;
 import io.stoker.model.RunningWorker;
 import io.stoker.model.ServiceCommand;
 import io.stoker.protocol.proto.BatchRecord;
@@ -279,6 +280,7 @@ public final class CommandCodec {
             case Command.PutPowerBudget c -> record.setPutPowerBudget(PowerCodec.encode(c));
             case Command.DeletePowerBudget c -> record.setDeletePowerBudget(PowerCodec.encode(c));
             case IssuerUserCommand c -> IssuerUserCodec.encode(c, record);
+            case PoolCommand c -> record.setPool(PoolCodec.encode(c));
             case ServiceCommand c -> record.setService(ServiceCodec.encode(c));
             case Command.SetWitnesses c -> record.setSetWitnesses(LeaseCodec.encode(c));
             case Command.AnnounceStop c -> record.setAnnounceStop(LeaseCodec.encode(c));
@@ -372,6 +374,7 @@ public final class CommandCodec {
                 case PUT_POWER_BUDGET, DELETE_POWER_BUDGET -> PowerCodec.command(record);
                 case CREATE_TOKEN, REVOKE_TOKEN, SET_SIGNING_KEY -> AccessCodec.command(record);
                 case LINK_ISSUER_USER, UNLINK_ISSUER_USER -> IssuerUserCodec.decode(record);
+                case POOL -> PoolCodec.decode(record.getAt(), record.getPool());
                 case SERVICE -> ServiceCodec.decode(record.getAt(), record.getService());
                 case SET_WITNESSES -> LeaseCodec.decode(record.getAt(), record.getSetWitnesses());
                 case ANNOUNCE_STOP -> LeaseCodec.decode(record.getAt(), record.getAnnounceStop());

@@ -13,6 +13,7 @@ import io.stoker.model.JobImage;
 import io.stoker.model.NodeImage;
 import io.stoker.model.NodeLease;
 import io.stoker.model.PolicySpec;
+import io.stoker.model.Pool;
 import io.stoker.model.PowerBudget;
 import io.stoker.model.QueueSpec;
 import io.stoker.model.Reliability;
@@ -111,6 +112,7 @@ public final class SnapshotCodec {
         return switch (resource) {
             case IssuerUser user ->
                     PieceRecord.newBuilder().setIssuerUser(IssuerUserCodec.encode(user));
+            case Pool pool -> PieceRecord.newBuilder().setPool(PoolCodec.encode(pool));
             case Service service ->
                     PieceRecord.newBuilder().setService(ServiceCodec.encode(service));
             case NodeLease lease -> PieceRecord.newBuilder().setNodeLease(LeaseCodec.encode(lease));
@@ -323,6 +325,7 @@ public final class SnapshotCodec {
                 case USAGE -> usage.add(RecordCodec.decode(piece.getUsage()));
                 case POWER_BUDGET -> powerBudgets.add(PowerCodec.decode(piece.getPowerBudget()));
                 case ISSUER_USER -> resources.add(IssuerUserCodec.decode(piece.getIssuerUser()));
+                case POOL -> resources.add(PoolCodec.decode(piece.getPool()));
                 case SERVICE -> resources.add(ServiceCodec.decode(piece.getService()));
                 case NODE_LEASE -> resources.add(LeaseCodec.decode(piece.getNodeLease()));
                 case ACCESS_TOKEN -> tokens.add(AccessCodec.decode(piece.getAccessToken()));

@@ -1,9 +1,11 @@
 package io.stoker.control.decide;
 
+import io.stoker.control.pool.decide.PoolDecisions;
 import io.stoker.control.state.ClusterState;
 import io.stoker.model.Command;
 import io.stoker.model.Event;
 import io.stoker.model.IssuerUserCommand;
+import io.stoker.model.PoolCommand;
 import io.stoker.model.Rejection;
 import io.stoker.model.ServiceCommand;
 import io.stoker.scheduler.state.Policies;
@@ -68,6 +70,10 @@ public final class Decider {
             case Command.DeleteReservation c -> ReservationDecisions.delete(state, c);
             case Command.TurnReservation c -> ReservationDecisions.turn(state, c);
             case IssuerUserCommand c -> IssuerUserDecisions.decide(state, c);
+            case PoolCommand c ->
+                    PoolDecisions.refusal(state, c)
+                            .map(Decision::refused)
+                            .orElseGet(() -> Decision.done(PoolDecisions.events(state, c), 0));
             case ServiceCommand c -> ServiceDecisions.decide(state, c);
             case Command.SetPolicy c -> setPolicy(c);
             case Command.SetGenerator c ->

@@ -12,20 +12,36 @@ import io.stoker.model.Role;
 import io.stoker.model.TopologyRules;
 import io.stoker.model.WorkerRequest;
 import io.stoker.scheduler.capacity.FreeIndex;
+import io.stoker.scheduler.placement.EmptyCluster;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Gangs that could not start even if nothing else ran: refused when they are submitted, with the
-/// number that would fit.
+/// Gangs that could not start even if nothing else ran and every pool were at its maximum: refused
+/// when they are submitted, with the number that would fit.
 public final class GangSizes {
 
     private GangSizes() {}
 
     /// {@return why the gang never fits; null when it may, or when its realm has no nodes yet}
     public static @Nullable Rejection tooLarge(ClusterState state, long jobId, JobSpec spec) {
-        FreeIndex free = state.free();
+        if (state.pools().isEmpty()) {
+            return tooLarge(state.free(), state::empty, jobId, spec);
+        }
+        boolean fitsNow =
+                state.free().hasNodes(spec.realm())
+                        && tooLarge(state.free(), state::empty, jobId, spec) == null;
+        if (fitsNow || state.pools().anyUnknown(spec.realm())) {
+            return null;
+        }
+        EmptyCluster resumed = state.pools().resumed(state, spec.worker().gpus().types());
+        return tooLarge(resumed.free(), () -> resumed, jobId, spec);
+    }
+
+    private static @Nullable Rejection tooLarge(
+            FreeIndex free, Supplier<EmptyCluster> empty, long jobId, JobSpec spec) {
         if (!free.hasNodes(spec.realm())) {
             return null;
         }
@@ -67,7 +83,7 @@ public final class GangSizes {
                 return found;
             }
         }
-        return state.empty().hasRoomFor(spec)
+        return empty.get().hasRoomFor(spec)
                 ? null
                 : new Rejection.RolesTooLarge(jobId, spec.roles());
     }

@@ -10,6 +10,7 @@ import io.stoker.model.NodeLease;
 import io.stoker.model.NodeState;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /// Decisions about witnesses, planned stops of agents, and workers on a node without a lease.
 public final class LeaseDecisions {
@@ -41,6 +42,10 @@ public final class LeaseDecisions {
             return lease.stopMillis() == 0 || lease.stoppedIn().equals(c.seen())
                     ? Decision.nothing("node %s has no stop to end".formatted(node.spec().name()))
                     : Decision.done(new Event.NodeLeaseChanged(lease.withStop(0, "")));
+        }
+        Optional<Decision> suspended = NodeDecisions.suspended(state, node);
+        if (suspended.isPresent()) {
+            return suspended.get();
         }
         var events = new ArrayList<Event>();
         if (node.state() == NodeState.UP) {

@@ -80,7 +80,18 @@ final class NodeDecisions {
         if (node == null || node.state() != NodeState.UP) {
             return Decision.nothing("node %d is not up".formatted(c.nodeId()));
         }
-        return Decision.done(List.of(new Event.NodeSuspected(node.id())), node.id());
+        return suspended(state, node)
+                .orElseGet(() ->
+                        Decision.done(List.of(new Event.NodeSuspected(node.id())), node.id()));
+    }
+
+    /// A node that its pool has ordered to stop is expected to go silent, so that is no fault.
+    static Optional<Decision> suspended(ClusterState state, Node node) {
+        return node.holders().isEmpty() && state.pools().suspends(node.spec().name())
+                ? Optional.of(
+                        Decision.done(
+                                List.of(new Event.NodeRemoved(node.id(), "its pool")), node.id()))
+                : Optional.empty();
     }
 
     static Decision clear(ClusterState state, Command.ClearSuspicion c) {
@@ -101,6 +112,10 @@ final class NodeDecisions {
         }
         if (!c.seen().isEmpty() && !c.seen().equals(node.incarnation())) {
             return Decision.nothing("node %s has registered since".formatted(node.spec().name()));
+        }
+        Optional<Decision> suspended = suspended(state, node);
+        if (suspended.isPresent()) {
+            return suspended.get();
         }
         var events = new ArrayList<Event>();
         events.add(new Event.NodeLost(node.id(), c.reason()));

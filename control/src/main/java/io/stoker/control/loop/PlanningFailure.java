@@ -7,7 +7,7 @@ public final class PlanningFailure extends RuntimeException {
 
     private static final long serialVersionUID = 1;
 
-    PlanningFailure(RuntimeException bug) {
+    public PlanningFailure(RuntimeException bug) {
         super(bug);
     }
 }

@@ -34,6 +34,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// Everything the cluster's replicas agree on, indexed for the scheduler.
@@ -80,10 +81,11 @@ public final class ClusterState {
     final LeaseTable leases = new LeaseTable();
     final IssuerUserTable issuerUsers = new IssuerUserTable();
     final ServiceTable services = new ServiceTable();
+    final PoolTable pools = new PoolTable();
 
     /// The one list of resource kinds. Its order is that of the image, so a new kind goes last.
     final List<ResourceTable<?, ?>> tables =
-            List.of(powerBudgets, schedules, reservations, leases, issuerUsers, services);
+            List.of(powerBudgets, schedules, reservations, leases, issuerUsers, services, pools);
 
     Optional<SigningKey> signingKey = Optional.empty();
     int featureLevel = FeatureLevel.FIRST;
@@ -244,8 +246,16 @@ public final class ClusterState {
 
     /// {@return a copy of everything: what a snapshot holds}
     public StateImage image() {
+        return image(_ -> true);
+    }
+
+    StateImage image(Predicate<Job> kept) {
         var jobImages = new ArrayList<JobImage>(jobs.size());
-        jobs.forEach(job -> jobImages.add(imageOf(job)));
+        jobs.forEach(job -> {
+            if (kept.test(job)) {
+                jobImages.add(imageOf(job));
+            }
+        });
         return new StateImage(
                 appliedIndex,
                 lastAt,
@@ -464,5 +474,9 @@ public final class ClusterState {
 
     public ServiceTable services() {
         return services;
+    }
+
+    public PoolTable pools() {
+        return pools;
     }
 }

@@ -8,6 +8,7 @@ import io.stoker.model.IssuerUserEvent;
 import io.stoker.model.JobSpec;
 import io.stoker.model.JobState;
 import io.stoker.model.NodeState;
+import io.stoker.model.PoolEvent;
 import io.stoker.model.ServiceEvent;
 import io.stoker.model.StateImage.KeyImage;
 import io.stoker.model.WorkerState;
@@ -218,6 +219,7 @@ public final class Evolver {
                 state.placementsChanged();
             }
             case IssuerUserEvent e -> state.issuerUsers.evolve(state, e);
+            case PoolEvent e -> state.pools.evolve(state, e);
             case ServiceEvent e -> state.services.evolve(state, e);
             case Event.ScheduleEvent e -> state.schedules.evolve(e);
             case Event.PowerEvent e -> state.powerBudgets.evolve(state, e);

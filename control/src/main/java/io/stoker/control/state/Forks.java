@@ -1,5 +1,6 @@
 package io.stoker.control.state;
 
+import io.stoker.model.NodeSpec;
 import io.stoker.scheduler.job.PendingJob;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -7,6 +8,25 @@ import java.util.function.Supplier;
 /// Changes that no event stands for. They are for copies of the state, never for a replica's.
 public final class Forks {
     private Forks() {}
+
+    /// {@return a copy for planning, without the jobs that have ended and hold nothing}
+    public static ClusterState forPlanning(ClusterState state) {
+        return StateRestorer.lookAhead(
+                state.image(job -> !job.state.terminal() || job.draining > 0 || job.tasks != null));
+    }
+
+    /// Adds a node.
+    ///
+    /// @return its number
+    public static int addNode(ClusterState fork, NodeSpec spec) {
+        var node = new Node(fork.nextNodeId++, spec, "", fork.lastAt);
+        while (fork.nodeSlots.size() < node.id) {
+            fork.nodeSlots.add(null);
+        }
+        fork.nodeSlots.add(node);
+        fork.free.addNode(node.id, spec);
+        return node.id;
+    }
 
     /// Lets no node be lost for silence: nodes send no heartbeats to a fork.
     public static void dropLeases(ClusterState fork) {

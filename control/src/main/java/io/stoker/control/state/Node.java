@@ -74,6 +74,10 @@ public final class Node {
         return drained;
     }
 
+    public String drainReason() {
+        return drainReason;
+    }
+
     public long faultyGpus() {
         return faultyGpus;
     }

@@ -29,12 +29,14 @@ public final class StateRestorer {
     }
 
     /// {@return a state of its own to run ahead: without jobs that ended and hold nothing, and
-    /// without what submits jobs by itself, the generator, schedules and services}
+    /// without what submits jobs by itself, the generator, schedules and services, and without
+    /// pools}
     public static ClusterState lookAhead(StateImage image) {
         ClusterState fork = restore(image, job -> !job.state().terminal() || holds(job));
         fork.generator = GeneratorSpec.OFF;
         fork.schedules.clear();
         fork.services.clear();
+        fork.pools.clear();
         return fork;
     }
 

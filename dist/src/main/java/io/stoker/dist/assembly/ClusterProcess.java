@@ -64,6 +64,7 @@ public final class ClusterProcess implements AutoCloseable {
         Optional<DemoFleet> fleet =
                 plan.demo().map(demo -> parts.keep(DemoFleet.attach(shell, demo)));
         choosePolicies(settings);
+        parts.keep(PoolRunner.start(shell, () -> controller.shell().term() != 0));
         Metrics metrics = parts.keep(Metrics.of(shell, Version.NUMBER));
         controller.endpoint().register(metrics.registry());
         Optional<FaultInjector> injector = fleet.map(FaultInjector.class::cast);

@@ -26,6 +26,11 @@ public final class EmptyCluster {
         free.addNode(nodeId, spec);
     }
 
+    /// {@return its nodes; for reading}
+    public FreeIndex free() {
+        return free;
+    }
+
     /// {@return whether it still stands for the cluster with this roster}
     public boolean holdsFor(long newest) {
         return roster == newest;

@@ -6,6 +6,7 @@ import io.stoker.model.Command;
 import io.stoker.model.IssuerUserCommand;
 import io.stoker.model.JobImage;
 import io.stoker.model.JobSpec;
+import io.stoker.model.PoolCommand;
 import io.stoker.model.QueueSpec;
 import io.stoker.model.ReplicaTemplate;
 import io.stoker.model.ScheduleImage;
@@ -61,6 +62,13 @@ final class CommandRules {
             case ServiceCommand.ScaleService c -> service(who, c.name());
             case ServiceCommand.DeleteService c -> service(who, c.name());
             case ServiceCommand.RollbackService c -> rollback(who, c.name());
+            case PoolCommand.PutPool _, PoolCommand.DeletePool _ -> {
+                require(
+                        who,
+                        AccessRole.ADMIN,
+                        "change pools, whose commands run on the controller");
+                wholeCluster(who);
+            }
             case Command.PutQueue c -> queue(who, c.queue());
             case Command.CreateToken c -> token(who, c.token());
             case Command.RevokeToken c -> revoke(who, c.id(), c.at());
@@ -81,6 +89,8 @@ final class CommandRules {
                     wholeCluster(who);
             case IssuerUserCommand.LinkIssuerUser _,
                     ServiceCommand.SetDesiredReplicas _,
+                    PoolCommand.UpdatePool _,
+                    PoolCommand.ReportPoolCall _,
                     ServiceCommand.UpdateReplicas _,
                     Command.EndPause _,
                     Command.ExpireAttempt _,

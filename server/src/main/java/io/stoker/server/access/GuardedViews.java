@@ -12,6 +12,7 @@ import io.stoker.model.JobSpec;
 import io.stoker.model.NodeImage;
 import io.stoker.model.PendingReason;
 import io.stoker.model.PolicySpec;
+import io.stoker.model.PoolEvent;
 import io.stoker.model.PowerBudget;
 import io.stoker.model.QueueSpec;
 import io.stoker.model.ReplicaTemplate;
@@ -114,6 +115,7 @@ final class GuardedViews implements Views {
             case Event.NodeEvent _,
                     Event.FaultEvent _,
                     Event.ReservationEvent _,
+                    PoolEvent _,
                     Event.PowerEvent _,
                     Event.ClusterEvent _ ->
                     true;

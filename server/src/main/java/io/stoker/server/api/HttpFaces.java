@@ -34,6 +34,7 @@ import io.stoker.server.api.log.LogRoutes;
 import io.stoker.server.api.node.FaultInjector;
 import io.stoker.server.api.node.FaultRoutes;
 import io.stoker.server.api.node.NodeRoutes;
+import io.stoker.server.api.node.PoolRoutes;
 import io.stoker.server.api.policy.PolicyRoutes;
 import io.stoker.server.api.policy.PowerRoutes;
 import io.stoker.server.api.policy.QueueRoutes;
@@ -144,6 +145,7 @@ public final class HttpFaces implements AutoCloseable {
                         new PowerRoutes(asking),
                         new ReservationRoutes(asking),
                         new NodeRoutes(asking, events),
+                        new PoolRoutes(asking, caller),
                         new FaultRoutes(asking, injector),
                         new ClusterRoutes(guarded, cluster, events, config.version()),
                         new StateRoutes(guarded),

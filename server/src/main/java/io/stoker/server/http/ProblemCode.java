@@ -52,6 +52,7 @@ public enum ProblemCode {
             "`GET /api/v1/queues` lists the queues; `PUT /api/v1/queues/NAME` makes one."),
     UNKNOWN_SCHEDULE(
             404, "There is no such schedule", "`GET /api/v1/schedules` lists the schedules."),
+    UNKNOWN_POOL(404, "There is no such pool", "`GET /api/v1/pools` lists the pools."),
     UNKNOWN_SERVICE(404, "There is no such service", "`GET /api/v1/services` lists the services."),
     UNKNOWN_DOMAIN(
             404, "There is no such domain", "`GET /api/v1/nodes` says where each node stands."),
@@ -81,6 +82,10 @@ public enum ProblemCode {
     RESERVATION_REFUSED(
             409,
             "The reservation can not be made or used so",
+            "The detail says what was expected."),
+    POOL_REFUSED(
+            409,
+            "The pool cannot be made or changed in this way",
             "The detail says what was expected."),
     SERVICE_REFUSED(
             409,
@@ -225,6 +230,8 @@ public enum ProblemCode {
             case Rejection.UnknownReservation no -> UNKNOWN_RESERVATION;
             case Rejection.ReservationRefused no -> RESERVATION_REFUSED;
             case Rejection.UnknownSchedule no -> UNKNOWN_SCHEDULE;
+            case Rejection.UnknownPool no -> UNKNOWN_POOL;
+            case Rejection.PoolRefused no -> POOL_REFUSED;
             case Rejection.UnknownService no -> UNKNOWN_SERVICE;
             case Rejection.ServiceRefused no -> SERVICE_REFUSED;
             case Rejection.UnknownFault no -> UNKNOWN_FAULT;

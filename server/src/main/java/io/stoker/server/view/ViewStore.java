@@ -16,6 +16,7 @@ import io.stoker.model.JobState;
 import io.stoker.model.NodeImage;
 import io.stoker.model.PendingReason;
 import io.stoker.model.PolicySpec;
+import io.stoker.model.Pool;
 import io.stoker.model.PowerBudget;
 import io.stoker.model.QueueSpec;
 import io.stoker.model.Resource;
@@ -465,6 +466,12 @@ public final class ViewStore implements Views {
         int stopping = stopping(job);
         if (stopping > 0) {
             return new PendingReason.StillStopping(stopping);
+        }
+        for (Pool pool : pools()) {
+            Optional<PendingReason> resuming = pool.reasonFor(job.id());
+            if (resuming.isPresent()) {
+                return resuming.get();
+            }
         }
         QueueSpec queue = queues.get(job.spec().queue());
         if (queue != null && queue.paused()) {

@@ -11,6 +11,7 @@ import io.stoker.model.JobState;
 import io.stoker.model.NodeImage;
 import io.stoker.model.PendingReason;
 import io.stoker.model.PolicySpec;
+import io.stoker.model.Pool;
 import io.stoker.model.PowerBudget;
 import io.stoker.model.QueueSpec;
 import io.stoker.model.ReservationImage;
@@ -107,6 +108,11 @@ public interface Views {
     /// {@return all schedules, by name}
     default Collection<ScheduleImage> schedules() {
         return resources(Subject.SCHEDULE, ScheduleImage.class);
+    }
+
+    /// {@return all node pools, by name}
+    default List<Pool> pools() {
+        return resources(Pool.KIND, Pool.class);
     }
 
     /// {@return all services, by name}

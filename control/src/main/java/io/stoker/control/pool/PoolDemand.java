@@ -1,0 +1,197 @@
+package io.stoker.control.pool;
+
+import io.stoker.control.state.ClusterState;
+import io.stoker.control.state.Forks;
+import io.stoker.control.state.Node;
+import io.stoker.model.Allocation;
+import io.stoker.model.GangPlacement;
+import io.stoker.model.NodeSpec;
+import io.stoker.model.PendingReason;
+import io.stoker.model.Plan;
+import io.stoker.model.Pool;
+import io.stoker.model.PoolStatus;
+import io.stoker.scheduler.Planner;
+import io.stoker.scheduler.queue.Shape;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/// Asks the scheduler which nodes of the pools the waiting jobs need.
+///
+/// A copy of the state gets every node that may be resumed, and is planned. Each pool is then cut
+/// to the fewest nodes with which the same jobs still start. The scheduler places whole gangs and
+/// applies quotas, so no node is resumed for a part of a gang or for a job that may not start.
+final class PoolDemand {
+    private static final int MAX_PLACEMENTS = 100_000;
+
+    /// What waiting jobs need of one pool.
+    ///
+    /// @param resume sleeping nodes to start
+    /// @param used all nodes on which they would start
+    /// @param jobs those that would start on a node that is not up yet
+    record Need(List<String> resume, SortedSet<String> used, SortedSet<Long> jobs, long gpuMilli) {
+        static Need none() {
+            return new Need(List.of(), new TreeSet<>(), new TreeSet<>(), 0);
+        }
+    }
+
+    private final ClusterState fork;
+    private final long now;
+    private final TreeMap<String, List<Integer>> sleeping = new TreeMap<>();
+    private final TreeMap<Integer, String> poolOf = new TreeMap<>();
+    private final int firstAddedId;
+
+    PoolDemand(ClusterState state, long now) {
+        this.fork = Forks.forPlanning(state);
+        this.now = now;
+        this.firstAddedId = fork.nextNodeId();
+    }
+
+    /// {@return for each kind of waiting job that more nodes might help, the first job}
+    static List<Shape> waitingForNodes(ClusterState state) {
+        return state.pending().shapes().stream()
+                .filter(shape -> shape.waiting() > 0 && nodesMayHelp(shape.reason()))
+                .toList();
+    }
+
+    private static boolean nodesMayHelp(PendingReason reason) {
+        return switch (reason) {
+            case PendingReason.QueuePaused _,
+                    PendingReason.QueueLimit _,
+                    PendingReason.QueueQuota _,
+                    PendingReason.BudgetExhausted _,
+                    PendingReason.UserLimit _,
+                    PendingReason.ArrayLimit _,
+                    PendingReason.ReservationNotOpen _,
+                    PendingReason.ReservationGone _ ->
+                    false;
+            default -> true;
+        };
+    }
+
+    /// Adds a pool's nodes to the copy.
+    void offer(PoolStep step, List<String> wantedTypes) {
+        Pool pool = step.pool();
+        step.skippedJobs().forEach(fork.pending()::remove);
+        Optional<NodeSpec> shape = pool.with(step.status()).shape(wantedTypes);
+        for (PoolStatus.Member member : step.status().members()) {
+            Node node = fork.nodesByName().get(member.node());
+            if (node != null) {
+                poolOf.put(node.id(), pool.name());
+                if (member.phase() == PoolStatus.Phase.DRAINING && step.allows(member.node())) {
+                    fork.free().setOpen(node.id(), node.state() == io.stoker.model.NodeState.UP);
+                }
+            } else if (member.phase() == PoolStatus.Phase.RESUMING && shape.isPresent()) {
+                add(pool, shape.get(), member.node());
+            }
+        }
+        sleeping.put(
+                pool.name(),
+                shape.map(spec ->
+                                step.resumable().stream()
+                                        .map(name -> add(pool, spec, name))
+                                        .toList())
+                        .orElse(List.of()));
+    }
+
+    private int add(Pool pool, NodeSpec shape, String name) {
+        int id = Forks.addNode(fork, shape.toBuilder().name(name).build());
+        poolOf.put(id, pool.name());
+        return id;
+    }
+
+    /// {@return the need of each pool that was offered} Pools whose names sort first are preferred.
+    SortedMap<String, Need> needs() {
+        Plan best = plan();
+        Plan chosen = best;
+        var counts = new TreeMap<String, Integer>();
+        for (var pool : sleeping.descendingMap().entrySet()) {
+            List<Integer> ids = pool.getValue();
+            int tooFew = -1;
+            int enough = ids.size();
+            while (tooFew + 1 < enough) {
+                // None is the usual answer, so it is tried first.
+                int count = tooFew < 0 ? 0 : (tooFew + enough) / 2;
+                open(ids, count);
+                Plan plan = plan();
+                if (startsAll(plan, best)) {
+                    enough = count;
+                    chosen = plan;
+                } else {
+                    tooFew = count;
+                }
+            }
+            open(ids, enough);
+            counts.put(pool.getKey(), enough);
+        }
+        var needs = new TreeMap<String, Need>();
+        for (var pool : sleeping.entrySet()) {
+            needs.put(
+                    pool.getKey(),
+                    need(
+                            pool.getKey(),
+                            pool.getValue().subList(0, counts.getOrDefault(pool.getKey(), 0)),
+                            chosen));
+        }
+        return needs;
+    }
+
+    private Need need(String pool, List<Integer> opened, Plan plan) {
+        var used = new TreeSet<String>();
+        var jobs = new TreeSet<Long>();
+        long gpuMilli = 0;
+        for (GangPlacement gang : gangs(plan).toList()) {
+            for (Allocation worker : gang.workers()) {
+                if (pool.equals(poolOf.get(worker.nodeId()))) {
+                    used.add(name(worker.nodeId()));
+                    gpuMilli += worker.gpuMilli();
+                    if (worker.nodeId() >= firstAddedId) {
+                        jobs.add(gang.jobId());
+                    }
+                }
+            }
+        }
+        return new Need(
+                opened.stream().map(this::name).filter(used::contains).toList(),
+                used,
+                jobs,
+                gpuMilli);
+    }
+
+    private String name(int nodeId) {
+        return Objects.requireNonNull(fork.node(nodeId)).spec().name();
+    }
+
+    private void open(List<Integer> ids, int count) {
+        for (int i = 0; i < ids.size(); i++) {
+            fork.free().setOpen(ids.get(i), i < count);
+        }
+    }
+
+    private Plan plan() {
+        fork.free().stir();
+        return Planner.plan(
+                        fork.scheduling(), fork.policy(), fork::queuePaused, now, MAX_PLACEMENTS)
+                .plan();
+    }
+
+    /// A job that `best` starts without preemption must not need it in `plan`.
+    private static boolean startsAll(Plan plan, Plan best) {
+        return ids(plan.placements().stream()).containsAll(ids(best.placements().stream()))
+                && ids(gangs(plan)).containsAll(ids(best.claims().stream()));
+    }
+
+    private static Stream<GangPlacement> gangs(Plan plan) {
+        return Stream.concat(plan.placements().stream(), plan.claims().stream());
+    }
+
+    private static SortedSet<Long> ids(Stream<GangPlacement> gangs) {
+        return gangs.map(GangPlacement::jobId).collect(Collectors.toCollection(TreeSet::new));
+    }
+}

@@ -1,0 +1,76 @@
+package io.stoker.control.state;
+
+import io.stoker.model.NodeSpec;
+import io.stoker.model.Pool;
+import io.stoker.model.PoolEvent;
+import io.stoker.model.PoolStatus;
+import io.stoker.model.Realm;
+import io.stoker.scheduler.placement.EmptyCluster;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/// Node pools by name.
+public final class PoolTable extends ResourceTable<String, Pool> {
+    private @Nullable EmptyCluster resumed;
+    private List<String> resumedTypes = List.of();
+
+    PoolTable() {
+        super(Pool.class, Pool.KIND);
+    }
+
+    @Override
+    String key(String id) {
+        return id;
+    }
+
+    void evolve(ClusterState state, PoolEvent event) {
+        resumed = null;
+        switch (event) {
+            case PoolEvent.PoolChanged e -> store(state, e.pool());
+            case PoolEvent.PoolDeleted e -> remove(e.pool().name());
+        }
+    }
+
+    /// {@return whether a pool has ordered this node to stop}
+    public boolean suspends(String node) {
+        return values().stream()
+                .anyMatch(pool -> pool.status().nodes(PoolStatus.Phase.SUSPENDING).contains(node));
+    }
+
+    /// {@return whether a pool of this realm has nodes of which nothing is known yet}
+    public boolean anyUnknown(Realm realm) {
+        return values().stream()
+                .anyMatch(pool ->
+                        pool.spec().realm() == realm
+                                && pool.spec().max() > 0
+                                && pool.shape(List.of()).isEmpty());
+    }
+
+    /// {@return the cluster with nothing running and every pool at its maximum}
+    ///
+    /// @param wantedTypes see [Pool#shape]
+    public EmptyCluster resumed(ClusterState state, List<String> wantedTypes) {
+        if (resumed != null
+                && resumed.holdsFor(state.free.roster())
+                && resumedTypes.equals(wantedTypes)) {
+            return resumed;
+        }
+        var cluster = new EmptyCluster(state.free.roster());
+        int id = 0;
+        for (Node node : state.nodes()) {
+            cluster.add(id++, node.spec);
+        }
+        for (Pool pool : values()) {
+            Optional<NodeSpec> shape = pool.shape(wantedTypes);
+            for (String name : pool.spec().nodeNames()) {
+                if (shape.isPresent() && !state.nodesByName.containsKey(name)) {
+                    cluster.add(id++, shape.get().toBuilder().name(name).build());
+                }
+            }
+        }
+        resumed = cluster;
+        resumedTypes = wantedTypes;
+        return cluster;
+    }
+}
