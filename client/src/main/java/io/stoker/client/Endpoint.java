@@ -42,4 +42,8 @@ record Endpoint(ServerClient server, String path) {
     <T> Reply<T> delete(Class<T> type) {
         return Reply.of(server.call("DELETE", path, JSON, ""), type);
     }
+
+    void delete() {
+        server.call("DELETE", path, JSON, "");
+    }
 }

@@ -17,8 +17,9 @@ import io.stoker.control.loop.Subscriptions;
 import io.stoker.control.loop.TimerLoop;
 import io.stoker.control.loop.WitnessAnswer;
 import io.stoker.control.loop.WitnessLoop;
-import io.stoker.control.scale.ScaleLoop;
+import io.stoker.control.pool.DecommissionLoop;
 import io.stoker.control.pool.PoolLoop;
+import io.stoker.control.scale.ScaleLoop;
 import io.stoker.control.service.DrainLoop;
 import io.stoker.control.service.Gateways;
 import io.stoker.control.service.ServiceLoop;
@@ -87,7 +88,8 @@ public final class Brain {
                         services,
                         scaling,
                         scheduling,
-                        new PoolLoop());
+                        new PoolLoop(),
+                        new DecommissionLoop());
     }
 
     /// {@return the state, for reading on the stepping thread}

@@ -95,6 +95,7 @@ public final class Verbs {
                 ServiceVerb.verb(),
                 new StatusVerb(),
                 NodeLists.nodes(),
+                new DecommissionVerb(),
                 PoolVerb.listVerb("pools"),
                 PoolVerb.verb(),
                 NodeLists.gpus(),

@@ -19,6 +19,7 @@ public sealed interface Event
                 Event.AccessEvent,
                 Event.ClusterEvent,
                 IssuerUserEvent,
+                DecommissionEvent,
                 PoolEvent,
                 ServiceEvent {
 

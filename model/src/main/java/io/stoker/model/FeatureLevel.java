@@ -96,6 +96,8 @@ public final class FeatureLevel {
             case IssuerUserCommand.LinkIssuerUser _, IssuerUserCommand.UnlinkIssuerUser _ ->
                     ISSUER_USERS;
             case ServiceCommand.PutService _,
+                    DecommissionCommand.DecommissionNode _,
+                    DecommissionCommand.CancelDecommission _,
                     PoolCommand.PutPool _,
                     PoolCommand.DeletePool _,
                     PoolCommand.UpdatePool _,

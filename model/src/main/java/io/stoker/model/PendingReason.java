@@ -135,17 +135,7 @@ public sealed interface PendingReason {
         }
 
         public String message() {
-            return "queue %s holds %s GPUs of its quota of %s%s and may take %s more now; this job wants %s"
-                    .formatted(
-                            queue,
-                            ReasonWords.gpus(gpuMilli),
-                            ReasonWords.gpus(quotaGpuMilli),
-                            borrowGpuMilli < 0
-                                    ? ""
-                                    : ", may borrow up to %s"
-                                            .formatted(ReasonWords.gpus(borrowGpuMilli)),
-                            ReasonWords.gpus(availableGpuMilli),
-                            ReasonWords.gpus(wantedGpuMilli));
+            return ReasonWords.message(this);
         }
     }
 
@@ -248,11 +238,7 @@ public sealed interface PendingReason {
         }
 
         public String message() {
-            return nodes.isEmpty()
-                    ? "pool %s has to resume nodes for it, but %s; it tries again at %s"
-                            .formatted(pool, error, java.time.Instant.ofEpochMilli(retryAt))
-                    : "nodes of pool %s are being resumed for it: %s"
-                            .formatted(pool, HostList.of(nodes));
+            return ReasonWords.message(this);
         }
     }
 
@@ -495,17 +481,7 @@ public sealed interface PendingReason {
         }
 
         public String message() {
-            String network = networkMbps == 0 ? "" : ", %d Mbit/s".formatted(networkMbps);
-            String scratch =
-                    scratchMib == 0 ? "" : ", %d MiB of scratch space".formatted(scratchMib);
-            return "enough GPUs are free, but only %d of %d workers find %s cores and %d MiB%s%s beside them"
-                    .formatted(
-                            fittingWorkers,
-                            wantedWorkers,
-                            ReasonWords.gpus(cpuMilli),
-                            memoryMib,
-                            network,
-                            scratch);
+            return ReasonWords.message(this);
         }
     }
 

@@ -48,4 +48,44 @@ final class ReasonWords {
                                 ? "on"
                                 : "to " + java.time.Instant.ofEpochMilli(until));
     }
+
+    static String message(PendingReason.QueueQuota why) {
+        return "queue %s holds %s GPUs of its quota of %s%s and may take %s more now; this job wants %s"
+                .formatted(
+                        why.queue(),
+                        gpus(why.gpuMilli()),
+                        gpus(why.quotaGpuMilli()),
+                        why.borrowGpuMilli() < 0
+                                ? ""
+                                : ", may borrow up to %s".formatted(gpus(why.borrowGpuMilli())),
+                        gpus(why.availableGpuMilli()),
+                        gpus(why.wantedGpuMilli()));
+    }
+
+    static String message(PendingReason.HostResources why) {
+        String network = why.networkMbps() == 0 ? "" : ", %d Mbit/s".formatted(why.networkMbps());
+        String scratch =
+                why.scratchMib() == 0
+                        ? ""
+                        : ", %d MiB of scratch space".formatted(why.scratchMib());
+        return "enough GPUs are free, but only %d of %d workers find %s cores and %d MiB%s%s beside them"
+                .formatted(
+                        why.fittingWorkers(),
+                        why.wantedWorkers(),
+                        gpus(why.cpuMilli()),
+                        why.memoryMib(),
+                        network,
+                        scratch);
+    }
+
+    static String message(PendingReason.NodesResuming why) {
+        return why.nodes().isEmpty()
+                ? "pool %s has to resume nodes for it, but %s; it tries again at %s"
+                        .formatted(
+                                why.pool(),
+                                why.error(),
+                                java.time.Instant.ofEpochMilli(why.retryAt()))
+                : "nodes of pool %s are being resumed for it: %s"
+                        .formatted(why.pool(), HostList.of(why.nodes()));
+    }
 }

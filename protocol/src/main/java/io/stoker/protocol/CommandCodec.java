@@ -4,6 +4,7 @@ import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.UnsafeByteOperations;
 import io.stoker.model.Command;
+import io.stoker.model.DecommissionCommand;
 import io.stoker.model.FeatureLevel;
 import io.stoker.model.IssuerUserCommand;
 import io.stoker.model.NodeSpec;
@@ -280,6 +281,7 @@ public final class CommandCodec {
             case Command.PutPowerBudget c -> record.setPutPowerBudget(PowerCodec.encode(c));
             case Command.DeletePowerBudget c -> record.setDeletePowerBudget(PowerCodec.encode(c));
             case IssuerUserCommand c -> IssuerUserCodec.encode(c, record);
+            case DecommissionCommand c -> DecommissionCodec.encode(c, record);
             case PoolCommand c -> record.setPool(PoolCodec.encode(c));
             case ServiceCommand c -> record.setService(ServiceCodec.encode(c));
             case Command.SetWitnesses c -> record.setSetWitnesses(LeaseCodec.encode(c));
@@ -374,6 +376,7 @@ public final class CommandCodec {
                 case PUT_POWER_BUDGET, DELETE_POWER_BUDGET -> PowerCodec.command(record);
                 case CREATE_TOKEN, REVOKE_TOKEN, SET_SIGNING_KEY -> AccessCodec.command(record);
                 case LINK_ISSUER_USER, UNLINK_ISSUER_USER -> IssuerUserCodec.decode(record);
+                case DECOMMISSION_NODE, CANCEL_DECOMMISSION -> DecommissionCodec.decode(record);
                 case POOL -> PoolCodec.decode(record.getAt(), record.getPool());
                 case SERVICE -> ServiceCodec.decode(record.getAt(), record.getService());
                 case SET_WITNESSES -> LeaseCodec.decode(record.getAt(), record.getSetWitnesses());

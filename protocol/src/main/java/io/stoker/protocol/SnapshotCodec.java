@@ -4,6 +4,7 @@ import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.stoker.model.AccessImage;
 import io.stoker.model.AccessToken;
+import io.stoker.model.Decommission;
 import io.stoker.model.FaultImage;
 import io.stoker.model.FeatureLevel;
 import io.stoker.model.GeneratorSpec;
@@ -112,6 +113,8 @@ public final class SnapshotCodec {
         return switch (resource) {
             case IssuerUser user ->
                     PieceRecord.newBuilder().setIssuerUser(IssuerUserCodec.encode(user));
+            case Decommission one ->
+                    PieceRecord.newBuilder().setDecommission(DecommissionCodec.encode(one));
             case Pool pool -> PieceRecord.newBuilder().setPool(PoolCodec.encode(pool));
             case Service service ->
                     PieceRecord.newBuilder().setService(ServiceCodec.encode(service));
@@ -325,6 +328,8 @@ public final class SnapshotCodec {
                 case USAGE -> usage.add(RecordCodec.decode(piece.getUsage()));
                 case POWER_BUDGET -> powerBudgets.add(PowerCodec.decode(piece.getPowerBudget()));
                 case ISSUER_USER -> resources.add(IssuerUserCodec.decode(piece.getIssuerUser()));
+                case DECOMMISSION ->
+                        resources.add(DecommissionCodec.decode(piece.getDecommission()));
                 case POOL -> resources.add(PoolCodec.decode(piece.getPool()));
                 case SERVICE -> resources.add(ServiceCodec.decode(piece.getService()));
                 case NODE_LEASE -> resources.add(LeaseCodec.decode(piece.getNodeLease()));

@@ -239,6 +239,7 @@ final class Examples {
                 new IssuerUserCommand.LinkIssuerUser(
                         AT, new IssuerUser("ada", "https://login.example.org", "17")));
         all.putAll(ServiceExamples.commands(AT));
+        all.putAll(PoolExamples.commands(AT));
         all.put("UnlinkIssuerUser", new IssuerUserCommand.UnlinkIssuerUser(AT, "ada", "root"));
         all.put("DeletePowerBudget", new Command.DeletePowerBudget(AT, Level.CLUSTER, "", "ada"));
         all.put(

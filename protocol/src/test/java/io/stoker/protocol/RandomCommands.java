@@ -28,7 +28,7 @@ final class RandomCommands extends RandomCluster {
 
     private Command command() {
         long at = number();
-        return switch (draws.below(54)) {
+        return switch (draws.below(55)) {
             case 0 -> new Command.SubmitJob(at, job(), maybe(this::key));
             case 1 -> new Command.CancelJob(at, number(), text(0, 9), text(0, 30));
             case 2 -> new Command.HoldJob(at, number(), text(0, 9));
@@ -97,6 +97,7 @@ final class RandomCommands extends RandomCluster {
                     new IssuerUserCommand.LinkIssuerUser(
                             at, new IssuerUser("ada", "https://a", "" + number()));
             case 53 -> List.copyOf(ServiceExamples.commands(at).values()).get(draws.below(6));
+            case 54 -> List.copyOf(PoolExamples.commands(at).values()).get(draws.below(6));
             case 52 -> new IssuerUserCommand.UnlinkIssuerUser(at, text(1, 9), text(0, 9));
             default -> new Command.SetGenerator(at, generator(), text(0, 9));
         };

@@ -85,7 +85,10 @@ final class RandomStates extends RandomCluster {
                         () ->
                                 draws.happens(0.3)
                                         ? (draws.happens(0.5)
-                                                ? ServiceExamples.service(job())
+                                                ? (draws.happens(0.5)
+                                                        ? ServiceExamples.service(job())
+                                                        : PoolExamples.RESOURCES.get(
+                                                                draws.below(2)))
                                                 : new IssuerUser("ada", "https://a", "" + number()))
                                         : new NodeLease(
                                                 whole(),

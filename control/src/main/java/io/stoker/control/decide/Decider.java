@@ -3,6 +3,7 @@ package io.stoker.control.decide;
 import io.stoker.control.pool.decide.PoolDecisions;
 import io.stoker.control.state.ClusterState;
 import io.stoker.model.Command;
+import io.stoker.model.DecommissionCommand;
 import io.stoker.model.Event;
 import io.stoker.model.IssuerUserCommand;
 import io.stoker.model.PoolCommand;
@@ -70,6 +71,9 @@ public final class Decider {
             case Command.DeleteReservation c -> ReservationDecisions.delete(state, c);
             case Command.TurnReservation c -> ReservationDecisions.turn(state, c);
             case IssuerUserCommand c -> IssuerUserDecisions.decide(state, c);
+            case DecommissionCommand.DecommissionNode c -> NodeDecisions.decommission(state, c);
+            case DecommissionCommand.CancelDecommission c ->
+                    NodeDecisions.cancelDecommission(state, c.node(), c.by());
             case PoolCommand c ->
                     PoolDecisions.refusal(state, c)
                             .map(Decision::refused)

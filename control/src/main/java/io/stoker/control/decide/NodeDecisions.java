@@ -8,6 +8,9 @@ import io.stoker.control.state.Node;
 import io.stoker.control.state.Worker;
 import io.stoker.model.Cause;
 import io.stoker.model.Command;
+import io.stoker.model.Decommission;
+import io.stoker.model.DecommissionCommand;
+import io.stoker.model.DecommissionEvent;
 import io.stoker.model.Event;
 import io.stoker.model.FaultImage;
 import io.stoker.model.FaultKind;
@@ -34,6 +37,13 @@ final class NodeDecisions {
     static Decision register(ClusterState state, Command.RegisterNode c) {
         Node node = state.nodesByName().get(c.spec().name());
         if (node == null) {
+            if (state.decommissions().containsKey(c.spec().name())) {
+                return Decision.refused(
+                        new Rejection.NodeBusy(
+                                c.spec().name(),
+                                "it was decommissioned; stop its agent, or run `stoker decommission --cancel %s`"
+                                        .formatted(c.spec().name())));
+            }
             int id = state.nextNodeId();
             String text = new Registration(c.incarnation(), c.number()).text();
             return Decision.done(List.of(new Event.NodeJoined(id, c.spec(), text)), id);
@@ -216,10 +226,52 @@ final class NodeDecisions {
         if (node == null) {
             return Decision.refused(new Rejection.UnknownNode("number " + c.nodeId()));
         }
+        if (state.decommissions().containsKey(node.spec().name())) {
+            return cancelDecommission(state, node.spec().name(), c.by());
+        }
         if (!node.drained()) {
             return Decision.nothing("node %s is not drained".formatted(node.spec().name()));
         }
         return Decision.done(List.of(new Event.NodeUndrained(node.id(), c.by())), node.id());
+    }
+
+    static Decision decommission(ClusterState state, DecommissionCommand.DecommissionNode c) {
+        Node node = state.nodesByName().get(c.node());
+        if (node == null) {
+            return Decision.refused(new Rejection.UnknownNode(c.node()));
+        }
+        var events = new ArrayList<Event>();
+        if (state.decommissions().size() >= Decommission.MAX_RECORDS) {
+            state.decommissions().values().stream()
+                    .filter(one -> !state.nodesByName().containsKey(one.node()))
+                    .min(Comparator.comparingLong(Decommission::at))
+                    .ifPresent(oldest ->
+                            events.add(
+                                    new DecommissionEvent.DecommissionCancelled(
+                                            oldest.node(), "stoker")));
+        }
+        events.add(
+                new DecommissionEvent.DecommissionStarted(
+                        new Decommission(c.node(), c.requeue(), c.at(), c.by())));
+        events.add(
+                new Event.NodeDrained(
+                        node.id(),
+                        c.by(),
+                        "decommission" + (c.reason().isEmpty() ? "" : ": " + c.reason())));
+        return Decision.done(events, node.id());
+    }
+
+    static Decision cancelDecommission(ClusterState state, String name, String by) {
+        if (!state.decommissions().containsKey(name)) {
+            return Decision.nothing("node %s is not decommissioned".formatted(name));
+        }
+        var events =
+                new ArrayList<Event>(
+                        List.of(new DecommissionEvent.DecommissionCancelled(name, by)));
+        if (state.nodesByName().get(name) instanceof Node node) {
+            events.add(new Event.NodeUndrained(node.id(), by));
+        }
+        return Decision.done(events, 0);
     }
 
     static Decision remove(ClusterState state, Command.RemoveNode c) {

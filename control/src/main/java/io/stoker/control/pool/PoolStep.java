@@ -189,6 +189,7 @@ final class PoolStep {
         return names.stream()
                 .filter(name ->
                         !members.containsKey(name)
+                                && !state.decommissions().containsKey(name)
                                 && !(node(name) instanceof Node node
                                         && (node.state() != NodeState.LOST || node.drained())))
                 .toList();
@@ -370,11 +371,7 @@ final class PoolStep {
                         && node.state() != NodeState.UP
                         && node.holders().isEmpty()
                         && node.drained()) {
-                    state.openFaults().values().stream()
-                            .filter(fault -> fault.nodeId() == node.id())
-                            .forEach(fault ->
-                                    commands.add(new Command.ClearFault(now, fault.id(), by)));
-                    commands.add(new Command.RemoveNode(now, node.id(), by));
+                    commands.addAll(DecommissionLoop.removal(now, state, node, by));
                 } else if (leaves && !node.drained()) {
                     commands.add(
                             new Command.DrainNode(

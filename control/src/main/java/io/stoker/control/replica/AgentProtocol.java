@@ -135,7 +135,9 @@ public final class AgentProtocol {
                     } else {
                         agent.refuse(
                                 "not_registered",
-                                String.valueOf(failure == null ? outcome : failure),
+                                outcome instanceof Outcome.Refused no
+                                        ? no.rejection().message()
+                                        : String.valueOf(failure == null ? outcome : failure),
                                 "");
                     }
                 });

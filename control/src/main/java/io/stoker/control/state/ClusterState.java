@@ -82,10 +82,19 @@ public final class ClusterState {
     final IssuerUserTable issuerUsers = new IssuerUserTable();
     final ServiceTable services = new ServiceTable();
     final PoolTable pools = new PoolTable();
+    final DecommissionTable decommissions = new DecommissionTable();
 
     /// The one list of resource kinds. Its order is that of the image, so a new kind goes last.
     final List<ResourceTable<?, ?>> tables =
-            List.of(powerBudgets, schedules, reservations, leases, issuerUsers, services, pools);
+            List.of(
+                    powerBudgets,
+                    schedules,
+                    reservations,
+                    leases,
+                    issuerUsers,
+                    services,
+                    pools,
+                    decommissions);
 
     Optional<SigningKey> signingKey = Optional.empty();
     int featureLevel = FeatureLevel.FIRST;
@@ -478,5 +487,9 @@ public final class ClusterState {
 
     public PoolTable pools() {
         return pools;
+    }
+
+    public DecommissionTable decommissions() {
+        return decommissions;
     }
 }

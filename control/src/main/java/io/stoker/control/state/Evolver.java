@@ -1,6 +1,7 @@
 package io.stoker.control.state;
 
 import io.stoker.control.bounds.Invariant;
+import io.stoker.model.DecommissionEvent;
 import io.stoker.model.ElasticRules;
 import io.stoker.model.Event;
 import io.stoker.model.FaultImage;
@@ -219,6 +220,7 @@ public final class Evolver {
                 state.placementsChanged();
             }
             case IssuerUserEvent e -> state.issuerUsers.evolve(state, e);
+            case DecommissionEvent e -> state.decommissions.evolve(state, e);
             case PoolEvent e -> state.pools.evolve(state, e);
             case ServiceEvent e -> state.services.evolve(state, e);
             case Event.ScheduleEvent e -> state.schedules.evolve(e);

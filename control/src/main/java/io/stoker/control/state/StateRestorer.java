@@ -37,6 +37,7 @@ public final class StateRestorer {
         fork.schedules.clear();
         fork.services.clear();
         fork.pools.clear();
+        fork.decommissions.clear();
         return fork;
     }
 

@@ -3,6 +3,7 @@ package io.stoker.server.access;
 import io.stoker.model.AccessRole;
 import io.stoker.model.AccessToken;
 import io.stoker.model.Command;
+import io.stoker.model.DecommissionCommand;
 import io.stoker.model.IssuerUserCommand;
 import io.stoker.model.JobImage;
 import io.stoker.model.JobSpec;
@@ -73,6 +74,7 @@ final class CommandRules {
             case Command.CreateToken c -> token(who, c.token());
             case Command.RevokeToken c -> revoke(who, c.id(), c.at());
             case IssuerUserCommand.UnlinkIssuerUser _,
+                    DecommissionCommand _,
                     Command.DeleteQueue _,
                     Command.DrainNode _,
                     Command.UndrainNode _,

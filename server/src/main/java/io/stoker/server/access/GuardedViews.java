@@ -3,6 +3,7 @@ package io.stoker.server.access;
 import io.stoker.control.forecast.Calibration;
 import io.stoker.control.forecast.StartEstimate;
 import io.stoker.model.AccessRole;
+import io.stoker.model.DecommissionEvent;
 import io.stoker.model.Event;
 import io.stoker.model.FaultImage;
 import io.stoker.model.GeneratorSpec;
@@ -115,6 +116,7 @@ final class GuardedViews implements Views {
             case Event.NodeEvent _,
                     Event.FaultEvent _,
                     Event.ReservationEvent _,
+                    DecommissionEvent _,
                     PoolEvent _,
                     Event.PowerEvent _,
                     Event.ClusterEvent _ ->

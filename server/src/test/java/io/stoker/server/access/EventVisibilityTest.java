@@ -4,11 +4,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.stoker.model.AccessRole;
 import io.stoker.model.Command;
+import io.stoker.model.DecommissionEvent;
 import io.stoker.model.Event;
 import io.stoker.model.IssuerUserEvent;
 import io.stoker.model.JobSpec;
 import io.stoker.model.Level;
+import io.stoker.model.Pool;
+import io.stoker.model.PoolEvent;
+import io.stoker.model.PoolSpec;
+import io.stoker.model.PoolStatus;
 import io.stoker.model.QueueSpec;
+import io.stoker.model.Realm;
 import io.stoker.model.Service;
 import io.stoker.model.ServiceEvent;
 import io.stoker.model.ServiceSpec;
@@ -29,6 +35,22 @@ class EventVisibilityTest {
                     new Event.JobHeld(1, "ada"),
                     new Event.KeyUsed(new Command.IdempotencyKey("ada/k", 1), 1),
                     new Event.QueueDeleted("research/old", "root"),
+                    new DecommissionEvent.DecommissionCancelled("n1", "root"),
+                    new PoolEvent.PoolDeleted(
+                            new Pool(
+                                    new PoolSpec(
+                                            "gpu",
+                                            Realm.REAL,
+                                            0,
+                                            1,
+                                            List.of(),
+                                            "up",
+                                            "down",
+                                            Optional.empty(),
+                                            PoolSpec.Times.DEFAULT),
+                                    1,
+                                    PoolStatus.NEW),
+                            "root"),
                     new Event.NodeSuspected(0),
                     new Event.FaultClosed(1, "root"),
                     new Event.ReservationEnded("talk", ""),

@@ -52,6 +52,7 @@ final class ApiTour {
             deadline();
             cluster();
             new ServiceTour(cluster).run();
+            new PoolTour(cluster).run();
             calls = cluster.calls;
             streamed = cluster.streamed;
         }

@@ -5,13 +5,18 @@ import static io.stoker.api.ApiVersion.V1;
 import io.stoker.api.ReasonRequest;
 import io.stoker.api.cluster.EventList;
 import io.stoker.api.job.Job;
+import io.stoker.api.node.DecommissionRequest;
 import io.stoker.api.node.Gpu;
 import io.stoker.api.node.Node;
 import io.stoker.api.node.Topology;
 import io.stoker.api.stream.NodeChanges;
 import io.stoker.model.AccessRole;
 import io.stoker.model.Command;
+import io.stoker.model.Decommission;
+import io.stoker.model.DecommissionCommand;
+import io.stoker.model.DecommissionEvent;
 import io.stoker.model.Event;
+import io.stoker.model.FeatureLevel;
 import io.stoker.model.GpuSpec;
 import io.stoker.model.NodeImage;
 import io.stoker.model.NodeState;
@@ -19,6 +24,7 @@ import io.stoker.model.Rejection;
 import io.stoker.server.api.job.JobList;
 import io.stoker.server.api.resource.EventFamily;
 import io.stoker.server.api.resource.EventShape;
+import io.stoker.server.api.resource.EventText;
 import io.stoker.server.api.resource.ResourceApi;
 import io.stoker.server.api.resource.Topic;
 import io.stoker.server.http.Asking;
@@ -39,6 +45,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -126,6 +133,20 @@ public final class NodeRoutes implements ResourceApi {
                                 "Removes a lost or drained and empty node",
                                 this::remove)
                         .needsClusterWide(AccessRole.OPERATOR),
+                Route.post(
+                                "/api/v1/nodes/{id}/decommission",
+                                TAG,
+                                "Drains a node, removes it once it is empty, and keeps its agent from registering again",
+                                this::decommission)
+                        .needsClusterWide(AccessRole.OPERATOR)
+                        .takes(DecommissionRequest.class)
+                        .replies(Node.class),
+                Route.delete(
+                                "/api/v1/nodes/{id}/decommission",
+                                TAG,
+                                "Cancels a decommission, also after the node was removed",
+                                this::cancelDecommission)
+                        .needsClusterWide(AccessRole.OPERATOR),
                 Route.get("/api/v1/gpus", TAG, "GPUs of all nodes", this::gpus)
                         .needs(AccessRole.VIEWER)
                         .paged()
@@ -150,7 +171,25 @@ public final class NodeRoutes implements ResourceApi {
     public List<EventFamily<?>> events() {
         return List.of(
                 new EventFamily<>(
-                        Event.NodeEvent.class, event -> NodeEvents.describe(event, views)));
+                        Event.NodeEvent.class, event -> NodeEvents.describe(event, views)),
+                new EventFamily<>(DecommissionEvent.class, NodeRoutes::describe));
+    }
+
+    private static EventText describe(DecommissionEvent event) {
+        String name = event.subject().id();
+        EventText text =
+                switch (event) {
+                    case DecommissionEvent.DecommissionStarted(Decommission one) ->
+                            EventText.of("node %s is decommissioned by %s", name, one.by())
+                                    .by(one.by())
+                                    .with("requeue", one.requeue());
+                    case DecommissionEvent.DecommissionCancelled e ->
+                            EventText.of(
+                                            "the decommission of node %s was cancelled by %s",
+                                            name, e.by())
+                                    .by(e.by());
+                };
+        return text.about("Node", null, name);
     }
 
     @Override
@@ -319,6 +358,38 @@ public final class NodeRoutes implements ResourceApi {
     private Reply remove(Request request) {
         NodeImage node = node(request);
         asking.ask(at -> new Command.RemoveNode(at, node.id(), Callers.by(request)));
+        return Reply.empty(204);
+    }
+
+    private Reply decommission(Request request) {
+        asking.requireFeatureLevel(FeatureLevel.SERVICES, "decommissions");
+        NodeImage node = node(request);
+        DecommissionRequest body =
+                Bodies.fields(
+                        request,
+                        fields ->
+                                new DecommissionRequest(
+                                        fields.truth("requeue").orElse(false),
+                                        fields.remark("reason").orElse("")));
+        asking.ask(at ->
+                new DecommissionCommand.DecommissionNode(
+                        at,
+                        node.spec().name(),
+                        Boolean.TRUE.equals(body.requeue()),
+                        Objects.requireNonNullElse(body.reason(), ""),
+                        Callers.by(request)));
+        // An empty node may be gone already.
+        return Reply.json(shape().node(views.node(node.id()).orElse(node)));
+    }
+
+    private Reply cancelDecommission(Request request) {
+        String text = request.pathValue("id");
+        boolean named =
+                views.resources(Decommission.KIND, Decommission.class).stream()
+                        .anyMatch(one -> one.node().equals(text));
+        String name = named ? text : node(request).spec().name();
+        asking.requireFeatureLevel(FeatureLevel.SERVICES, "decommissions");
+        asking.ask(at -> new DecommissionCommand.CancelDecommission(at, name, Callers.by(request)));
         return Reply.empty(204);
     }
 

@@ -35,6 +35,10 @@ class RequestKeysTest {
         server.cluster.join("1", Realm.REAL, 1);
         server.cluster.ask(at -> new Command.RaiseFeatureLevel(at, FeatureLevel.NEWEST));
         server.send("PUT", "/api/v1/services/1", "{\"name\":\"1\",\"run\":\"x\",\"replicas\":0}");
+        server.send(
+                "POST",
+                "/api/v1/pools",
+                "{\"name\":\"1\",\"max\":0,\"resume\":\"x\",\"suspend\":\"x\"}");
         for (Route route : server.routes()) {
             route.body()
                     .ifPresent(type -> {

@@ -1,0 +1,108 @@
+package io.stoker.cli.verb.cluster;
+
+import io.stoker.api.node.Node;
+import io.stoker.cli.core.Arguments;
+import io.stoker.cli.core.CliFailure;
+import io.stoker.cli.core.ExitCode;
+import io.stoker.cli.core.NamedVerb;
+import io.stoker.cli.core.Options;
+import io.stoker.cli.core.Session;
+import io.stoker.cli.verb.EachName;
+import io.stoker.cli.verb.Servers;
+import io.stoker.client.Nodes;
+import io.stoker.client.wire.ApiProblem;
+import java.util.ArrayList;
+import java.util.List;
+import picocli.CommandLine.Model.CommandSpec;
+
+/// `stoker decommission`.
+public final class DecommissionVerb extends NamedVerb {
+    private static final long POLL_MILLIS = 300;
+
+    public DecommissionVerb() {
+        super(
+                "decommission",
+                Group.NODES,
+                "Drain nodes, wait for their jobs, and remove them from the cluster.",
+                List.of(
+                        "stoker decommission n01",
+                        "stoker decommission n01 --requeue --reason \"sold\"",
+                        "stoker decommission n01 --cancel"));
+    }
+
+    @Override
+    public void declare(CommandSpec spec) {
+        Options.words(spec, "NODE...", "Names or numbers of nodes.");
+        Options.flag(spec, "Requeue their jobs instead of waiting for them.", "--requeue");
+        Options.flag(
+                spec,
+                "Return at once; the cluster removes each node when it is empty.",
+                "--no-wait");
+        Options.flag(spec, "Undo it: the node takes work, or may register again.", "--cancel");
+        Options.text(spec, "TEXT", "Why, for everyone who looks at the node.", "--reason");
+        Options.server(spec);
+    }
+
+    @Override
+    public int run(Arguments arguments, Session session) {
+        List<String> names =
+                arguments.names(
+                        "node", "expected the name of a node, such as `stoker decommission n01`");
+        Nodes nodes = Servers.client(arguments, session).nodes();
+        if (arguments.has("--cancel")) {
+            return EachName.run(
+                    "node",
+                    names,
+                    session,
+                    name -> {
+                        nodes.cancelDecommission(name);
+                        session.out().printf("node %s is no longer decommissioned%n", name);
+                    });
+        }
+        List<String> started = new ArrayList<>();
+        int code =
+                EachName.run(
+                        "node",
+                        names,
+                        session,
+                        name -> {
+                            Node node =
+                                    nodes.decommission(
+                                                    name,
+                                                    arguments.has("--requeue"),
+                                                    arguments.textOrNull("--reason"))
+                                            .value();
+                            started.add(node.metadata().name());
+                            session.out()
+                                    .printf(
+                                            "node %s is being decommissioned; jobs on it: %d%n",
+                                            node.metadata().name(), node.status().jobs().size());
+                        });
+        session.out().flush();
+        if (!arguments.has("--no-wait")) {
+            started.forEach(name -> await(nodes, name, session));
+        }
+        return code;
+    }
+
+    private static void await(Nodes nodes, String name, Session session) {
+        try {
+            while (nodes.get(name).value().status().drained()) {
+                Thread.sleep(POLL_MILLIS);
+            }
+        } catch (ApiProblem problem) {
+            if (problem.status() != 404) {
+                throw problem;
+            }
+            session.out().printf("node %s was removed; stop its agent%n", name);
+            return;
+        } catch (InterruptedException stopped) {
+            Thread.currentThread().interrupt();
+            throw new CliFailure(
+                    ExitCode.FAILURE,
+                    "interrupted; the decommission of node %s goes on".formatted(name));
+        }
+        throw new CliFailure(
+                ExitCode.FAILURE, "the decommission of node %s was cancelled".formatted(name));
+    }
+}

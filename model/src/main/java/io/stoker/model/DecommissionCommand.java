@@ -1,0 +1,11 @@
+package io.stoker.model;
+
+/// Commands about [Decommission]s. They need [FeatureLevel#SERVICES].
+public sealed interface DecommissionCommand extends Command {
+    /// Drains a node, and has it removed once it is empty.
+    record DecommissionNode(long at, String node, boolean requeue, String reason, String by)
+            implements DecommissionCommand {}
+
+    /// Undrains the node, or lets it register again if it was removed.
+    record CancelDecommission(long at, String node, String by) implements DecommissionCommand {}
+}

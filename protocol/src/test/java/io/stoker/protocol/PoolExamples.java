@@ -1,0 +1,67 @@
+package io.stoker.protocol;
+
+import io.stoker.model.Command;
+import io.stoker.model.Decommission;
+import io.stoker.model.DecommissionCommand;
+import io.stoker.model.NodeSpec;
+import io.stoker.model.Pool;
+import io.stoker.model.PoolCommand;
+import io.stoker.model.PoolSpec;
+import io.stoker.model.PoolStatus;
+import io.stoker.model.Realm;
+import io.stoker.model.Resource;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/// Pools, decommissions and their commands with a value other than the default in every field.
+final class PoolExamples {
+    private static final PoolSpec SPEC =
+            new PoolSpec(
+                    "gpu",
+                    Realm.REAL,
+                    1,
+                    2,
+                    List.of("a", "b"),
+                    "up.sh",
+                    "down.sh",
+                    Optional.of(new PoolSpec.Shape(8, "H100", 64_000, 512)),
+                    new PoolSpec.Times(1_000, 2_000, 3_000, 4_000));
+    private static final PoolStatus STATUS =
+            new PoolStatus(
+                    List.of(
+                            new PoolStatus.Member(
+                                    "a",
+                                    PoolStatus.Phase.SUSPENDING,
+                                    5,
+                                    PoolStatus.Call.FAILED,
+                                    2)),
+                    Optional.of(NodeSpec.simulated("a", 1, "H100")),
+                    new PoolStatus.Backoff(1, 2, List.of("b"), "failed", "no quota"),
+                    new PoolStatus.Backoff(3, 4, List.of("a"), "timed out", "busy"),
+                    List.of(7L),
+                    new PoolStatus.Skipped(List.of(8L), 9),
+                    List.of(new PoolStatus.Decision(1, 2, 3, 4, "jobs wait")));
+
+    static final List<Resource> RESOURCES =
+            List.of(new Pool(SPEC, 6, STATUS), new Decommission("n1", true, 5, "ada"));
+
+    private PoolExamples() {}
+
+    static Map<String, Command> commands(long at) {
+        Map<String, Command> all = new LinkedHashMap<>();
+        all.put("PutPool", new PoolCommand.PutPool(at, SPEC, true, "ada"));
+        all.put("DeletePool", new PoolCommand.DeletePool(at, "gpu", "ada"));
+        all.put("UpdatePool", new PoolCommand.UpdatePool(at, "gpu", 6, STATUS, "resumes a"));
+        all.put(
+                "ReportPoolCall",
+                new PoolCommand.ReportPoolCall(
+                        at, new Pool.Call("gpu", true, 5, List.of("a")), "failed", "no quota"));
+        all.put(
+                "DecommissionNode",
+                new DecommissionCommand.DecommissionNode(at, "n1", true, "sold", "ada"));
+        all.put("CancelDecommission", new DecommissionCommand.CancelDecommission(at, "n1", "ada"));
+        return all;
+    }
+}

@@ -1,0 +1,41 @@
+package io.stoker.server.http;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.stoker.model.AccessRole;
+import io.stoker.model.Command;
+import io.stoker.model.FeatureLevel;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/// Who sets and reads the commands of pools.
+class PoolAccessTest {
+    private static final String PATH = "/api/v1/pools";
+    private static final String POOL =
+            "{\"name\":\"gpu\",\"max\":1,\"resume\":\"up --key=c4n4ry\",\"suspend\":\"down --key=c4n4ry\"}";
+
+    @Test
+    void onlyAdministratorsOfTheWholeClusterDo() {
+        try (Door door = new Door()) {
+            door.server.cluster.ask(at -> new Command.RaiseFeatureLevel(at, FeatureLevel.NEWEST));
+            String root = door.let("root", AccessRole.ADMIN);
+            door.send(root, "PUT", "/api/v1/queues/research", "{}");
+            assertThat(door.post(root, PATH, POOL).status()).isEqualTo(201);
+            assertThat(door.get(root, PATH + "/gpu").body()).contains("c4n4ry");
+
+            for (String other :
+                    List.of(
+                            door.let("otto", AccessRole.OPERATOR),
+                            door.let("tess", AccessRole.ADMIN, "research"))) {
+                for (String path : List.of(PATH, PATH + "/gpu", "/api/v1/events")) {
+                    assertThat(door.get(other, path).body())
+                            .contains("gpu")
+                            .doesNotContain("c4n4ry");
+                }
+                assertThat(door.post(other, PATH, POOL).status()).isEqualTo(403);
+                assertThat(door.send(other, "PUT", PATH + "/gpu", POOL).status()).isEqualTo(403);
+                assertThat(door.send(other, "DELETE", PATH + "/gpu", "").status()).isEqualTo(403);
+            }
+        }
+    }
+}
