@@ -61,7 +61,7 @@ public record PoolSpec(
         /// @param wantedType the type to assume where none was given
         public NodeSpec node(Realm realm, String wantedType) {
             var gpu = new GpuSpec("", gpuType.isEmpty() ? wantedType : gpuType, AMPLE_MIB, true);
-            return NodeSpec.simulated("sleeping", 0, "").toBuilder()
+            return NodeSpec.simulated("sleeping", 0, gpu.type()).toBuilder()
                     .realm(realm)
                     .gpus(Collections.nCopies(gpus, gpu))
                     .cpuMilli(cpuMilli == 0 ? AMPLE_CPU_MILLI : cpuMilli)

@@ -1,5 +1,6 @@
 package io.stoker.control.state;
 
+import io.stoker.control.bounds.SharedParts;
 import io.stoker.control.digest.StateDigest;
 import io.stoker.model.AccessImage;
 import io.stoker.model.AccessToken;
@@ -82,7 +83,7 @@ public final class ClusterState {
     final IssuerUserTable issuerUsers = new IssuerUserTable();
     final ServiceTable services = new ServiceTable();
     final PoolTable pools = new PoolTable();
-    final DecommissionTable decommissions = new DecommissionTable();
+    final PoolTable.Decommissions decommissions = new PoolTable.Decommissions();
 
     /// The one list of resource kinds. Its order is that of the image, so a new kind goes last.
     final List<ResourceTable<?, ?>> tables =
@@ -489,7 +490,7 @@ public final class ClusterState {
         return pools;
     }
 
-    public DecommissionTable decommissions() {
+    public PoolTable.Decommissions decommissions() {
         return decommissions;
     }
 }

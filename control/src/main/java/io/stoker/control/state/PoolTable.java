@@ -1,5 +1,7 @@
 package io.stoker.control.state;
 
+import io.stoker.model.Decommission;
+import io.stoker.model.DecommissionEvent;
 import io.stoker.model.NodeSpec;
 import io.stoker.model.Pool;
 import io.stoker.model.PoolEvent;
@@ -72,5 +74,24 @@ public final class PoolTable extends ResourceTable<String, Pool> {
         resumed = cluster;
         resumedTypes = wantedTypes;
         return cluster;
+    }
+
+    /// Decommissioned nodes by name. No pool resumes them.
+    public static final class Decommissions extends ResourceTable<String, Decommission> {
+        Decommissions() {
+            super(Decommission.class, Decommission.KIND);
+        }
+
+        @Override
+        String key(String id) {
+            return id;
+        }
+
+        void evolve(ClusterState state, DecommissionEvent event) {
+            switch (event) {
+                case DecommissionEvent.DecommissionStarted e -> store(state, e.decommission());
+                case DecommissionEvent.DecommissionCancelled e -> remove(e.node());
+            }
+        }
     }
 }

@@ -23,6 +23,7 @@ import io.stoker.server.api.HttpFaces;
 import io.stoker.server.api.node.FaultInjector;
 import io.stoker.server.http.pipeline.HttpConfig;
 import io.stoker.server.metrics.Metrics;
+import io.stoker.server.pool.PoolRunner;
 import io.stoker.server.shell.LiveShell;
 import io.stoker.server.shell.ShellConfig;
 import java.io.IOException;

@@ -10,7 +10,7 @@ import io.stoker.cli.core.Session;
 import io.stoker.cli.verb.EachName;
 import io.stoker.cli.verb.Servers;
 import io.stoker.client.Nodes;
-import io.stoker.client.wire.ApiProblem;
+import io.stoker.client.wire.ClientException;
 import java.util.ArrayList;
 import java.util.List;
 import picocli.CommandLine.Model.CommandSpec;
@@ -90,8 +90,8 @@ public final class DecommissionVerb extends NamedVerb {
             while (nodes.get(name).value().status().drained()) {
                 Thread.sleep(POLL_MILLIS);
             }
-        } catch (ApiProblem problem) {
-            if (problem.status() != 404) {
+        } catch (ClientException problem) {
+            if (!problem.code().equals("unknown_node")) {
                 throw problem;
             }
             session.out().printf("node %s was removed; stop its agent%n", name);

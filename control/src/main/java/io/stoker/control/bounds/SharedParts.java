@@ -1,4 +1,4 @@
-package io.stoker.control.state;
+package io.stoker.control.bounds;
 
 import io.stoker.model.FailureRules;
 import io.stoker.model.JobSpec;
@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Parts are values, so sharing changes nothing but memory. Of each kind as many are remembered as
 /// there are slots; a newer one takes the slot of an older one.
-final class SharedParts {
+public final class SharedParts {
 
     private static final int SLOT_BITS = 10;
 
@@ -47,7 +47,7 @@ final class SharedParts {
     private boolean found;
 
     /// {@return an equal wish that is made of known parts where there are such}
-    JobSpec share(JobSpec spec) {
+    public JobSpec share(JobSpec spec) {
         found = false;
         String queue = queues.of(spec.queue());
         String user = users.of(spec.user());
