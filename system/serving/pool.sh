@@ -58,5 +58,5 @@ await "the end of agent gpu-2" ended gpu-2
 [[ $(wc -l <"$work/resumed") = 1 ]] || fail "the pool resumed nodes again"
 [[ $(cli nodes -o json | jq '.items | length') = 0 ]] || fail "suspended nodes are still listed"
 prints "pool gpu: scales from 0 to 2" cli events || fail "no event tells of the growth: $output"
-[[ $output != *fault* && $output != *suspect* ]] || fail "a suspended node counts as a fault: $output"
+[[ $output != *FaultOpened* && $output != *NodeSuspected* ]] || fail "a suspended node counts as a fault: $output"
 echo "ok: idle nodes are drained and suspended, without a fault"

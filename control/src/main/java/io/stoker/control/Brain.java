@@ -23,6 +23,7 @@ import io.stoker.control.scale.ScaleLoop;
 import io.stoker.control.service.DrainLoop;
 import io.stoker.control.service.Gateways;
 import io.stoker.control.service.ServiceLoop;
+import io.stoker.control.size.RightSizeLoop;
 import io.stoker.control.state.ClusterState;
 import io.stoker.model.Command;
 import io.stoker.model.Event;
@@ -49,6 +50,7 @@ public final class Brain {
     private final DispatchLoop dispatch;
     private final LeaseLoop leases;
     private final WitnessLoop witnesses = new WitnessLoop();
+    private final RightSizeLoop sizes = new RightSizeLoop();
     private final GangWatch gangs = new GangWatch();
     private final Gateways gateways = new Gateways();
     private final ServiceLoop services = new ServiceLoop(gateways);
@@ -88,6 +90,7 @@ public final class Brain {
                         services,
                         scaling,
                         scheduling,
+                        sizes,
                         new PoolLoop(),
                         new DecommissionLoop());
     }
@@ -155,6 +158,11 @@ public final class Brain {
                 if (leading) {
                     services.reported(now, g.report(), state(), out);
                     scaling.reported(now, g.report(), state(), out);
+                }
+            }
+            case Input.UseMeasured u -> {
+                if (leading) {
+                    sizes.recommended(u.jobId(), u.recommendation(), state());
                 }
             }
             case Input.Connected c -> {

@@ -3,6 +3,7 @@ package io.stoker.control;
 import io.stoker.control.loop.SilentWorker;
 import io.stoker.control.service.GatewayReport;
 import io.stoker.control.service.ReplicaProbe;
+import io.stoker.control.size.Recommendation;
 import io.stoker.model.Command;
 import io.stoker.model.NodeCondition;
 import java.util.List;
@@ -50,6 +51,9 @@ public sealed interface Input {
 
     /// A gateway's load and open requests. Soft.
     record GatewayReported(GatewayReport report) implements Input {}
+
+    /// What the measured use of a job calls for. Soft.
+    record UseMeasured(long jobId, Recommendation recommendation) implements Input {}
 
     /// A node's agent is connected (again) and may be sent orders.
     record Connected(int nodeId) implements Input {}

@@ -156,6 +156,10 @@ public sealed interface Event
     /// @param workers the size it is to have; 0 when that is the scheduler's choice again
     record JobScaled(long jobId, int workers, String by) implements JobEvent {}
 
+    /// A job's next attempt has workers of another size.
+    record JobRightSized(long jobId, WorkerSize before, WorkerSize size, String reason)
+            implements JobEvent {}
+
     /// What a job waits for changed: a condition was fulfilled and struck off, the delay after
     /// another job's start began to run, or somebody asked for it.
     ///

@@ -98,6 +98,8 @@ public final class FeatureLevel {
             case ServiceCommand.PutService _,
                     DecommissionCommand.DecommissionNode _,
                     DecommissionCommand.CancelDecommission _,
+                    RightSizeCommand.RightSizeJob _,
+                    RightSizeCommand.RightSizeService _,
                     PoolCommand.PutPool _,
                     PoolCommand.DeletePool _,
                     PoolCommand.UpdatePool _,

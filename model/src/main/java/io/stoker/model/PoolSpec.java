@@ -61,7 +61,10 @@ public record PoolSpec(
         /// @param wantedType the type to assume where none was given
         public NodeSpec node(Realm realm, String wantedType) {
             var gpu = new GpuSpec("", gpuType.isEmpty() ? wantedType : gpuType, AMPLE_MIB, true);
-            return NodeSpec.simulated("sleeping", 0, gpu.type()).toBuilder()
+            return NodeSpec.simulated("sleeping", 0, gpu.type())
+                    .in("sleeping", "sleeping")
+                    .inRow("sleeping")
+                    .toBuilder()
                     .realm(realm)
                     .gpus(Collections.nCopies(gpus, gpu))
                     .cpuMilli(cpuMilli == 0 ? AMPLE_CPU_MILLI : cpuMilli)

@@ -10,12 +10,15 @@ import io.stoker.model.PoolSpec;
 import io.stoker.model.PoolStatus;
 import io.stoker.model.Realm;
 import io.stoker.model.Resource;
+import io.stoker.model.RightSizeCommand;
+import io.stoker.model.WorkerSize;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// Pools, decommissions and their commands with a value other than the default in every field.
+/// Pools, decommissions, right-sizing and their commands with a value other than the default in
+/// every field.
 final class PoolExamples {
     private static final PoolSpec SPEC =
             new PoolSpec(
@@ -62,6 +65,13 @@ final class PoolExamples {
                 "DecommissionNode",
                 new DecommissionCommand.DecommissionNode(at, "n1", true, "sold", "ada"));
         all.put("CancelDecommission", new DecommissionCommand.CancelDecommission(at, "n1", "ada"));
+        all.put(
+                "RightSizeJob",
+                new RightSizeCommand.RightSizeJob(at, 7, 8, new WorkerSize(1, 2, 3), "measured"));
+        all.put(
+                "RightSizeService",
+                new RightSizeCommand.RightSizeService(
+                        at, "chat", 2, new WorkerSize(1, 2, 3), "out of memory"));
         return all;
     }
 }

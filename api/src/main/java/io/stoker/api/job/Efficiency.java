@@ -16,7 +16,8 @@ public record Efficiency(
         Times time,
         GpuUse gpu,
         CpuUse cpu,
-        MemoryUse memory) {
+        MemoryUse memory,
+        @Nullable SizeRecommendation recommendation) {
 
     public record Times(
             @Doc("waiting + starting + running") double totalSeconds,

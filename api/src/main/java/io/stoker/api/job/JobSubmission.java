@@ -36,6 +36,9 @@ public record JobSubmission(
         @AnyOf({String.class, Double.class, GpuSelection.class}) @Nullable Object gpus,
         @Quantity @Nullable Object cpus,
         @Quantity @Nullable Object memory,
+        @Doc("`true`, or a list of `cpus`, `memory` and `gpus`")
+                @AnyOf({Boolean.class, String.class, String[].class})
+                @Nullable Object rightSize,
         @Quantity @Nullable Object bandwidth,
         @Quantity @Nullable Object scratch,
         @Quantity @Nullable Object power,

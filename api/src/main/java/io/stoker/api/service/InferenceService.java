@@ -2,6 +2,7 @@ package io.stoker.api.service;
 
 import io.stoker.api.NamedMetadata;
 import io.stoker.api.job.JobSpecification;
+import io.stoker.api.job.SizeRecommendation;
 import io.stoker.api.schema.Doc;
 import io.stoker.api.schema.Omitted;
 import io.stoker.api.schema.SchemaName;
@@ -81,7 +82,8 @@ public record InferenceService(
             @Doc("mean time from placement until ready") @Nullable Double startSeconds,
             List<Replica> replicas,
             @Doc("newest first") List<Revision> revisions,
-            @Doc("changes of the desired number, newest first") List<ScaleDecision> decisions) {}
+            @Doc("changes of the desired number, newest first") List<ScaleDecision> decisions,
+            @Nullable SizeRecommendation recommendation) {}
 
     public record Replica(
             long job,

@@ -8,6 +8,7 @@ import io.stoker.model.Event;
 import io.stoker.model.IssuerUserCommand;
 import io.stoker.model.PoolCommand;
 import io.stoker.model.Rejection;
+import io.stoker.model.RightSizeCommand;
 import io.stoker.model.ServiceCommand;
 import io.stoker.scheduler.state.Policies;
 import java.util.List;
@@ -74,6 +75,8 @@ public final class Decider {
             case DecommissionCommand.DecommissionNode c -> NodeDecisions.decommission(state, c);
             case DecommissionCommand.CancelDecommission c ->
                     NodeDecisions.cancelDecommission(state, c.node(), c.by());
+            case RightSizeCommand.RightSizeJob c -> ScaleDecisions.rightSize(state, c);
+            case RightSizeCommand.RightSizeService c -> ServiceDecisions.rightSize(state, c);
             case PoolCommand c ->
                     PoolDecisions.refusal(state, c)
                             .map(Decision::refused)

@@ -8,6 +8,8 @@ import io.stoker.model.ElasticRules;
 import io.stoker.model.Event;
 import io.stoker.model.JobState;
 import io.stoker.model.Rejection;
+import io.stoker.model.RightSizeCommand;
+import io.stoker.model.WorkerSize;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -83,5 +85,27 @@ final class ScaleDecisions {
 
     private static Decision wrongState(Job job, String wanted) {
         return Decision.refused(new Rejection.WrongState(job.id(), job.state(), wanted));
+    }
+
+    static Decision rightSize(ClusterState state, RightSizeCommand.RightSizeJob c) {
+        Job job = state.jobs().get(c.jobId());
+        if (job == null
+                || job.state() != JobState.PENDING
+                || job.attempts().isEmpty()
+                || job.attempts().getLast().epoch() != c.epoch()) {
+            return Decision.refused(new Rejection.StaleEpoch(c.jobId(), c.epoch()));
+        }
+        if (job.claimed() || job.promise() != null) {
+            return Decision.nothing(
+                    "a place of its present size is kept for job %d".formatted(job.id()));
+        }
+        Rejection tooLarge = GangSizes.tooLarge(state, job.id(), c.size().applyTo(job.spec()));
+        return tooLarge == null
+                ? Decision.done(
+                        List.of(
+                                new Event.JobRightSized(
+                                        job.id(), WorkerSize.of(job.spec()), c.size(), c.reason())),
+                        job.id())
+                : Decision.refused(tooLarge);
     }
 }

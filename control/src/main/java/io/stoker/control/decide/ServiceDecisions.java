@@ -4,12 +4,14 @@ import io.stoker.control.state.ClusterState;
 import io.stoker.model.Event;
 import io.stoker.model.Rejection;
 import io.stoker.model.ReplicaTemplate;
+import io.stoker.model.RightSizeCommand;
 import io.stoker.model.ScalingRules;
 import io.stoker.model.Service;
 import io.stoker.model.ServiceCommand;
 import io.stoker.model.ServiceEvent;
 import io.stoker.model.ServiceSpec;
 import io.stoker.model.ServiceStatus;
+import io.stoker.model.WorkerSize;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -207,6 +209,23 @@ final class ServiceDecisions {
                                         c.by()),
                                 "rolls back to revision " + wanted.get().number(),
                                 c.by()));
+    }
+
+    static Decision rightSize(ClusterState state, RightSizeCommand.RightSizeService c) {
+        Service service = state.services().get(c.name());
+        if (service == null || service.revisions().getLast().number() != c.revision()) {
+            return Decision.nothing("service %s has changed since".formatted(c.name()));
+        }
+        ReplicaTemplate template = service.revisions().getLast().template();
+        ServiceSpec spec =
+                service.spec().withTemplate(template.withJob(c.size().applyTo(template.job())));
+        String summary =
+                "rolls out %s: %s"
+                        .formatted(c.size().changesFrom(WorkerSize.of(template.job())), c.reason());
+        return ReplicaDecisions.refuses(state, spec.template().job())
+                .map(Decision::refused)
+                .orElseGet(
+                        () -> changed(revised(service, spec, c.at(), "right-sizing"), summary, ""));
     }
 
     private static Decision changed(Service service, String summary, String by) {

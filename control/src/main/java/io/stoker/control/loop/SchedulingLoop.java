@@ -239,6 +239,7 @@ public final class SchedulingLoop implements Loop {
                     Event.JobResumed _,
                     Event.PriorityChanged _,
                     Event.JobScaled _,
+                    Event.JobRightSized _,
                     Event.DependenciesChanged _,
                     Event.GangShrunk _,
                     Event.DeadlinePromised _,

@@ -309,7 +309,7 @@ final class PoolStep {
         if (names.isEmpty()) {
             return "";
         }
-        names.forEach(name -> move(name, Phase.DRAINING, "drains"));
+        names.reversed().forEach(name -> move(name, Phase.DRAINING, "drains"));
         // Without this, the same wrong estimate would resume the same nodes again.
         if (!jobs.isEmpty() && need.jobs().isEmpty() && resume.failures() == 0) {
             skipped =

@@ -99,6 +99,10 @@ public final class Evolver {
                 Job job = job(state, e.jobId());
                 respecify(state, job, job.spec.withPriority(e.priority()));
             }
+            case Event.JobRightSized e -> {
+                Job job = job(state, e.jobId());
+                respecify(state, job, e.size().applyTo(job.spec));
+            }
             case Event.JobScaled e -> {
                 Job job = job(state, e.jobId());
                 ElasticRules rules = job.spec.elastic().withWanted(e.workers());

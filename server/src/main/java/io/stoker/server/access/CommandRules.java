@@ -10,6 +10,7 @@ import io.stoker.model.JobSpec;
 import io.stoker.model.PoolCommand;
 import io.stoker.model.QueueSpec;
 import io.stoker.model.ReplicaTemplate;
+import io.stoker.model.RightSizeCommand;
 import io.stoker.model.ScheduleImage;
 import io.stoker.model.ScheduleSpec;
 import io.stoker.model.ServiceCommand;
@@ -91,6 +92,7 @@ final class CommandRules {
                     wholeCluster(who);
             case IssuerUserCommand.LinkIssuerUser _,
                     ServiceCommand.SetDesiredReplicas _,
+                    RightSizeCommand _,
                     PoolCommand.UpdatePool _,
                     PoolCommand.ReportPoolCall _,
                     ServiceCommand.UpdateReplicas _,

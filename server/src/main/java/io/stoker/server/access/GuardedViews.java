@@ -2,6 +2,7 @@ package io.stoker.server.access;
 
 import io.stoker.control.forecast.Calibration;
 import io.stoker.control.forecast.StartEstimate;
+import io.stoker.control.size.Recommendation;
 import io.stoker.model.AccessRole;
 import io.stoker.model.DecommissionEvent;
 import io.stoker.model.Event;
@@ -240,6 +241,20 @@ final class GuardedViews implements Views {
     @Override
     public List<WorkerUse> use(long jobId) {
         return sees(jobId) ? all.use(jobId) : List.of();
+    }
+
+    @Override
+    public Recommendation recommendation(Subject owner) {
+        boolean seen =
+                owner.kind().equals(Subject.JOB)
+                        ? sees(Long.parseLong(owner.id()))
+                        : owner.queue().filter(caller.identity()::uses).isPresent();
+        return seen ? all.recommendation(owner) : Recommendation.NONE;
+    }
+
+    @Override
+    public Optional<String> formerNodeName(int nodeId) {
+        return all.formerNodeName(nodeId);
     }
 
     @Override

@@ -4,6 +4,7 @@ import io.stoker.control.Input;
 import io.stoker.control.loop.SilentWorker;
 import io.stoker.control.service.ReplicaProbe;
 import io.stoker.model.RunningWorker;
+import io.stoker.model.WorkerSize;
 import io.stoker.protocol.proto.Heartbeat;
 import io.stoker.protocol.proto.WorkerProgress;
 import io.stoker.server.shell.LiveShell;
@@ -84,7 +85,17 @@ final class NodeNews {
                                         NodeLimits.brief(one.getMessage()))));
             }
         }
-        message.getUseList().forEach(use -> shell.viewStore().use(look(id, use)));
+        for (var use : message.getUseList()) {
+            shell.viewStore().use(look(id, use));
+            if (shell.views()
+                    .job(use.getJobId())
+                    .filter(job -> !WorkerSize.optedIn(job.spec()).isEmpty())
+                    .isPresent()) {
+                shell.tell(
+                        new Input.UseMeasured(
+                                use.getJobId(), shell.views().recommendation(use.getJobId())));
+            }
+        }
     }
 
     /// A worker's GPUs are measured by its node, not by itself.
@@ -111,7 +122,26 @@ final class NodeNews {
                 m.getMemoryBytes(),
                 !gpus.isEmpty(),
                 gpus.stream().mapToDouble(GpuReading::utilizationRatio).average().orElse(0),
-                gpus.stream().mapToLong(GpuReading::memoryUsedBytes).max().orElse(0));
+                gpus.stream().mapToLong(GpuReading::memoryUsedBytes).max().orElse(0),
+                Long.bitCount(gpuMask) == 1 && gpus.size() == 1
+                        ? memoryRatio(nodeId, m.getJobId(), gpus.getFirst())
+                        : -1);
+    }
+
+    /// Readings are of the whole GPU, so they say nothing about a worker that has neighbours on it.
+    private double memoryRatio(int nodeId, long jobId, GpuReading gpu) {
+        int share =
+                shell.views().job(jobId).map(job -> WorkerSize.of(job.spec()).gpuMilli()).orElse(0);
+        return shell.views()
+                .node(nodeId)
+                .filter(node ->
+                        share > 0
+                                && gpu.index() < node.heldMilli().size()
+                                && node.heldMilli().get(gpu.index()) == share)
+                .map(node -> node.spec().gpus().get(gpu.index()).memoryMib() << 20)
+                .filter(bytes -> bytes > 0)
+                .map(bytes -> (double) gpu.memoryUsedBytes() / bytes)
+                .orElse(-1.0);
     }
 
     private static JobProgress.Words words(WorkerProgress m) {

@@ -27,6 +27,7 @@ public final class Metrics implements AutoCloseable {
     private Metrics(Controller controller, String version) {
         jobs = new JobMetrics(registry, controller.views());
         gauges = new ClusterGauges(registry);
+        PoolMetrics.register(registry, controller.views());
         Info.builder()
                 .name("stoker_build_info")
                 .help("What runs here")

@@ -1,9 +1,17 @@
 package io.stoker.server.view;
 
+import io.stoker.control.size.Recommendation;
+import io.stoker.control.size.UseProfile;
+import io.stoker.model.Cause;
+import io.stoker.model.Event;
+import io.stoker.model.ReplicaTemplate;
+import io.stoker.model.ServiceEvent;
+import io.stoker.model.Subject;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /// What the workers of each job used. Soft state, bounded: after a restart of the controller the
 /// sums begin anew, but for processor time, which nodes count themselves; the job that was measured
@@ -16,18 +24,25 @@ final class UseHistory {
     /// A longer silence says nothing about the time in between.
     private static final long LONGEST_STEP_MILLIS = 30_000;
 
+    /// Over less time, the delay of a message distorts the rate.
+    private static final long SHORTEST_STEP_MILLIS = 200;
+
     private record Member(long epoch, int rank) {}
 
     private record Measured(long at, WorkerUse use) {}
 
     private final LinkedHashMap<Long, Map<Member, Measured>> jobs = new LinkedHashMap<>();
 
-    synchronized void hear(WorkerUse.Look look) {
+    private final LinkedHashMap<Subject, UseProfile> profiles = new LinkedHashMap<>();
+
+    /// @param owners the job, and its service if it is a replica
+    synchronized void hear(WorkerUse.Look look, List<Subject> owners) {
         Map<Member, Measured> job =
                 Optional.ofNullable(jobs.remove(look.jobId())).orElseGet(LinkedHashMap::new);
         jobs.putLast(look.jobId(), job);
         Member member = new Member(look.epoch(), look.rank());
         Measured before = job.get(member);
+        owners.forEach(owner -> add(profile(owner), look, before));
         if (before != null) {
             long since = Math.clamp(look.at() - before.at(), 0, LONGEST_STEP_MILLIS);
             job.put(member, new Measured(look.at(), before.use().with(look, since)));
@@ -42,5 +57,67 @@ final class UseHistory {
     /// {@return the workers of a job that were measured, those of earlier attempts too}
     synchronized List<WorkerUse> of(long jobId) {
         return jobs.getOrDefault(jobId, Map.of()).values().stream().map(Measured::use).toList();
+    }
+
+    private static void add(UseProfile profile, WorkerUse.Look look, @Nullable Measured before) {
+        profile.memory(look.at(), look.memoryBytes() / (double) (1 << 20));
+        long millis = before == null ? 0 : look.at() - before.at();
+        if (before != null && millis >= SHORTEST_STEP_MILLIS && millis <= LONGEST_STEP_MILLIS) {
+            profile.cpu(
+                    look.at(),
+                    millis,
+                    (double) (look.cpuMillis() - before.use().cpuMillis()) / millis);
+            if (look.gpuMemoryRatio() >= 0 && Double.isFinite(look.gpuRatio())) {
+                profile.gpu(look.at(), millis, look.gpuRatio(), look.gpuMemoryRatio());
+            }
+        }
+    }
+
+    private UseProfile profile(Subject owner) {
+        UseProfile profile = Optional.ofNullable(profiles.remove(owner)).orElseGet(UseProfile::new);
+        profiles.putLast(owner, profile);
+        if (profiles.size() > MOST_JOBS) {
+            profiles.pollFirstEntry();
+        }
+        return profile;
+    }
+
+    void observe(long at, Event event, Views views) {
+        if (event instanceof ServiceEvent.ServiceDeleted) {
+            forget(event.subject());
+        } else if (event instanceof Event.AttemptEnded e
+                && e.cause() == Cause.OUT_OF_MEMORY
+                && !Recommendation.ofGpu(e.message())) {
+            views.job(e.jobId())
+                    .map(job -> job.spec().worker().memoryMib())
+                    .filter(mib -> mib > 0)
+                    .ifPresent(mib -> outOfMemory(owners(views, e.jobId()), at, mib));
+        }
+    }
+
+    private synchronized void outOfMemory(List<Subject> owners, long at, long limitMib) {
+        owners.forEach(owner -> profile(owner).outOfMemory(at, limitMib));
+    }
+
+    private synchronized void forget(Subject owner) {
+        profiles.remove(owner);
+    }
+
+    synchronized Recommendation recommendation(Subject owner) {
+        UseProfile profile = profiles.get(owner);
+        return profile == null ? Recommendation.NONE : profile.recommendation();
+    }
+
+    /// {@return the job and, if it is a replica, its service} The label alone proves nothing: any
+    /// job may carry it.
+    static List<Subject> owners(Views views, long jobId) {
+        Subject job = Subject.of(Subject.JOB, jobId);
+        return views.job(jobId)
+                .map(one -> one.spec().labels().get(ReplicaTemplate.SERVICE))
+                .flatMap(views::service)
+                .filter(service ->
+                        service.status().replicas().stream().anyMatch(one -> one.jobId() == jobId))
+                .map(service -> List.of(job, service.subject()))
+                .orElse(List.of(job));
     }
 }

@@ -2,6 +2,7 @@ package io.stoker.server.view;
 
 import io.stoker.control.forecast.Calibration;
 import io.stoker.control.forecast.StartEstimate;
+import io.stoker.control.size.Recommendation;
 import io.stoker.control.state.ClusterState;
 import io.stoker.model.AccessImage;
 import io.stoker.model.Allocation;
@@ -57,7 +58,11 @@ public final class ViewStore implements Views {
     private final EstimateBoard estimates = new EstimateBoard();
     private final EventRing ring = new EventRing(10_000);
     private final ProgressHistory progress = new ProgressHistory();
+    private static final int FORMER_NODES_KEPT = 10_000;
+
     private final UseHistory use = new UseHistory();
+    private final ConcurrentSkipListMap<Integer, String> formerNodes =
+            new ConcurrentSkipListMap<>();
     private final CheckpointCopies copies = new CheckpointCopies();
     private final DecisionBook decisions = new DecisionBook();
     private volatile PolicySpec policy = PolicySpec.DEFAULT;
@@ -118,6 +123,7 @@ public final class ViewStore implements Views {
     public void publish(long atIndex, long at, Event event, ClusterState state) {
         touch(event, state);
         Recorded recorded = ring.add(atIndex, at, event);
+        use.observe(at, event, this);
         for (EventListener listener : listeners) {
             listener.onEvent(recorded);
         }
@@ -134,6 +140,9 @@ public final class ViewStore implements Views {
                 if (e instanceof Event.NodeRemoved) {
                     telemetry.remove(e.nodeId());
                     heardAt.remove(e.nodeId());
+                    node(e.nodeId())
+                            .ifPresent(node -> formerNodes.put(node.id(), node.spec().name()));
+                    formerNodes.headMap(e.nodeId() - FORMER_NODES_KEPT).clear();
                 }
             }
             case Event.FaultEvent e -> {
@@ -321,7 +330,17 @@ public final class ViewStore implements Views {
 
     /// Takes what a worker uses now.
     public void use(WorkerUse.Look look) {
-        use.hear(look);
+        use.hear(look, UseHistory.owners(this, look.jobId()));
+    }
+
+    @Override
+    public Recommendation recommendation(Subject owner) {
+        return use.recommendation(owner);
+    }
+
+    @Override
+    public Optional<String> formerNodeName(int nodeId) {
+        return Optional.ofNullable(formerNodes.get(nodeId));
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.stoker.server.view;
 
 import io.stoker.control.forecast.Calibration;
 import io.stoker.control.forecast.StartEstimate;
+import io.stoker.control.size.Recommendation;
 import io.stoker.model.ArrayTask;
 import io.stoker.model.Event;
 import io.stoker.model.FaultImage;
@@ -206,6 +207,16 @@ public interface Views {
 
     /// {@return what a job's workers used, as far as it was measured}
     List<WorkerUse> use(long jobId);
+
+    /// {@return what the measured use of a job or a service calls for}
+    Recommendation recommendation(Subject owner);
+
+    default Recommendation recommendation(long jobId) {
+        return recommendation(Subject.of(Subject.JOB, jobId));
+    }
+
+    /// {@return the name of a node that was removed while this controller ran}
+    Optional<String> formerNodeName(int nodeId);
 
     /// {@return which nodes keep which checkpoints}
     CheckpointCopies copies();

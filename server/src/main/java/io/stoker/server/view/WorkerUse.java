@@ -24,6 +24,8 @@ public record WorkerUse(
     /// @param memoryBytes memory that the worker has now
     /// @param gpuMeasured whether its GPUs were measured
     /// @param gpuRatio how busy they are, 0 to 1
+    /// @param gpuMemoryRatio the part of its GPU's memory in use; negative unless it is alone on
+    ///   one measured GPU
     public record Look(
             long at,
             long jobId,
@@ -33,7 +35,33 @@ public record WorkerUse(
             long memoryBytes,
             boolean gpuMeasured,
             double gpuRatio,
-            long gpuMemoryBytes) {}
+            long gpuMemoryBytes,
+            double gpuMemoryRatio) {
+
+        /// A look at a worker whose share of a GPU cannot be told.
+        public Look(
+                long at,
+                long jobId,
+                long epoch,
+                int rank,
+                long cpuMillis,
+                long memoryBytes,
+                boolean gpuMeasured,
+                double gpuRatio,
+                long gpuMemoryBytes) {
+            this(
+                    at,
+                    jobId,
+                    epoch,
+                    rank,
+                    cpuMillis,
+                    memoryBytes,
+                    gpuMeasured,
+                    gpuRatio,
+                    gpuMemoryBytes,
+                    -1);
+        }
+    }
 
     /// {@return a worker after its first look}
     static WorkerUse first(Look look) {

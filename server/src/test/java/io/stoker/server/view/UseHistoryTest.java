@@ -3,6 +3,7 @@ package io.stoker.server.view;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.stoker.server.view.WorkerUse.Look;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /// What a job used, from what its nodes measured now and then.
@@ -10,7 +11,7 @@ class UseHistoryTest {
     private final UseHistory history = new UseHistory();
 
     private void look(long at, long cpuMillis, long memoryBytes, double gpuRatio) {
-        history.hear(new Look(at, 7, 3, 0, cpuMillis, memoryBytes, true, gpuRatio, 100));
+        history.hear(new Look(at, 7, 3, 0, cpuMillis, memoryBytes, true, gpuRatio, 100), List.of());
     }
 
     @Test

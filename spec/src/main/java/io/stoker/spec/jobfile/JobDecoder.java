@@ -131,7 +131,7 @@ final class JobDecoder {
     }
 
     private static JobSpec identity(Fields fields, JobSpec start) {
-        JobSpec job = labelled(fields, named(fields, start));
+        JobSpec job = RightSizeField.read(fields, labelled(fields, named(fields, start)));
         if (!fields.text("kind").equals(Optional.of("Job"))) {
             job = job.withKind(fields.choice("kind", KINDS).orElse(JobKind.BATCH));
         }

@@ -1,6 +1,7 @@
 package io.stoker.cli.verb.job;
 
 import io.stoker.api.job.Efficiency;
+import io.stoker.api.job.SizeRecommendation;
 import io.stoker.cli.core.Arguments;
 import io.stoker.cli.core.ExitCode;
 import io.stoker.cli.core.NamedVerb;
@@ -12,6 +13,7 @@ import io.stoker.cli.output.Spans;
 import io.stoker.cli.verb.Servers;
 import io.stoker.client.Reply;
 import io.stoker.spec.json.JsonWriter;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
@@ -55,11 +57,35 @@ public final class EffVerb extends NamedVerb {
         line(session, "CPU", cpu(use.cpu()));
         line(session, "memory", memory(use.memory()));
         line(session, "time", time(use.time()));
+        if (use.recommendation() != null) {
+            line(session, "request", recommended(use.recommendation()));
+        }
         return ExitCode.OK;
     }
 
     private static void line(Session session, String name, String text) {
         session.out().println("  %-7s %s".formatted(name, text));
+    }
+
+    /// {@return a recommendation as keys of the job file}
+    static String recommended(SizeRecommendation size) {
+        var keys = new ArrayList<String>();
+        if (size.cpus() != null) {
+            keys.add("cpus: " + plain(size.cpus()));
+        }
+        if (size.memoryMib() != null) {
+            keys.add("memory: " + size.memoryMib() + "Mi");
+        }
+        if (size.gpus() != null) {
+            keys.add("gpus: " + plain(size.gpus()));
+        }
+        return "recommended %s (measured for %s; %s)"
+                .formatted(
+                        String.join(", ", keys),
+                        span(size.measuredSeconds()),
+                        size.applies().isEmpty()
+                                ? "`rightSize: true` applies it"
+                                : "rightSize is on for " + String.join(", ", size.applies()));
     }
 
     private static String gpu(Efficiency.GpuUse gpu) {

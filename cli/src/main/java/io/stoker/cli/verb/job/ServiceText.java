@@ -60,6 +60,9 @@ final class ServiceText {
                 status.revisions().stream()
                         .map(one -> one.number() + (one.stable() ? " (stable)" : ""))
                         .collect(Collectors.joining(", ")));
+        if (status.recommendation() != null) {
+            out.printf("Request    %s%n", EffVerb.recommended(status.recommendation()));
+        }
         if (!status.replicas().isEmpty()) {
             out.printf("%nReplicas%n");
         }

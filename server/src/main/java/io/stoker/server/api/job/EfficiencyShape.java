@@ -7,9 +7,10 @@ import io.stoker.model.AttemptImage;
 import io.stoker.model.Cause;
 import io.stoker.model.Checkpoints;
 import io.stoker.model.JobImage;
+import io.stoker.model.Subject;
 import io.stoker.model.WorkerImage;
+import io.stoker.server.view.Views;
 import io.stoker.server.view.WorkerUse;
-import java.util.List;
 import java.util.Optional;
 
 /// What a job used of what it held, and where its time went, as JSON. Counts the attempts that are
@@ -28,9 +29,9 @@ final class EfficiencyShape {
 
     private EfficiencyShape() {}
 
-    static Efficiency of(JobImage job, List<WorkerUse> uses, long now) {
+    static Efficiency of(JobImage job, Views views, long now) {
         EfficiencyShape sums = new EfficiencyShape();
-        for (WorkerUse use : uses) {
+        for (WorkerUse use : views.use(job.id())) {
             worker(job, use).ifPresent(worker -> sums.add(worker, use, now));
         }
         return new Efficiency(
@@ -43,7 +44,8 @@ final class EfficiencyShape {
                 time(job, now),
                 sums.gpu(job),
                 sums.cpu(),
-                sums.memory());
+                sums.memory(),
+                RightSizing.shown(views, Subject.of(Subject.JOB, job.id()), job.spec()));
     }
 
     private static Optional<WorkerImage> worker(JobImage job, WorkerUse use) {

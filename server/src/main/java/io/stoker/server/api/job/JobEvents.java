@@ -48,6 +48,9 @@ final class JobEvents {
                     of("%s has priority %d, set by %s", job, e.priority(), e.by())
                             .with("priority", e.priority())
                             .by(e.by());
+            case Event.JobRightSized e ->
+                    EventText.of(
+                            "%s changes %s: %s", job, e.size().changesFrom(e.before()), e.reason());
             case Event.JobScaled e -> scaled(job, e);
             case Event.DependenciesChanged e -> dependencies(job, e);
             case Event.GangClaimed e -> claimed(job, e.workers());

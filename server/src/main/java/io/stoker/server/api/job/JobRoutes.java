@@ -321,7 +321,7 @@ public final class JobRoutes implements ResourceApi {
 
     private Reply efficiency(Request request) {
         JobImage job = job(request);
-        return Reply.json(EfficiencyShape.of(job, views.use(job.id()), controller.now()));
+        return Reply.json(EfficiencyShape.of(job, views, controller.now()));
     }
 
     /// An array's events are also those of its tasks.

@@ -217,7 +217,8 @@ public record ServiceRoutes(Asking asking) implements ResourceApi {
         return submit(request, Bodies.service(body, request, asking.controller().now(), views()));
     }
 
-    private Reply submit(Request request, ServiceSpec spec) {
+    private Reply submit(Request request, ServiceSpec written) {
+        ServiceSpec spec = RightSizing.applied(views(), written);
         asking.requireFeatureLevel(FeatureLevel.SERVICES, "services");
         LongFunction<Command> put =
                 at ->

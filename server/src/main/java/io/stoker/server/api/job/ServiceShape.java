@@ -125,7 +125,8 @@ record ServiceShape(Views views, long now) {
                                         one.to(),
                                         Json.lower(one.trigger()),
                                         one.reason()))
-                        .toList());
+                        .toList(),
+                RightSizing.shown(views, service.subject(), service.spec().template().job()));
     }
 
     private static String state(Service service, int ready) {

@@ -7,7 +7,10 @@ public final class Names {
     private Names() {}
 
     public static String node(Views views, int id) {
-        return views.node(id).map(node -> node.spec().name()).orElse("node-" + id);
+        return views.node(id)
+                .map(node -> node.spec().name())
+                .or(() -> views.formerNodeName(id))
+                .orElse("node-" + id);
     }
 
     /// {@return such as `job 12 (train)`}

@@ -1,0 +1,13 @@
+package io.stoker.model;
+
+/// The leader changes the size of workers that opted in. These commands need
+/// [FeatureLevel#SERVICES].
+public sealed interface RightSizeCommand extends Command {
+    /// Sizes the next attempt. Refused unless the job waits and `epoch` was its last attempt.
+    record RightSizeJob(long at, long jobId, long epoch, WorkerSize size, String reason)
+            implements RightSizeCommand {}
+
+    /// Rolls out replicas of another size. Refused unless `revision` is the service's newest.
+    record RightSizeService(long at, String name, int revision, WorkerSize size, String reason)
+            implements RightSizeCommand {}
+}
