@@ -10,6 +10,7 @@ import io.vertx.core.http.HttpClientResponse;
 import io.vertx.core.http.HttpServerResponse;
 import io.vertx.core.http.RequestOptions;
 import io.vertx.core.net.SocketAddress;
+import io.vertx.core.net.impl.ConnectionBase;
 import org.jspecify.annotations.Nullable;
 
 /// One try of a call at one replica. The answer's headers are held until its body begins, so that a
@@ -31,6 +32,7 @@ final class Forward {
     private long receivedBytes;
     private long heardAt = EventLoop.now();
     private boolean begun;
+    private boolean sent;
     private boolean paused;
     private boolean over;
 
@@ -76,7 +78,7 @@ final class Forward {
             boolean bodiless =
                     call.body().length() == 0
                             && !call.request().headers().contains("Content-Length");
-            var _ = bodiless ? connected.end() : connected.end(call.body());
+            (bodiless ? connected.end() : connected.end(call.body())).onComplete(_ -> sent = true);
         });
     }
 
@@ -153,6 +155,9 @@ final class Forward {
         if (!begun) {
             begin(response);
         }
+        if (!sent) {
+            disconnect();
+        }
         service.finish(ticket, verdict);
         call.complete(whole);
     }
@@ -213,15 +218,17 @@ final class Forward {
         }
     }
 
-    /// Closes the socket itself: Vert.x would first wait for the replica to read the whole body.
     private void disconnect() {
         over = true;
-        if (request != null) {
-            ((io.vertx.core.net.impl.ConnectionBase) request.connection())
-                    .channel()
-                    .pipeline()
-                    .firstContext()
-                    .close();
+        if (request == null) {
+            return;
+        }
+        if (sent) {
+            // Leaves a connection alone that is back in the pool while a slow caller still reads.
+            request.reset();
+        } else {
+            // The socket itself: Vert.x would first wait for the replica to read the whole body.
+            ((ConnectionBase) request.connection()).channel().pipeline().firstContext().close();
         }
     }
 }

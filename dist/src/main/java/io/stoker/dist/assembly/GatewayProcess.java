@@ -87,6 +87,12 @@ public final class GatewayProcess {
                         Map.of(api, SecretFile.read(AdminToken.file(data))),
                         new HttpWire(guard.toOthers().map(SSLContext::getSocketFactory)));
         try {
+            if (given.text(Setting.GATEWAY).isEmpty()
+                    && FreePorts.isReserved(config.http().port())) {
+                throw new IOException(
+                        "port %d is reserved; choose another with --gateway HOST:PORT"
+                                .formatted(config.http().port()));
+            }
             Gateway gateway = start(config, new LocalControlPlane(hub, leader), registry);
             gateway.awaitConnected(Duration.ofMillis(500));
             return Optional.of(gateway);

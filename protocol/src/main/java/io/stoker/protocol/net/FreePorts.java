@@ -53,6 +53,18 @@ public final class FreePorts {
         }
     }
 
+    /// {@return whether some process has allocated the port, and may be about to listen on it}
+    public static boolean isReserved(int port) {
+        if (port < FIRST || port > LAST) {
+            return false;
+        }
+        try (var _ = new DatagramSocket(port, InetAddress.getLoopbackAddress())) {
+            return false;
+        } catch (IOException reserved) {
+            return true;
+        }
+    }
+
     /// Lets a port be given out again.
     public static void release(int port) {
         for (DatagramSocket reservation : RESERVATIONS) {
