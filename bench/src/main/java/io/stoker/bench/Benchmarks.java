@@ -1,5 +1,6 @@
 package io.stoker.bench;
 
+import io.stoker.bench.gateway.GatewayBenchmark;
 import io.stoker.bench.harness.Benchmark;
 import io.stoker.bench.recovery.ChaosBenchmark;
 import io.stoker.bench.recovery.FailoverBenchmark;
@@ -44,6 +45,7 @@ final class Benchmarks {
                     new SubmitBenchmark(),
                     new ArrayBenchmark(),
                     new LatencyBenchmark(),
+                    new GatewayBenchmark(),
                     new JournalBenchmark(),
                     new CheckpointBenchmark(),
                     new SimulateBenchmark(),

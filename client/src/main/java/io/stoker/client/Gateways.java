@@ -1,6 +1,6 @@
 package io.stoker.client;
 
-import io.stoker.api.service.GatewayInfo;
+import io.stoker.api.service.LiveGateway;
 import io.stoker.client.wire.ServerClient;
 import io.stoker.client.wire.Transport;
 import java.io.IOException;
@@ -29,8 +29,8 @@ public final class Gateways {
     }
 
     /// {@return the gateways that report to the leader, built-in ones first}
-    public Items<GatewayInfo> list() {
-        return collection.page(GatewayInfo.class);
+    public Items<LiveGateway> list() {
+        return collection.page(LiveGateway.class);
     }
 
     /// Sends a request to a service through the first gateway that can be reached. This object

@@ -6,6 +6,7 @@ import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import io.stoker.api.service.GatewayCaller;
 import io.stoker.api.service.GatewayUpdate;
 import io.stoker.api.service.RoutingTable;
+import io.stoker.protocol.net.FreePorts;
 import io.stoker.server.access.AccessConfig;
 import io.stoker.server.http.pipeline.HttpConfig;
 import io.stoker.server.listener.HttpLimits;
@@ -62,7 +63,8 @@ final class GatewayRig implements ControlPlane, AutoCloseable {
 
     GatewayRig(boolean open, Duration callerTimeout) throws IOException {
         HttpConfig port =
-                HttpConfig.loopback(0, "test").withAccess(AccessConfig.TOKENS.withOpen(open));
+                HttpConfig.loopback(FreePorts.next(), "test")
+                        .withAccess(AccessConfig.TOKENS.withOpen(open));
         var limits =
                 new HttpLimits(
                         1_000,

@@ -30,12 +30,12 @@ public final class HttpLink implements Closeable {
     /// Sent with every request.
     private final String always;
 
-    HttpLink(int port) throws IOException {
+    public HttpLink(int port) throws IOException {
         this(port, 60_000);
     }
 
     /// @param answerMillis longest silence that is waited through
-    HttpLink(int port, int answerMillis) throws IOException {
+    public HttpLink(int port, int answerMillis) throws IOException {
         this(new Socket(InetAddress.getLoopbackAddress(), port), answerMillis, "");
     }
 

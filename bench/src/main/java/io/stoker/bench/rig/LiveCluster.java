@@ -109,7 +109,7 @@ public final class LiveCluster implements AutoCloseable {
     }
 
     /// {@return the API's address}
-    String url() {
+    public String url() {
         return "http://127.0.0.1:" + port;
     }
 

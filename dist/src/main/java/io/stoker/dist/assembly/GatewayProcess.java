@@ -20,6 +20,7 @@ import io.stoker.gateway.GatewayConfig;
 import io.stoker.gateway.GatewayError;
 import io.stoker.gateway.LocalControlPlane;
 import io.stoker.gateway.RemoteControlPlane;
+import io.stoker.protocol.net.FreePorts;
 import io.stoker.server.access.AccessConfig;
 import io.stoker.server.api.gateway.GatewayHub;
 import io.stoker.server.http.pipeline.HttpConfig;

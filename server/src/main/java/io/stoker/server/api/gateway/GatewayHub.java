@@ -1,8 +1,8 @@
 package io.stoker.server.api.gateway;
 
 import io.stoker.api.service.GatewayCaller;
-import io.stoker.api.service.GatewayInfo;
 import io.stoker.api.service.GatewayUpdate;
+import io.stoker.api.service.LiveGateway;
 import io.stoker.api.service.RoutingTable;
 import io.stoker.control.service.GatewayReport;
 import io.stoker.model.AccessToken;
@@ -41,7 +41,7 @@ public final class GatewayHub implements AutoCloseable {
 
     private static final int MAX_GATEWAYS = 1_000;
 
-    private record Seen(GatewayInfo info, long at) {}
+    private record Seen(LiveGateway info, long at) {}
 
     private final Controller controller;
     private final Tokens tokens;
@@ -180,21 +180,21 @@ public final class GatewayHub implements AutoCloseable {
             seen.put(
                     name,
                     new Seen(
-                            new GatewayInfo(name, update.url(), update.builtIn()),
+                            new LiveGateway(name, update.url(), update.builtIn()),
                             controller.now()));
         }
         return true;
     }
 
     /// {@return the gateways that report to this controller, built-in ones first}
-    List<GatewayInfo> gateways() {
+    List<LiveGateway> gateways() {
         long now = controller.now();
         seen.values().removeIf(one -> now - one.at() > GatewayReport.EXPIRY_MILLIS);
         return seen.values().stream()
                 .map(Seen::info)
                 .sorted(
-                        Comparator.comparing((GatewayInfo one) -> !one.builtIn())
-                                .thenComparing(GatewayInfo::name))
+                        Comparator.comparing((LiveGateway one) -> !one.builtIn())
+                                .thenComparing(LiveGateway::name))
                 .toList();
     }
 

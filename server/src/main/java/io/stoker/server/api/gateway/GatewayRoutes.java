@@ -2,8 +2,8 @@ package io.stoker.server.api.gateway;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import io.stoker.api.service.GatewayCaller;
-import io.stoker.api.service.GatewayInfo;
 import io.stoker.api.service.GatewayUpdate;
+import io.stoker.api.service.LiveGateway;
 import io.stoker.api.service.RoutingTable;
 import io.stoker.model.AccessRole;
 import io.stoker.server.api.resource.ResourceApi;
@@ -36,7 +36,7 @@ public record GatewayRoutes(GatewayHub hub, Views views) implements ResourceApi 
                         .needs(AccessRole.VIEWER)
                         .from(Route.Source.LEADER)
                         .paged()
-                        .lists(GatewayInfo.class),
+                        .lists(LiveGateway.class),
                 Route.put(
                                 PATH + "/{name}",
                                 TAG,
@@ -70,7 +70,7 @@ public record GatewayRoutes(GatewayHub hub, Views views) implements ResourceApi 
                 .page(
                         "GatewayList",
                         views.index(),
-                        Listing.search(request, hub.gateways(), GatewayInfo::name),
+                        Listing.search(request, hub.gateways(), LiveGateway::name),
                         one -> one);
     }
 

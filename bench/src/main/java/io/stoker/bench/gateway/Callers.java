@@ -1,0 +1,113 @@
+package io.stoker.bench.gateway;
+
+import io.stoker.bench.gateway.GatewayRig.Target;
+import io.stoker.bench.rig.HttpLink;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
+
+/// The load on a proxy.
+final class Callers {
+    private static final int CONNECTIONS = 8;
+    private static final String BODY = "{\"prompt\":\"" + "x".repeat(1_011) + "\"}";
+
+    record Sample(long sentNanos, long tookNanos, boolean ok) {}
+
+    private Callers() {}
+
+    /// Posts 1 KiB over kept connections.
+    ///
+    /// @param perSecond 0 for as fast as the answers come
+    static List<Sample> post(Target target, int perSecond, long millis)
+            throws IOException, InterruptedException {
+        long start = System.nanoTime();
+        long end = start + millis * 1_000_000;
+        long gapNanos = perSecond == 0 ? 0 : 1_000_000_000L / perSecond;
+        List<Callable<List<Sample>>> callers = new ArrayList<>();
+        for (int i = 0; i < CONNECTIONS; i++) {
+            long first = start + i * gapNanos;
+            callers.add(() -> {
+                List<Sample> samples = new ArrayList<>();
+                try (HttpLink link = new HttpLink(target.port())) {
+                    for (long due = first; System.nanoTime() < end; due += CONNECTIONS * gapNanos) {
+                        LockSupport.parkNanos(due - System.nanoTime());
+                        long sent = System.nanoTime();
+                        boolean ok = link.post(target.prefix() + "/", BODY).status() == 200;
+                        samples.add(new Sample(sent, System.nanoTime() - sent, ok));
+                    }
+                }
+                return samples;
+            });
+        }
+        return all(Executors.newFixedThreadPool(CONNECTIONS), callers).stream()
+                .flatMap(List::stream)
+                .toList();
+    }
+
+    /// {@return a connection on which a GET has been sent}
+    static Socket open(int port, String path) throws IOException {
+        Socket socket = new Socket(InetAddress.getLoopbackAddress(), port);
+        socket.setSoTimeout(60_000);
+        socket.getOutputStream()
+                .write(
+                        ("GET "
+                                        + path
+                                        + " HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n\r\n")
+                                .getBytes(StandardCharsets.US_ASCII));
+        return socket;
+    }
+
+    /// @param peak streams that flowed at the same time
+    record Streams(long whole, int peak) {}
+
+    static Streams stream(Target target, int count) throws IOException, InterruptedException {
+        AtomicInteger flowing = new AtomicInteger();
+        AtomicInteger peak = new AtomicInteger();
+        List<Callable<Boolean>> callers = new ArrayList<>();
+        for (int i = 0; i < count; i++) {
+            long delayMillis = 2_000L * i / count;
+            callers.add(() -> {
+                Thread.sleep(delayMillis);
+                try (Socket socket = open(target.port(), target.prefix() + "/stream")) {
+                    socket.getInputStream().skipNBytes(1);
+                    peak.accumulateAndGet(flowing.incrementAndGet(), Math::max);
+                    String text =
+                            new String(
+                                    socket.getInputStream().readAllBytes(),
+                                    StandardCharsets.US_ASCII);
+                    flowing.decrementAndGet();
+                    return text.endsWith("0\r\n\r\n")
+                            && text.split("data: ").length == StandInReplica.TOKENS + 1;
+                }
+            });
+        }
+        long whole =
+                all(Executors.newVirtualThreadPerTaskExecutor(), callers).stream()
+                        .filter(ok -> ok)
+                        .count();
+        return new Streams(whole, peak.get());
+    }
+
+    private static <T> List<T> all(ExecutorService threads, List<Callable<T>> tasks)
+            throws IOException, InterruptedException {
+        List<T> results = new ArrayList<>();
+        try (threads) {
+            for (Future<T> one : threads.invokeAll(tasks)) {
+                results.add(one.get());
+            }
+        } catch (ExecutionException failed) {
+            throw new IOException("a caller failed: " + failed.getCause(), failed);
+        }
+        return results;
+    }
+}

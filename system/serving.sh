@@ -1,0 +1,170 @@
+#!/bin/bash
+# llama-server from conda-forge behind the gateway, with TLS and tokens, called by OpenAI's client with its retries off.
+# STOKER_SERVING_ENV names an environment to use instead of target/serving-env; STOKER_LAUNCHER another launcher.
+# needs: jq jq
+# needs: curl curl
+set -euo pipefail
+cd "$(dirname "${BASH_SOURCE[0]}")/.."
+programs=$PWD/system/serving
+stoker=${STOKER_LAUNCHER:-$PWD/stoker}
+conda=${STOKER_SERVING_ENV:-$PWD/target/serving-env}
+packages=('llama.cpp=*=cpu*' python=3.12 gguf openai)
+for tool in jq curl; do
+  command -v "$tool" >/dev/null || { echo "skipped: no $tool"; exit 77; }
+done
+if [[ ! -v STOKER_SERVING_ENV && $(cat "$conda/installed" 2>/dev/null) != "${packages[*]}" ]]; then
+  command -v micromamba >/dev/null || { echo "skipped: no micromamba to install ${packages[*]}"; exit 77; }
+  micromamba create -q -y -p "$conda" -c conda-forge "${packages[@]}" ||
+    { echo "skipped: micromamba did not install ${packages[*]}"; exit 77; }
+  echo "${packages[*]}" >"$conda/installed"
+fi
+# A checkout builds now, while it has the user's environment.
+"$stoker" version >/dev/null 2>&1 || true
+SECONDS=0
+
+work=$(mktemp -d)
+bare_path=$PATH
+# shellcheck source=system/package/cluster.sh
+. system/package/cluster.sh
+new_cluster serving
+environment+=(${JAVA_HOME:+"JAVA_HOME=$JAVA_HOME"})
+
+# Replicas outlive their agents on purpose. Each notes its process id.
+end_replicas() {
+  local file
+  for file in "$work"/replica-*.pid; do
+    if grep -qsF "$work" "/proc/$(cat "$file" 2>/dev/null)/cmdline"; then kill -KILL "$(cat "$file")" || true; fi
+  done
+}
+clean_up() {
+  touch "$work/stop"
+  kill "${pids[@]}" 2>/dev/null || true
+  end_replicas
+  wait
+  rm -rf "$work"
+}
+trap clean_up EXIT
+
+export PYTHONDONTWRITEBYTECODE=1
+cp "${STOKER_TRACES:-}/tiny-model/tiny.gguf" "$work" 2>/dev/null || "$conda/bin/python" "$programs/tiny_model.py" "$work/tiny.gguf"
+
+next_port && gateway=127.0.0.1:$port
+controller_flags=(--gateway "$gateway")
+start_controller
+start_agent n1 2
+start_agent n2 2
+await_both_nodes
+OPENAI_API_KEY=$(cli token create caller --role viewer -o json | jq -r .token)
+export OPENAI_API_KEY OPENAI_BASE_URL=https://$gateway/v1 SSL_CERT_FILE=$cluster/controller/ca/ca.pem
+
+step() { echo "-- $1 (at $SECONDS s)"; }
+call() { "$conda/bin/python" "$programs/caller.py" "$@"; }
+
+# serve REPLICAS BALANCE [VERSION]
+serve() {
+  cat >"$work/chat.yaml" <<YAML
+kind: Service
+name: chat
+gpus: 0.5
+env: {OMP_NUM_THREADS: "1", MKL_NUM_THREADS: "1", VERSION: "${3:-1}"}
+run: >-
+  echo \$\$ >$work/replica-\$STOKER_JOB_ID.pid;
+  exec $conda/bin/llama-server -m $work/tiny.gguf -a tiny --host 127.0.0.1 --port \$PORT --offline
+  -t 1 --poll 0 --threads-http 8 -c 8192 -np 2 --cache-ram 0
+replicas: $1
+readiness: {http: /health}
+route: {balance: $2, models: [tiny]}
+YAML
+  cli submit "$work/chat.yaml" --workdir "$work" --wait >"$cluster/submit.out" 2>&1 || fail "the service: $(cli service show chat)"
+}
+
+api() { curl -fsS --cacert "$SSL_CERT_FILE" -H "Authorization: Bearer $OPENAI_API_KEY" "https://127.0.0.1:$http/$1"; }
+endpoints() { api api/v1/services/chat/endpoints | jq -r ".items[].$1"; }
+processes_are() {
+  local file count=0
+  for file in "$work"/replica-*.pid; do
+    if grep -qsF "$work" "/proc/$(cat "$file")/cmdline"; then count=$((count + 1)); fi
+  done
+  ((count == $1))
+}
+
+streams_ended() { (($(wc -l <"$work/ended") >= $1)); }
+start_load() {
+  rm -f "$work/stop"
+  : >"$work/ended"
+  call load "$work" >"$cluster/load.out" 2>&1 &
+  pids[load]=$!
+  await "the first stream" streams_ended 1
+}
+stop_load() {
+  touch "$work/stop"
+  wait "${pids[load]}" || fail "the load"
+  unset "pids[load]"
+  tail -n 1 "$cluster/load.out" | grep -E "$1" || fail "expected $1"
+}
+
+step "streams, models and errors"
+serve 2 round-robin
+call basics || fail "basics"
+
+step "prefix cache"
+in_turn=$(call cache_hits)
+serve 3 prefix
+by_prefix=$(call cache_hits)
+echo "cached prompt tokens: $in_turn % by round robin, $by_prefix % by prefix"
+((by_prefix >= 70 && by_prefix >= 2 * in_turn)) || fail "expected twice the hits by prefix"
+
+step "rolling update under load"
+serve 3 least-load
+start_load
+before=$(endpoints job | sort -n | tail -n 1)
+serve 3 least-load 2
+await "the old replicas to end" processes_are 3
+(($(endpoints job | sort -n | head -n 1) > before)) || fail "an old replica is still there"
+
+step "scale-down under load"
+cli service scale chat 2 >/dev/null
+await "two replicas" processes_are 2
+
+step "node drain under load"
+node=$(endpoints node | sed -n 1p)
+cli drain "$node" >/dev/null
+moved() { [[ $(endpoints node) != *"$node"* ]] && processes_are 2; }
+await "the replicas to leave $node" moved
+stop_load '^0 failed, 0 cut'
+
+step "a killed replica cuts only its own streams"
+start_load
+kill -KILL "$(cat "$work/replica-$(endpoints job | sed -n 1p).pid")"
+await "more streams" streams_ended $(($(wc -l <"$work/ended") + 4))
+await "its replacement" processes_are 2
+stop_load '^0 failed, [012] cut'
+
+step "from zero"
+serve '{min: 0, max: 1, target: {concurrency: 4}, cooldown: 3s, window: 2s, idle: 3s}' least-load 2
+await "no replica" processes_are 0
+call once || fail "the request that starts a replica"
+
+step "a separate gateway without a controller"
+serve 1 least-load 2
+next_port && OPENAI_BASE_URL=https://127.0.0.1:$port/v1
+"${environment[@]}" "$stoker" gateway --gateway "127.0.0.1:$port" >"$cluster/gateway.out" 2>&1 &
+pids[gateway]=$!
+await "the gateway" grep -q 'gateway is up' "$cluster/gateway.out"
+start_load
+stop controller
+await "streams without a controller" streams_ended $(($(wc -l <"$work/ended") + 6))
+start_controller
+reported() { [[ $(api api/v1/gateways) = *"127.0.0.1:$port"* ]]; }
+await "its report" reported
+stop_load '^0 failed, 0 cut'
+cli service delete chat >/dev/null
+await "the end of the replicas" processes_are 0
+stop gateway
+stop_cluster
+
+if [[ -f $programs/pool.sh ]]; then
+  step "node pools"
+  bash "$programs/pool.sh"
+fi
+echo "all passed after $SECONDS s"
