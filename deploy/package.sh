@@ -55,7 +55,7 @@ rmdir "$tree"/{systemd,config}
 mv "$tree" "$deb/opt/stoker"
 ln -s /opt/stoker/bin/stoker "$deb/usr/bin/stoker"
 install -m 755 deploy/debian/{postinst,prerm,postrm} "$deb/DEBIAN/"
-printf '/etc/stoker/%s.yaml\n' controller agent >"$deb/DEBIAN/conffiles"
+printf '/etc/stoker/%s.yaml\n' controller agent gateway >"$deb/DEBIAN/conffiles"
 architecture="$(dpkg --print-architecture)"
 sed -e "s/@VERSION@/$version/; s/@ARCHITECTURE@/$architecture/; s/@SIZE@/$(du -sk "$deb" | cut -f1)/" \
     deploy/debian/control >"$deb/DEBIAN/control"

@@ -54,7 +54,7 @@ start_controller
 start_agent n1 2
 start_agent n2 2
 await_both_nodes
-OPENAI_API_KEY=$(cli token create caller --role viewer -o json | jq -r .token)
+OPENAI_API_KEY=$(cli token create caller --role viewer 2>/dev/null | grep -o "stoker_[[:alnum:]_-]*" | sed -n 1p)
 export OPENAI_API_KEY OPENAI_BASE_URL=https://$gateway/v1 SSL_CERT_FILE=$cluster/controller/ca/ca.pem
 
 step() { echo "-- $1 (at $SECONDS s)"; }

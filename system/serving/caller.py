@@ -75,7 +75,7 @@ def load(folder: str) -> None:
     def keep_streaming(_: int) -> list[str]:
         results = []
         while not Path(folder, "stop").exists():
-            results.append(stream(2500))
+            results.append(stream(1200))
             with Path(folder, "ended").open("a") as ended:
                 ended.write(results[-1] + "\n")
         return results

@@ -3,7 +3,7 @@
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."
 command -v jq >/dev/null || { echo "skipped: no jq"; exit 77; }
-stoker=${STOKER:-$PWD/stoker} bare_path=$PATH
+stoker=${STOKER_LAUNCHER:-${STOKER:-$PWD/stoker}} bare_path=$PATH
 work=$(mktemp -d)
 # shellcheck source=system/package/cluster.sh
 . system/package/cluster.sh

@@ -38,7 +38,8 @@ class ReferencePagesTest {
         Path repository = Tidy.repository();
         SortedSet<String> inCode = new TreeSet<>();
         for (Path file : Tidy.files(repository)) {
-            if (file.startsWith("server/src/main/java")) {
+            if (file.startsWith("server/src/main/java")
+                    || file.startsWith("gateway/src/main/java")) {
                 names("\"(stoker_[a-z_]*[a-z])\"", Tidy.read(repository.resolve(file)), inCode);
             }
         }

@@ -1,0 +1,253 @@
+package io.stoker.dist.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import io.stoker.api.access.NewToken;
+import io.stoker.api.access.TokenRequest;
+import io.stoker.api.service.LiveGateway;
+import io.stoker.cli.core.ExitCode;
+import io.stoker.client.StokerClient;
+import io.stoker.client.wire.Transport;
+import io.stoker.dist.Shell;
+import io.stoker.protocol.net.FreePorts;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/// Gateways before real controllers and a real replica.
+@Timeout(180)
+class GatewayIT {
+    /// The replica ends with the test's folder, whatever becomes of its agent.
+    private static final String FILE =
+            """
+            kind: Service
+            name: web
+            gpus: 0
+            workdir: %s
+            run: /usr/bin/python3 -m http.server $PORT --bind 127.0.0.1 & while [ -e web.yaml ]; do sleep 0.2; done; kill $!
+            readiness: {http: /, period: 200ms}
+            """;
+
+    private final HttpClient http = HttpClient.newHttpClient();
+
+    @TempDir private Path folder;
+
+    @AfterEach
+    void close() {
+        http.shutdownNow();
+    }
+
+    private StokerClient client(LiveProcess up) {
+        return StokerClient.of(
+                URI.create(up.url()),
+                Optional.of(up.shell().run("token", "show").out().strip()),
+                http);
+    }
+
+    private HttpResponse<String> get(String url, String token) {
+        HttpRequest request =
+                HttpRequest.newBuilder(URI.create(url))
+                        .header("Authorization", "Bearer " + token)
+                        .build();
+        return http.sendAsync(request, HttpResponse.BodyHandlers.ofString()).join();
+    }
+
+    @Test
+    void bothKindsOfGatewayHonourTokensAndTheSeparateOneOutlivesTheController() throws Exception {
+        assumeTrue(Files.isExecutable(Path.of("/usr/bin/python3")), "skipped: no python3");
+        Files.writeString(folder.resolve("web.yaml"), FILE.formatted(folder));
+        String builtIn = FreePorts.nextAddress();
+        String separate = FreePorts.nextAddress();
+        try (LiveProcess up = LiveProcess.start("up", folder, "--gateway", builtIn)) {
+            StokerClient client = client(up);
+            String admin = client.connection().token().orElseThrow();
+            NewToken viewer =
+                    client.tokens()
+                            .create(new TokenRequest("ada", "viewer", null, null, null))
+                            .value();
+            NewToken bound =
+                    client.tokens()
+                            .create(new TokenRequest("bob", "viewer", List.of("other"), null, null))
+                            .value();
+            Shell.Ran refused =
+                    up.shell()
+                            .set("STOKER_TOKEN", viewer.secret())
+                            .run("gateway", "--gateway", separate);
+            assertThat(refused.err()).contains("needs the role operator");
+
+            var builder =
+                    new ProcessBuilder(
+                            LiveProcess.java(
+                                    List.of(
+                                            "gateway",
+                                            "--gateway",
+                                            separate,
+                                            "--data-dir",
+                                            folder.resolve("gateway").toString(),
+                                            "--server",
+                                            "http://" + FreePorts.nextAddress() + "," + up.url())));
+            builder.environment().put("STOKER_TOKEN", admin);
+            Process gateway =
+                    builder.redirectErrorStream(true)
+                            .redirectOutput(folder.resolve("gateway.txt").toFile())
+                            .start();
+            try {
+                assertThat(up.shell().run("submit", "web.yaml", "--wait").code()).isZero();
+                await(() -> client.gateways().list().values().size() == 2);
+                try (Transport.Answer answer =
+                        client.gateways().route("web", "GET", "/web.yaml", "")) {
+                    assertThat(answer.body()).hasContent(FILE.formatted(folder));
+                }
+                List<String> urls =
+                        Stream.of(builtIn, separate)
+                                .map(one -> "http://" + one + "/s/web/")
+                                .toList();
+                for (String url : urls) {
+                    assertThat(
+                                    Stream.of(admin, viewer.secret(), bound.secret(), "wrong")
+                                            .map(token -> get(url, token).statusCode()))
+                            .containsExactly(200, 200, 404, 401);
+                }
+                client.tokens().revoke(viewer.id());
+                urls.forEach(url -> await(() -> get(url, viewer.secret()).statusCode() == 401));
+                assertThat(get(up.url() + "/metrics", admin).body())
+                        .contains("stoker_gateway_requests_total{code=\"200\",service=\"web\"}");
+                assertThat(get(up.url() + "/api/v1/audit", admin).body())
+                        .doesNotContain("PUT /api/v1/gateways");
+
+                up.kill();
+
+                await(() ->
+                        get("http://" + separate + "/metrics", admin)
+                                .body()
+                                .contains("stoker_gateway_connected 0"));
+                assertThat(get(urls.getLast(), admin).statusCode()).isEqualTo(200);
+            } finally {
+                gateway.destroyForcibly().waitFor();
+            }
+        }
+    }
+
+    @Test
+    void theGatewayOfAFollowerReportsToTheLeader() throws Exception {
+        String address = FreePorts.nextAddress();
+        try (LiveProcess first = LiveProcess.start("controller", folder, "--name", "c1");
+                var _ =
+                        LiveProcess.start(
+                                "controller",
+                                folder,
+                                "--name",
+                                "c2",
+                                "--data-dir",
+                                "c2",
+                                "--join",
+                                first.url(),
+                                "--gateway",
+                                address)) {
+            StokerClient client = client(first);
+
+            await(() -> !client.gateways().list().values().isEmpty());
+
+            assertThat(client.gateways().list().values())
+                    .extracting(LiveGateway::url)
+                    .containsExactly("http://" + address);
+        }
+    }
+
+    @Test
+    void aTakenPortStopsTheStartOnlyIfItWasAskedFor() throws Exception {
+        int port = FreePorts.next();
+        while (FreePorts.isReserved(port - 3)) {
+            port = FreePorts.next();
+        }
+        FreePorts.keep(port - 3);
+        try (var _ = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
+            FreePorts.release(port);
+            List<String> words =
+                    List.of(
+                            "up",
+                            "--http",
+                            "127.0.0.1:" + (port - 3),
+                            "--raft",
+                            FreePorts.nextAddress(),
+                            "--agents",
+                            FreePorts.nextAddress());
+
+            assertThat(outputUntilUp(words))
+                    .contains("running without a gateway", ":" + port, "Stoker is up");
+            assertThat(
+                            outputUntilUp(
+                                    Stream.concat(
+                                                    words.stream(),
+                                                    Stream.of("--gateway", "127.0.0.1:" + port))
+                                            .toList()))
+                    .contains("choose another with --gateway")
+                    .doesNotContain("Stoker is up");
+        }
+    }
+
+    private String outputUntilUp(List<String> words) throws Exception {
+        var builder =
+                new ProcessBuilder(LiveProcess.java(words))
+                        .directory(folder.toFile())
+                        .redirectErrorStream(true);
+        builder.environment().keySet().removeIf(name -> name.startsWith("XDG_"));
+        builder.environment().put("HOME", folder.toString());
+        Process process = builder.start();
+        try {
+            StringBuilder output = new StringBuilder();
+            process.inputReader()
+                    .lines()
+                    .takeWhile(_ -> output.indexOf("Stoker is up") < 0)
+                    .forEach(output::append);
+            return output.toString();
+        } finally {
+            process.destroyForcibly().waitFor();
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "gateway --gateway 0.0.0.0:0 --tls off, would let everybody listen",
+        "gateway --gateway 0.0.0.0:0 --insecure-loopback, without a token",
+        "up --gateway 0.0.0.0:0 --insecure-loopback, without a token",
+        "up --gateway 0.0.0.0:0 --tls off, would let everybody listen",
+        "gateway --gateway 0.0.0.0:0, --gateway-certificate FILE",
+        "gateway --gateway-certificate missing.pem, expected a PEM file",
+        "gateway --gateway off, expected HOST:PORT"
+    })
+    void refusesToOpenAnUnguardedPort(String line, String message) {
+        Shell.Ran ran =
+                new Shell(folder)
+                        .set("STOKER_SERVER", "http://" + FreePorts.nextAddress())
+                        .run(line.split(" "));
+
+        assertThat(ran.code()).isEqualTo(ExitCode.USAGE);
+        assertThat(ran.err()).contains(message);
+    }
+
+    private static void await(BooleanSupplier condition) {
+        long until = System.nanoTime() + TimeUnit.SECONDS.toNanos(60);
+        while (!condition.getAsBoolean()) {
+            assertThat(System.nanoTime() - until).as("time left").isNegative();
+            java.util.concurrent.locks.LockSupport.parkNanos(100_000_000);
+        }
+    }
+}
