@@ -12,7 +12,10 @@ import java.io.IOException;
 /// @param leader takes the reports while another controller leads
 public record LocalControlPlane(GatewayHub hub, ControlPlane leader) implements ControlPlane {
     @Override
-    public RoutingTable poll(String knownVersion) throws InterruptedException {
+    public RoutingTable poll(String knownVersion) throws IOException, InterruptedException {
+        if (hub.replaying()) {
+            throw new IOException("this controller is still catching up");
+        }
         return hub.poll(knownVersion);
     }
 

@@ -67,11 +67,11 @@ final class TokenCache {
                                     .formatted(Instant.ofEpochMilli(who.expiresAt()))));
         }
         boolean listed = validIds.contains(who.tokenId());
-        if (connected
-                && EventLoop.now() - grant.checkedAt()
-                        >= (listed ? REFRESH_MILLIS : RECHECK_MILLIS)) {
+        // Also without a table: it may be only the gateway's own token that is refused.
+        if (EventLoop.now() - grant.checkedAt()
+                >= (connected && listed ? REFRESH_MILLIS : RECHECK_MILLIS)) {
             Future<Identity> checked = check(token);
-            if (!listed) {
+            if (connected && !listed) {
                 return checked.recover(failure ->
                         grants.containsKey(token)
                                 ? Future.succeededFuture(who)

@@ -1,9 +1,11 @@
 package io.stoker.api.service;
 
 import io.stoker.api.schema.Doc;
+import io.stoker.api.schema.RequestBody;
 import java.util.List;
 
 @Doc("A gateway's report. Replicas are named by the epoch of their attempt.")
+@RequestBody
 public record GatewayUpdate(
         @Doc("where callers reach the gateway") String url,
         @Doc("whether it runs inside a controller") boolean builtIn,

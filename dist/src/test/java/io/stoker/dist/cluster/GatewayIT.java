@@ -11,6 +11,7 @@ import io.stoker.client.StokerClient;
 import io.stoker.client.wire.Transport;
 import io.stoker.dist.Shell;
 import io.stoker.protocol.net.FreePorts;
+import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.URI;
@@ -92,22 +93,7 @@ class GatewayIT {
                             .run("gateway", "--gateway", separate);
             assertThat(refused.err()).contains("needs the role operator");
 
-            var builder =
-                    new ProcessBuilder(
-                            LiveProcess.java(
-                                    List.of(
-                                            "gateway",
-                                            "--gateway",
-                                            separate,
-                                            "--data-dir",
-                                            folder.resolve("gateway").toString(),
-                                            "--server",
-                                            "http://" + FreePorts.nextAddress() + "," + up.url())));
-            builder.environment().put("STOKER_TOKEN", admin);
-            Process gateway =
-                    builder.redirectErrorStream(true)
-                            .redirectOutput(folder.resolve("gateway.txt").toFile())
-                            .start();
+            Process gateway = startGateway(separate, up, admin);
             try {
                 assertThat(up.shell().run("submit", "web.yaml", "--wait").code()).isZero();
                 await(() -> client.gateways().list().values().size() == 2);
@@ -201,6 +187,25 @@ class GatewayIT {
                     .contains("choose another with --gateway")
                     .doesNotContain("Stoker is up");
         }
+    }
+
+    /// The first controller that it is told of does not answer.
+    private Process startGateway(String separate, LiveProcess up, String admin) throws IOException {
+        var builder =
+                new ProcessBuilder(
+                        LiveProcess.java(
+                                List.of(
+                                        "gateway",
+                                        "--gateway",
+                                        separate,
+                                        "--data-dir",
+                                        folder.resolve("gateway").toString(),
+                                        "--server",
+                                        "http://" + FreePorts.nextAddress() + "," + up.url())));
+        builder.environment().put("STOKER_TOKEN", admin);
+        return builder.redirectErrorStream(true)
+                .redirectOutput(folder.resolve("gateway.txt").toFile())
+                .start();
     }
 
     private String outputUntilUp(List<String> words) throws Exception {

@@ -96,6 +96,12 @@ public final class GatewayHub implements AutoCloseable {
         }
     }
 
+    /// {@return whether this controller still replays its journal, so that its table may be of any
+    /// age}
+    public boolean replaying() {
+        return controller.members().replaying();
+    }
+
     private RoutingTable table() {
         Views views = controller.views();
         // First: what is read after it is at least as new.

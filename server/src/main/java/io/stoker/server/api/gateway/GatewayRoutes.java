@@ -1,13 +1,12 @@
 package io.stoker.server.api.gateway;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
 import io.stoker.api.service.GatewayCaller;
 import io.stoker.api.service.GatewayUpdate;
 import io.stoker.api.service.LiveGateway;
 import io.stoker.api.service.RoutingTable;
 import io.stoker.model.AccessRole;
 import io.stoker.server.api.resource.ResourceApi;
-import io.stoker.server.http.Json;
+import io.stoker.server.http.Bodies;
 import io.stoker.server.http.Listing;
 import io.stoker.server.http.Problem;
 import io.stoker.server.http.ProblemCode;
@@ -16,10 +15,10 @@ import io.stoker.server.http.Reply;
 import io.stoker.server.http.Request;
 import io.stoker.server.http.Route;
 import io.stoker.server.view.Views;
-import java.nio.charset.StandardCharsets;
+import io.stoker.spec.document.Fields;
 import java.util.List;
+import java.util.Optional;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 /// `/api/v1/gateways`.
 public record GatewayRoutes(GatewayHub hub, Views views) implements ResourceApi {
@@ -27,7 +26,10 @@ public record GatewayRoutes(GatewayHub hub, Views views) implements ResourceApi 
     private static final String PATH = "/api/v1/gateways";
     private static final Pattern NAME = Pattern.compile("[\\w.-]{1,100}");
     private static final Pattern URL = Pattern.compile("https?://[\\w.:%\\[\\]-]{1,300}");
-    private static final double MAX_LOAD = 1e9;
+    private static final Pattern EPOCH = Pattern.compile("\\d{1,18}");
+    private static final Pattern NUMBER =
+            Pattern.compile("\\d{1,10}(\\.\\d{1,30})?([eE]-?\\d{1,3})?");
+    private static final int MAX_LOAD = 1_000_000_000;
 
     @Override
     public List<Route> routes() {
@@ -85,10 +87,13 @@ public record GatewayRoutes(GatewayHub hub, Views views) implements ResourceApi 
 
     private Reply report(Request request) {
         String name = request.pathValue("name");
-        require(
-                NAME.matcher(name).matches(),
-                "name: expected 1 to 100 letters, digits, '.', '_' or '-'");
-        if (!hub.report(name, update(request))) {
+        if (!NAME.matcher(name).matches()) {
+            throw new ProblemException(
+                    Problem.of(
+                            ProblemCode.INVALID_FIELD,
+                            "name: expected 1 to 100 letters, digits, '.', '_' or '-'"));
+        }
+        if (!hub.report(name, Bodies.fields(request, GatewayRoutes::update))) {
             throw new ProblemException(
                     Problem.of(
                             ProblemCode.NOT_LEADER, "this member does not lead; ask another one"));
@@ -96,49 +101,53 @@ public record GatewayRoutes(GatewayHub hub, Views views) implements ResourceApi 
         return Reply.empty(204);
     }
 
-    private static GatewayUpdate update(Request request) {
-        GatewayUpdate update;
-        try {
-            update =
-                    Json.read(
-                            new String(request.body(), StandardCharsets.UTF_8),
-                            GatewayUpdate.class);
-        } catch (JsonProcessingException malformed) {
-            throw new ProblemException(
-                    Problem.of(ProblemCode.MALFORMED_JSON, "expected a gateway's report as JSON"));
+    private static GatewayUpdate update(Fields fields) {
+        String url = fields.text("url").orElse("");
+        if (!URL.matcher(url).matches()) {
+            fields.wrong("url", "expected http://HOST:PORT or https://HOST:PORT");
         }
-        require(
-                update != null && update.url() != null && URL.matcher(update.url()).matches(),
-                "url: expected http://HOST:PORT or https://HOST:PORT");
-        require(
-                Stream.of(
-                                update.draining(),
-                                update.healthy(),
-                                update.ejected(),
-                                update.failing(),
-                                update.loads())
-                        .allMatch(list -> list != null && !list.contains(null)),
-                "draining, healthy, ejected, failing, loads: expected a list without null for each");
-        require(
-                update.loads().stream().allMatch(GatewayRoutes::plausible),
-                "loads: expected a service and numbers from 0 to 1000000000 in each");
-        return update;
+        return new GatewayUpdate(
+                url,
+                fields.truth("builtIn").orElse(false),
+                fields.whole("index", 0, Long.MAX_VALUE).orElse(0),
+                epochs(fields, "draining"),
+                epochs(fields, "healthy"),
+                epochs(fields, "ejected"),
+                epochs(fields, "failing"),
+                fields.maps("loads").stream().map(GatewayRoutes::load).toList());
     }
 
-    private static boolean plausible(GatewayUpdate.Load load) {
-        return load.service() != null
-                && java.util.stream.DoubleStream.of(
-                                load.millis(),
-                                load.requests(),
-                                load.concurrency(),
-                                load.queued(),
-                                load.waiting())
-                        .allMatch(number -> number >= 0 && number <= MAX_LOAD);
+    private static List<Long> epochs(Fields fields, String name) {
+        List<String> texts = fields.texts(name).orElse(List.of());
+        if (!texts.stream().allMatch(EPOCH.asMatchPredicate())) {
+            fields.wrong(name, "expected a list of epochs");
+            return List.of();
+        }
+        return texts.stream().map(Long::valueOf).toList();
     }
 
-    private static void require(boolean holds, String message) {
-        if (!holds) {
-            throw new ProblemException(Problem.of(ProblemCode.INVALID_FIELD, message));
-        }
+    private static GatewayUpdate.Load load(Fields fields) {
+        var load =
+                new GatewayUpdate.Load(
+                        fields.text("service").orElse(""),
+                        fields.whole("millis", 0, Long.MAX_VALUE).orElse(0),
+                        fields.whole("requests", 0, MAX_LOAD).orElse(0),
+                        mean(fields, "concurrency"),
+                        mean(fields, "queued"),
+                        (int) fields.whole("waiting", 0, MAX_LOAD).orElse(0));
+        fields.finish();
+        return load;
+    }
+
+    private static double mean(Fields fields, String name) {
+        return fields.parsed(
+                        name,
+                        "a number from 0 to " + MAX_LOAD,
+                        text ->
+                                Optional.of(text)
+                                        .filter(NUMBER.asMatchPredicate())
+                                        .map(Double::valueOf)
+                                        .filter(value -> value <= MAX_LOAD))
+                .orElse(0.0);
     }
 }
