@@ -15,7 +15,8 @@ import { agoMark, bar, clockMark, empty, problemMark, realmMark } from '../parts
  * @property {{name: string}} metadata
  * @property {{replicas: Scaling, route: {balance: string, models: string[]}, job: {queue: string, user: string, realm: string}}} spec
  * @property {{state: string, message: string, desired: number, ready: number, revision: number, startSeconds: ?number,
- *   replicas: Replica[], revisions: {number: number}[], decisions: Decision[]}} status
+ *   replicas: Replica[], revisions: {number: number}[], decisions: Decision[],
+ *   autoscaling: ?{load: number, forecast: boolean, forecastReason: string}}} status
  */
 
 /** @type {Record<string, [string, string]>} tone and shape of each state and phase */
@@ -77,6 +78,8 @@ class ServicesScreen extends Part {
           <div><dt>Path</dt><dd class="mono">/s/${metadata.name}/</dd></div><div><dt>Models</dt><dd>${spec.route.models.join(', ')}</dd></div>
           <div><dt>Balance</dt><dd>${spec.route.balance}</dd></div><div><dt>User</dt><dd>${spec.job.user}</dd></div>
           <div><dt>Cold start</dt><dd>${duration(status.startSeconds)}</dd></div>
+          ${status.autoscaling ? html`<div><dt>Load</dt><dd>${spec.replicas.metric} ${status.autoscaling.load}${spec.job.realm === 'simulated' ? ' (simulated)' : ''}</dd></div>
+            <div class="whole"><dt>Forecast</dt><dd>${status.autoscaling.forecast ? 'on' : 'off'}: ${status.autoscaling.forecastReason}</dd></div>` : nothing}
           ${status.message ? html`<div class="whole"><dt>Message</dt><dd>${status.message}</dd></div>` : nothing}</dl></div>
         <form class="pager" @submit=${(/** @type {SubmitEvent} */ event) => this.scale(event, service)}>
           <label>Minimum <input name="min" type="number" min="0" max="1000" required .value=${String(spec.replicas.min)}></label>

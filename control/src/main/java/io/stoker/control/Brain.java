@@ -20,6 +20,7 @@ import io.stoker.control.loop.WitnessLoop;
 import io.stoker.control.pool.DecommissionLoop;
 import io.stoker.control.pool.PoolLoop;
 import io.stoker.control.scale.ScaleLoop;
+import io.stoker.control.scale.ScalingStatus;
 import io.stoker.control.service.DrainLoop;
 import io.stoker.control.service.Gateways;
 import io.stoker.control.service.ServiceLoop;
@@ -31,6 +32,8 @@ import io.stoker.model.Order;
 import io.stoker.model.RunningWorker;
 import io.stoker.scheduler.CycleReport;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -98,6 +101,11 @@ public final class Brain {
     /// {@return the state, for reading on the stepping thread}
     public ClusterState state() {
         return machine.state();
+    }
+
+    /// {@return what the autoscaler knows about each service, by name}
+    public Map<String, ScalingStatus> scaling() {
+        return leading ? scaling.statuses() : new TreeMap<>();
     }
 
     /// {@return whether this replica leads}

@@ -108,6 +108,7 @@ public final class FeatureLevel {
                     ServiceCommand.RollbackService _,
                     ServiceCommand.DeleteService _,
                     ServiceCommand.SetDesiredReplicas _,
+                    ServiceCommand.RecordLoad _,
                     ServiceCommand.UpdateReplicas _ ->
                     SERVICES;
         };

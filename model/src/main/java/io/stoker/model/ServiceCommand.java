@@ -34,6 +34,9 @@ public sealed interface ServiceCommand extends Command {
             long at, String name, int replicas, Service.Trigger trigger, String reason)
             implements ServiceCommand {}
 
+    /// Adds a finished bin to a service's [LoadHistory].
+    record RecordLoad(long at, String name, LoadHistory.Bin bin) implements ServiceCommand {}
+
     /// The leader's next step for a service. Refused unless the service still has this version.
     ///
     /// @param additions replicas of the status's target revision to submit

@@ -23,6 +23,9 @@ public sealed interface ServiceEvent extends Event {
     record ReplicasAdded(Service service, List<Long> jobIds, List<Integer> avoidNodes)
             implements ServiceEvent {}
 
+    /// A bin was added to its [LoadHistory]. Users are not shown this event.
+    record LoadRecorded(Service service, LoadHistory.Bin bin) implements ServiceEvent {}
+
     /// A service is gone.
     record ServiceDeleted(Service service, String by) implements ServiceEvent {}
 }

@@ -1,9 +1,12 @@
 package io.stoker.protocol;
 
 import io.stoker.model.Command;
+import io.stoker.model.LoadHistory;
+import io.stoker.model.ScalingRules;
 import io.stoker.model.Service;
 import io.stoker.model.ServiceCommand;
 import io.stoker.model.ServiceStatus;
+import io.stoker.protocol.proto.LoadHistoryRecord;
 import io.stoker.protocol.proto.ServiceCommandRecord;
 import io.stoker.protocol.proto.ServiceRecord;
 import io.stoker.protocol.proto.ServiceStatusRecord;
@@ -132,6 +135,12 @@ final class ServiceCodec {
                             .setReplicas(c.replicas())
                             .setTrigger(c.trigger().name())
                             .setReason(c.reason());
+            case ServiceCommand.RecordLoad c ->
+                    record.getRecordLoadBuilder()
+                            .setMetric(c.bin().metric().name())
+                            .setBinMillis(c.bin().millis())
+                            .setBin(c.bin().number())
+                            .setLoad(c.bin().load());
             case ServiceCommand.UpdateReplicas c -> {
                 var update =
                         record.getUpdateBuilder()
@@ -199,7 +208,35 @@ final class ServiceCodec {
                                 .toList(),
                         update.getSummary());
             }
+            case RECORD_LOAD ->
+                    new ServiceCommand.RecordLoad(at, name, decode(record.getRecordLoad()));
             case COMMAND_NOT_SET -> throw WordsCodec.unknown("command", record.getCommandCase());
         };
+    }
+
+    private static LoadHistory.Bin decode(ServiceCommandRecord.RecordLoad bin) {
+        return new LoadHistory.Bin(
+                ScalingRules.Metric.valueOf(bin.getMetric()),
+                bin.getBinMillis(),
+                bin.getBin(),
+                bin.getLoad());
+    }
+
+    static LoadHistoryRecord.Builder encode(LoadHistory history) {
+        return LoadHistoryRecord.newBuilder()
+                .setService(history.service())
+                .setMetric(history.metric().name())
+                .setBinMillis(history.binMillis())
+                .setFirstBin(history.firstBin())
+                .setBins(history.bins());
+    }
+
+    static LoadHistory decode(LoadHistoryRecord record) {
+        return new LoadHistory(
+                record.getService(),
+                ScalingRules.Metric.valueOf(record.getMetric()),
+                record.getBinMillis(),
+                record.getFirstBin(),
+                record.getBins());
     }
 }

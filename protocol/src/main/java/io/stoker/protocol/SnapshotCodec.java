@@ -11,6 +11,7 @@ import io.stoker.model.GeneratorSpec;
 import io.stoker.model.GpuTime;
 import io.stoker.model.IssuerUser;
 import io.stoker.model.JobImage;
+import io.stoker.model.LoadHistory;
 import io.stoker.model.NodeImage;
 import io.stoker.model.NodeLease;
 import io.stoker.model.PolicySpec;
@@ -118,6 +119,8 @@ public final class SnapshotCodec {
             case Pool pool -> PieceRecord.newBuilder().setPool(PoolCodec.encode(pool));
             case Service service ->
                     PieceRecord.newBuilder().setService(ServiceCodec.encode(service));
+            case LoadHistory history ->
+                    PieceRecord.newBuilder().setLoadHistory(ServiceCodec.encode(history));
             case NodeLease lease -> PieceRecord.newBuilder().setNodeLease(LeaseCodec.encode(lease));
             default ->
                     throw new IllegalArgumentException(
@@ -332,6 +335,7 @@ public final class SnapshotCodec {
                         resources.add(DecommissionCodec.decode(piece.getDecommission()));
                 case POOL -> resources.add(PoolCodec.decode(piece.getPool()));
                 case SERVICE -> resources.add(ServiceCodec.decode(piece.getService()));
+                case LOAD_HISTORY -> resources.add(ServiceCodec.decode(piece.getLoadHistory()));
                 case NODE_LEASE -> resources.add(LeaseCodec.decode(piece.getNodeLease()));
                 case ACCESS_TOKEN -> tokens.add(AccessCodec.decode(piece.getAccessToken()));
                 case SIGNING_KEY ->

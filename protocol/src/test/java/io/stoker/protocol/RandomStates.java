@@ -86,7 +86,9 @@ final class RandomStates extends RandomCluster {
                                 draws.happens(0.3)
                                         ? (draws.happens(0.5)
                                                 ? (draws.happens(0.5)
-                                                        ? ServiceExamples.service(job())
+                                                        ? (draws.happens(0.5)
+                                                                ? ServiceExamples.service(job())
+                                                                : ServiceExamples.HISTORY)
                                                         : PoolExamples.RESOURCES.get(
                                                                 draws.below(2)))
                                                 : new IssuerUser("ada", "https://a", "" + number()))

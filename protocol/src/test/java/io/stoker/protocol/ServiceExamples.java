@@ -2,6 +2,7 @@ package io.stoker.protocol;
 
 import io.stoker.model.Command;
 import io.stoker.model.JobSpec;
+import io.stoker.model.LoadHistory;
 import io.stoker.model.ReplicaTemplate;
 import io.stoker.model.RouteRules;
 import io.stoker.model.ScalingRules;
@@ -16,6 +17,10 @@ import java.util.Optional;
 
 /// Services and their commands with a value other than the default in every field.
 final class ServiceExamples {
+    private static final LoadHistory.Bin BIN =
+            new LoadHistory.Bin(ScalingRules.Metric.RATE, 300_000, 5_890_000, 12.5);
+    static final LoadHistory HISTORY = LoadHistory.of("chat", BIN);
+
     private ServiceExamples() {}
 
     static Map<String, Command> commands(long at) {
@@ -44,6 +49,7 @@ final class ServiceExamples {
                         new ServiceCommand.Additions(2, List.of(0, 4)),
                         List.of(new ServiceCommand.Stop(12, true, "dead")),
                         "two more"));
+        all.put("RecordLoad", new ServiceCommand.RecordLoad(at, "chat", BIN));
         return all;
     }
 

@@ -83,7 +83,16 @@ public record InferenceService(
             List<Replica> replicas,
             @Doc("newest first") List<Revision> revisions,
             @Doc("changes of the desired number, newest first") List<ScaleDecision> decisions,
-            @Nullable SizeRecommendation recommendation) {}
+            @Nullable SizeRecommendation recommendation,
+            @Doc("null while no gateway reports") @Nullable Autoscaling autoscaling) {}
+
+    public record Autoscaling(
+            @Doc("over all gateways and the window, in the unit of the metric") double load,
+            @Doc("how well desired replicas matched the load in the last hour, 0 to 1")
+                    double efficiency,
+            @Doc("whether a forecast sets a floor now") boolean forecast,
+            @Doc("the replicas that the forecast asks for") int floor,
+            @Doc("why the forecast is on or off") String forecastReason) {}
 
     public record Replica(
             long job,

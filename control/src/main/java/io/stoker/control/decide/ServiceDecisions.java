@@ -35,6 +35,8 @@ final class ServiceDecisions {
             case ServiceCommand.RollbackService c -> rollback(state, service, c);
             case ServiceCommand.DeleteService c -> ReplicaDecisions.delete(state, service, c.by());
             case ServiceCommand.UpdateReplicas c -> ReplicaDecisions.update(state, service, c);
+            case ServiceCommand.RecordLoad c ->
+                    Decision.done(new ServiceEvent.LoadRecorded(service, c.bin()));
             case ServiceCommand.SetDesiredReplicas c -> {
                 Service scaled = service.scaled(c.at(), c.replicas(), c.trigger(), c.reason());
                 yield scaled.desired() == service.desired()

@@ -9,6 +9,7 @@ import io.stoker.control.SteadyClock;
 import io.stoker.control.decide.Decider;
 import io.stoker.control.decide.StateMachine;
 import io.stoker.control.loop.PlanningFailure;
+import io.stoker.control.scale.ScalingStatus;
 import io.stoker.control.state.ClusterState;
 import io.stoker.control.state.StateRestorer;
 import io.stoker.model.Command;
@@ -87,6 +88,11 @@ public final class ControllerCore {
 
     public ClusterState state() {
         return brain.state();
+    }
+
+    /// {@return what the autoscaler knows about each service, by name}
+    public Map<String, ScalingStatus> scaling() {
+        return brain.scaling();
     }
 
     public boolean leading() {

@@ -1,8 +1,11 @@
 package io.stoker.control.scale;
 
+import io.stoker.control.predict.Horizon;
 import io.stoker.model.ScalingRules;
 import io.stoker.model.Service;
 import io.stoker.model.Service.Trigger;
+import io.stoker.model.ServiceStatus;
+import java.util.List;
 import java.util.Optional;
 
 /// Turns measured load into a number of replicas: up at once, down to the peak of the cooldown.
@@ -31,7 +34,9 @@ final class ReactiveRule {
         return (int) Math.min(1e6, Math.ceil(load / rules.target() - 1e-6));
     }
 
-    Optional<Change> decide(long now, Service service, boolean used) {
+    /// @param used whether the newest report shows a request
+    /// @param floor replicas that a forecast keeps
+    Optional<Change> decide(long now, Service service, boolean used, int floor) {
         int desired = service.desired();
         double capacity = desired * rules.target();
         double mean = load.mean();
@@ -52,9 +57,9 @@ final class ReactiveRule {
         boolean panic = now < panicUntilAt && recent > mean;
         double level = panic ? recent : mean;
         double tolerance =
-                changedWithinCooldown(now, service, -1)
-                        ? Math.max(REVERSAL_TOLERANCE, rules.tolerance())
-                        : rules.tolerance();
+                Math.max(
+                        changedWithinCooldown(now, service, -1) ? REVERSAL_TOLERANCE : 0,
+                        floor > 0 ? Horizon.forecastTolerance(rules) : rules.tolerance());
         if (level > capacity * (1 + tolerance)) {
             long millis =
                     panic
@@ -70,16 +75,33 @@ final class ReactiveRule {
                                                     Words.load(rules.metric(), level),
                                                     Words.duration(millis))));
         }
-        if (rules.min() == 0
-                && unreported == 0
-                && !used
-                && load.idleMillis() >= rules.idleMillis()) {
+        if (rules.min() == 0 && unreported == 0 && floor == 0 && !used && idle(now, service)) {
             return Optional.of(change(0, "no request for " + Words.duration(load.idleMillis())));
         }
-        return shrink(now, service, peak);
+        return shrink(now, service, peak, floor);
     }
 
-    private Optional<Change> shrink(long now, Service service, double peak) {
+    /// The last replica is not ended while it loads or waits for a node: with callers that give up
+    /// sooner, it would never serve.
+    private boolean idle(long now, Service service) {
+        if (load.idleMillis() < rules.idleMillis()) {
+            return false;
+        }
+        long timeoutMillis = service.spec().rollout().timeoutMillis();
+        List<ServiceStatus.Replica> replicas = service.status().replicas();
+        return replicas.isEmpty()
+                || timeoutMillis > 0 && load.idleMillis() >= timeoutMillis
+                || replicas.stream()
+                        .anyMatch(one ->
+                                switch (one.phase()) {
+                                    case PENDING, STARTING, DRAINING -> false;
+                                    case READY, UNREADY ->
+                                            now - one.sinceAt() >= rules.idleMillis();
+                                })
+                || service.status().failures() > 0;
+    }
+
+    private Optional<Change> shrink(long now, Service service, double peak, int floor) {
         int desired = service.desired();
         double capacity = desired * rules.target();
         // An empty queue does not tell how many replicas are spare.
@@ -87,7 +109,8 @@ final class ReactiveRule {
         int needed =
                 rules.clamp(
                         Math.max(oneByOne ? Math.max(1, desired - 1) : 1, replicas(rules, peak)));
-        if (needed >= desired
+        int kept = Math.max(needed, floor);
+        if (kept >= desired
                 || peak >= capacity * (1 - rules.tolerance())
                 || load.coveredMillis() < Math.max(rules.cooldownMillis(), rules.windowMillis())
                 || changedWithinCooldown(now, service, 1)
@@ -96,17 +119,18 @@ final class ReactiveRule {
         }
         return Optional.of(
                 sized(
-                        needed,
-                        "at most %s in the last %s"
-                                .formatted(
-                                        Words.load(rules.metric(), peak),
-                                        Words.duration(
-                                                Math.max(
-                                                        rules.cooldownMillis(),
-                                                        rules.windowMillis())))));
+                        kept,
+                        (kept > needed ? "the forecast keeps %d; ".formatted(kept) : "")
+                                + "at most %s in the last %s"
+                                        .formatted(
+                                                Words.load(rules.metric(), peak),
+                                                Words.duration(
+                                                        Math.max(
+                                                                rules.cooldownMillis(),
+                                                                rules.windowMillis())))));
     }
 
-    private boolean changedWithinCooldown(long now, Service service, int direction) {
+    boolean changedWithinCooldown(long now, Service service, int direction) {
         if (service.decisions().isEmpty()) {
             return false;
         }

@@ -7,12 +7,14 @@ import io.stoker.control.service.GatewayReport;
 import io.stoker.control.state.ClusterState;
 import io.stoker.model.Service;
 import io.stoker.model.ServiceEvent;
+import java.util.Map;
 import java.util.TreeMap;
 
 /// Sets the desired replicas of services. It acts only when a gateway reports, so a lack of reports
 /// never removes a replica.
 public final class ScaleLoop implements Loop {
     private final TreeMap<String, ServiceScaler> scalers = new TreeMap<>();
+    private final Borrowers borrowers = new Borrowers();
 
     @Override
     public void lead(long now, ClusterState state, Actions actions) {
@@ -34,12 +36,19 @@ public final class ScaleLoop implements Loop {
         for (GatewayReport.Load load : report.loads()) {
             if (state.services().get(load.service()) instanceof Service service) {
                 ServiceScaler scaler = scalers.get(service.name());
-                if (scaler == null || !scaler.continues(now, service, load)) {
-                    scaler = new ServiceScaler(now, service, load);
+                if (scaler == null || !scaler.rules().equals(service.spec().scaling())) {
+                    scaler = new ServiceScaler(now, service.spec().scaling(), load, borrowers);
                     scalers.put(service.name(), scaler);
                 }
-                scaler.reported(now, report.gateway(), load, service, actions);
+                scaler.reported(now, report.gateway(), load, service, state, actions);
             }
         }
+    }
+
+    /// {@return the status of each service that a gateway has reported on, by name}
+    public Map<String, ScalingStatus> statuses() {
+        Map<String, ScalingStatus> all = new TreeMap<>();
+        scalers.forEach((name, scaler) -> all.put(name, scaler.status()));
+        return all;
     }
 }

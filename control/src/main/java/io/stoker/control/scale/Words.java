@@ -30,4 +30,8 @@ final class Words {
         }
         return millis < 7_200_000 ? number(millis / 6e4) + " min" : number(millis / 3.6e6) + " h";
     }
+
+    static String percent(double share) {
+        return Math.round(100 * share) + " %";
+    }
 }

@@ -84,6 +84,7 @@ public final class ClusterState {
     final ServiceTable services = new ServiceTable();
     final PoolTable pools = new PoolTable();
     final PoolTable.Decommissions decommissions = new PoolTable.Decommissions();
+    final ServiceTable.Histories loadHistories = new ServiceTable.Histories();
 
     /// The one list of resource kinds. Its order is that of the image, so a new kind goes last.
     final List<ResourceTable<?, ?>> tables =
@@ -95,7 +96,8 @@ public final class ClusterState {
                     issuerUsers,
                     services,
                     pools,
-                    decommissions);
+                    decommissions,
+                    loadHistories);
 
     Optional<SigningKey> signingKey = Optional.empty();
     int featureLevel = FeatureLevel.FIRST;
@@ -492,5 +494,9 @@ public final class ClusterState {
 
     public PoolTable.Decommissions decommissions() {
         return decommissions;
+    }
+
+    public ServiceTable.Histories loadHistories() {
+        return loadHistories;
     }
 }

@@ -1,6 +1,7 @@
 package io.stoker.control.state;
 
 import io.stoker.control.bounds.Invariant;
+import io.stoker.model.LoadHistory;
 import io.stoker.model.Service;
 import io.stoker.model.ServiceEvent;
 
@@ -18,7 +19,12 @@ public final class ServiceTable extends ResourceTable<String, Service> {
     void evolve(ClusterState state, ServiceEvent event) {
         switch (event) {
             case ServiceEvent.ServiceChanged e -> store(state, e.service());
-            case ServiceEvent.ServiceDeleted e -> remove(e.service().name());
+            case ServiceEvent.ServiceDeleted e -> {
+                remove(e.service().name());
+                state.loadHistories.remove(e.service().name());
+            }
+            case ServiceEvent.LoadRecorded e ->
+                    state.loadHistories.add(e.service().name(), e.bin());
             case ServiceEvent.ReplicasAdded e -> {
                 store(state, e.service());
                 for (long id : e.jobIds()) {
@@ -28,6 +34,23 @@ public final class ServiceTable extends ResourceTable<String, Service> {
                     Evolver.reindex(state, job);
                 }
             }
+        }
+    }
+
+    /// The past load of services, by their name.
+    public static final class Histories extends ResourceTable<String, LoadHistory> {
+        Histories() {
+            super(LoadHistory.class, LoadHistory.KIND);
+        }
+
+        @Override
+        String key(String id) {
+            return id;
+        }
+
+        private void add(String service, LoadHistory.Bin bin) {
+            LoadHistory before = get(service);
+            put(service, before == null ? LoadHistory.of(service, bin) : before.with(bin));
         }
     }
 }

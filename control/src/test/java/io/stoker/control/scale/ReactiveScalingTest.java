@@ -5,7 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.stoker.control.Input;
 import io.stoker.control.Theatre;
 import io.stoker.control.service.GatewayReport;
+import io.stoker.control.service.ReplicaProbe;
 import io.stoker.model.JobSpec;
+import io.stoker.model.NodeSpec;
+import io.stoker.model.Realm;
 import io.stoker.model.ScalingRules;
 import io.stoker.model.ScalingRules.Metric;
 import io.stoker.model.Service;
@@ -50,6 +53,16 @@ class ReactiveScalingTest {
                         "g" + gateway,
                         new GatewayReport.Load("chat", 1_000, Math.round(level), level, level, 0));
             }
+        }
+    }
+
+    private void ready() {
+        for (var one : service().status().replicas()) {
+            cluster.startAll(one.jobId());
+            cluster.step(
+                    new Input.ReplicaProbed(
+                            one.nodeId(),
+                            new ReplicaProbe(one.jobId(), one.epoch(), 1, true, false, "")));
         }
     }
 
@@ -117,7 +130,9 @@ class ReactiveScalingTest {
     @Test
     void goesToZeroWhenIdleAndBackWithTheFirstRequest() {
         create(0, Metric.RATE);
+        cluster.join(NodeSpec.simulated("n1", 8, "H100").withRealm(Realm.REAL));
         load(10, 3);
+        ready();
         load(59, 0);
         assertThat(service().desired()).isOne();
         load(1, 0);
@@ -140,5 +155,21 @@ class ReactiveScalingTest {
         cluster.step(new Input.Lead());
         load(50, 0);
         assertThat(service().desired()).as("a new leader").isEqualTo(10);
+    }
+
+    @Test
+    void theLastReplicaIsNotEndedWhileItWaitsForANodeOrLoads() {
+        create(0, Metric.CONCURRENCY);
+        load(1, 1);
+        load(600, 0);
+        assertThat(service().status().count(ServiceStatus.Phase.PENDING)).isOne();
+        cluster.join(NodeSpec.simulated("n1", 8, "H100").withRealm(Realm.REAL));
+        load(600, 0);
+        assertThat(service().status().count(ServiceStatus.Phase.STARTING)).isOne();
+        ready();
+        load(59, 0);
+        assertThat(service().desired()).isOne();
+        load(2, 0);
+        assertThat(service().desired()).isZero();
     }
 }

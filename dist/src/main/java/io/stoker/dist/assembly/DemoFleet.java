@@ -22,9 +22,11 @@ final class DemoFleet implements FaultInjector, AutoCloseable {
     private static final int NODES_PER_RACK = 4;
     private final LiveShell shell;
     private final WallClockDriver driver;
+    private final DemoService service;
     private final ScheduledThreadPoolExecutor telemetry;
 
-    private DemoFleet(LiveShell shell, WallClockDriver driver) {
+    private DemoFleet(LiveShell shell, WallClockDriver driver, DemoService service) {
+        this.service = service;
         this.shell = shell;
         this.driver = driver;
         this.telemetry =
@@ -37,7 +39,7 @@ final class DemoFleet implements FaultInjector, AutoCloseable {
         WallClockDriver driver =
                 new WallClockDriver(nodes(plan), FleetModel.OCTET, plan.seed(), shell);
         shell.attach(driver);
-        return new DemoFleet(shell, driver);
+        return new DemoFleet(shell, driver, new DemoService(shell, plan));
     }
 
     private static List<NodeSpec> nodes(ClusterPlan.DemoPlan plan) {
@@ -54,6 +56,7 @@ final class DemoFleet implements FaultInjector, AutoCloseable {
     /// Powers every node on.
     void start() {
         driver.start();
+        telemetry.scheduleWithFixedDelay(service, 1, 1, TimeUnit.SECONDS);
         telemetry.scheduleWithFixedDelay(
                 this::copyTelemetry, TELEMETRY_MILLIS, TELEMETRY_MILLIS, TimeUnit.MILLISECONDS);
     }

@@ -95,6 +95,7 @@ final class CommandRules {
                     RightSizeCommand _,
                     PoolCommand.UpdatePool _,
                     PoolCommand.ReportPoolCall _,
+                    ServiceCommand.RecordLoad _,
                     ServiceCommand.UpdateReplicas _,
                     Command.EndPause _,
                     Command.ExpireAttempt _,

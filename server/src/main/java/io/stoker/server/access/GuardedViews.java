@@ -2,6 +2,7 @@ package io.stoker.server.access;
 
 import io.stoker.control.forecast.Calibration;
 import io.stoker.control.forecast.StartEstimate;
+import io.stoker.control.scale.ScalingStatus;
 import io.stoker.control.size.Recommendation;
 import io.stoker.model.AccessRole;
 import io.stoker.model.DecommissionEvent;
@@ -323,6 +324,11 @@ final class GuardedViews implements Views {
     @Override
     public Optional<CycleReport> lastCycle() {
         return all.lastCycle();
+    }
+
+    @Override
+    public Optional<ScalingStatus> scaling(Service service) {
+        return all.scaling(service);
     }
 
     @Override

@@ -21,13 +21,16 @@ public final class Metrics implements AutoCloseable {
     private final HttpMetrics http = new HttpMetrics(registry);
     private final JobMetrics jobs;
     private final ClusterGauges gauges;
+    private final ScalingMeters scaling;
     private final AutoCloseable subscription;
+    private final AutoCloseable scalingSubscription;
     private final ReentrantLock scraping = new ReentrantLock();
 
     private Metrics(Controller controller, String version) {
         jobs = new JobMetrics(registry, controller.views());
         gauges = new ClusterGauges(registry);
         PoolMetrics.register(registry, controller.views());
+        scaling = new ScalingMeters(registry);
         Info.builder()
                 .name("stoker_build_info")
                 .help("What runs here")
@@ -36,6 +39,7 @@ public final class Metrics implements AutoCloseable {
                 .setLabelValues(version, Runtime.version().toString());
         JvmMetrics.builder(PrometheusProperties.get()).register(registry);
         subscription = controller.views().subscribe(jobs);
+        scalingSubscription = controller.views().subscribe(scaling);
         jobs.catchUp(controller.views());
     }
 
@@ -65,6 +69,7 @@ public final class Metrics implements AutoCloseable {
         scraping.lock();
         try {
             gauges.look(controller);
+            scaling.look(controller.views(), controller.now());
             snapshots = registry.scrape();
         } finally {
             scraping.unlock();
@@ -92,6 +97,7 @@ public final class Metrics implements AutoCloseable {
     public void close() {
         try {
             subscription.close();
+            scalingSubscription.close();
         } catch (Exception never) {
             throw new IllegalStateException("ending a subscription cannot fail", never);
         }

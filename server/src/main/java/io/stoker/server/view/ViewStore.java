@@ -2,6 +2,7 @@ package io.stoker.server.view;
 
 import io.stoker.control.forecast.Calibration;
 import io.stoker.control.forecast.StartEstimate;
+import io.stoker.control.scale.ScalingStatus;
 import io.stoker.control.size.Recommendation;
 import io.stoker.control.state.ClusterState;
 import io.stoker.model.AccessImage;
@@ -21,6 +22,8 @@ import io.stoker.model.Pool;
 import io.stoker.model.PowerBudget;
 import io.stoker.model.QueueSpec;
 import io.stoker.model.Resource;
+import io.stoker.model.Service;
+import io.stoker.model.ServiceEvent;
 import io.stoker.model.StateImage;
 import io.stoker.model.Subject;
 import io.stoker.model.WorkerImage;
@@ -36,6 +39,7 @@ import java.util.SortedMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /// The views of a live controller. Written by the brain's thread: an event marks what it touched,
@@ -70,10 +74,12 @@ public final class ViewStore implements Views {
     private volatile GeneratorSpec generator = GeneratorSpec.OFF;
     private volatile Optional<CycleReport> lastCycle = Optional.empty();
     private volatile long index;
+    private volatile Map<String, ScalingStatus> scaling = Map.of();
     private volatile int featureLevel = FeatureLevel.FIRST;
     private volatile boolean ready;
 
     // Owned by the brain's thread.
+    private long scalingAt;
     private final Set<Long> touchedJobs = new LinkedHashSet<>();
     private final Set<Integer> touchedNodes = new LinkedHashSet<>();
     private final Set<String> touchedQueues = new LinkedHashSet<>();
@@ -121,6 +127,9 @@ public final class ViewStore implements Views {
 
     /// Takes one event. The images that it touches follow with the next [#flush].
     public void publish(long atIndex, long at, Event event, ClusterState state) {
+        if (event instanceof ServiceEvent.LoadRecorded) {
+            return;
+        }
         touch(event, state);
         Recorded recorded = ring.add(atIndex, at, event);
         use.observe(at, event, this);
@@ -212,6 +221,19 @@ public final class ViewStore implements Views {
     public void explain(CycleReport report) {
         lastCycle = Optional.of(report);
         decisions.explain(report);
+    }
+
+    /// Shows the autoscaler's status, at most twice a second.
+    public void scaling(long now, Supplier<Map<String, ScalingStatus>> statuses) {
+        if (now - scalingAt >= 500) {
+            scalingAt = now;
+            scaling = statuses.get();
+        }
+    }
+
+    @Override
+    public Optional<ScalingStatus> scaling(Service service) {
+        return Optional.ofNullable(scaling.get(service.name()));
     }
 
     /// {@return where plans are recorded; for the brain's thread}

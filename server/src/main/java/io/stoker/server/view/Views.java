@@ -2,6 +2,7 @@ package io.stoker.server.view;
 
 import io.stoker.control.forecast.Calibration;
 import io.stoker.control.forecast.StartEstimate;
+import io.stoker.control.scale.ScalingStatus;
 import io.stoker.control.size.Recommendation;
 import io.stoker.model.ArrayTask;
 import io.stoker.model.Event;
@@ -167,6 +168,9 @@ public interface Views {
 
     /// {@return what the last scheduling cycle found out}
     Optional<CycleReport> lastCycle();
+
+    /// {@return what the autoscaler knows about a service; empty until a gateway has reported}
+    Optional<ScalingStatus> scaling(Service service);
 
     /// {@return the plan of a journal entry; only the newest ones are kept}
     Optional<PlanRecord> plan(long index);

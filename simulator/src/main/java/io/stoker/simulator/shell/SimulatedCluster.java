@@ -16,6 +16,7 @@ import io.stoker.simulator.engine.EventQueue;
 import io.stoker.simulator.fleet.FleetPort;
 import io.stoker.simulator.fleet.SimulatedFleet;
 import io.stoker.simulator.fleet.Timers;
+import io.stoker.simulator.serve.Serving;
 import io.stoker.simulator.workload.Arrivals;
 import java.util.ArrayDeque;
 import java.util.Optional;
@@ -44,6 +45,7 @@ public final class SimulatedCluster {
     private static final long ARRIVAL = 1L << OWNER_SHIFT;
     private static final long WAKE = 2L << OWNER_SHIFT;
     private static final long COMMIT = 3L << OWNER_SHIFT;
+    private static final long SERVE = 7L << OWNER_SHIFT;
     private static final long OWNER_MASK = 0xFL << OWNER_SHIFT;
 
     /// A request id is the fleet's token plus this; 0 means that nobody waits.
@@ -71,6 +73,7 @@ public final class SimulatedCluster {
     private final EventQueue queue;
     private final Brain brain;
     private final SimulatedFleet fleet;
+    private final Serving serving;
     private final ArrayDeque<Input> inbox = new ArrayDeque<>();
     private final ArrayDeque<Effect.Propose> proposals = new ArrayDeque<>();
     private final LiveJobs live;
@@ -118,6 +121,7 @@ public final class SimulatedCluster {
         for (ReservationSpec wanted : world.reservations()) {
             reserve(wanted);
         }
+        serving.start(now, inbox);
         drain();
         scheduleArrival();
     }
@@ -157,6 +161,7 @@ public final class SimulatedCluster {
         this.journalIndex = state.appliedIndex();
         this.queue = new EventQueue(1_024);
         this.brain = new Brain(scenario.brain(), state);
+        this.serving = new Serving(world.services(), startAt, world.seed(), queue, SERVE);
         arrivals.foreseen().ifPresent(state.pending()::foresee);
         this.fleet =
                 new SimulatedFleet(
@@ -225,6 +230,8 @@ public final class SimulatedCluster {
             wake();
         } else if (owner == FLEET) {
             fleet.due(code);
+        } else if (owner == SERVE) {
+            serving.due(now, state(), inbox);
         } else if (owner == ARRIVAL) {
             arrive();
         } else {
@@ -284,11 +291,16 @@ public final class SimulatedCluster {
         return fleet;
     }
 
+    /// {@return the services, for their results}
+    public Serving serving() {
+        return serving;
+    }
+
     private boolean over() {
         if (queue.isEmpty() && world.horizonMillis() == 0) {
             return true;
         }
-        if (nextArrival < arrivals.count() || live.registrations() == 0) {
+        if (nextArrival < arrivals.count() || live.registrations() == 0 || serving.active()) {
             return horizonReached;
         }
         if (live.unfinished() == 0) {
@@ -350,6 +362,7 @@ public final class SimulatedCluster {
             case Effect.Answer answer -> answer(answer);
             case Effect.Publish publish -> {
                 live.observe(now, publish.event());
+                serving.event(now, publish.event());
                 observer.event(publish.at(), publish.event());
             }
             case Effect.WakeAt wake -> wakeAt(Math.max(now, wake.at()));
@@ -406,6 +419,10 @@ public final class SimulatedCluster {
                 throw new IllegalArgumentException(
                         "reservations: " + refused.rejection().message());
             }
+            return;
+        }
+        if (answer.requestId() == Serving.REQUEST) {
+            Serving.answered(answer.outcome());
             return;
         }
         int token = (int) (answer.requestId() - FIRST_REQUEST);

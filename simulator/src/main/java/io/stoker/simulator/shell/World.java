@@ -7,6 +7,7 @@ import io.stoker.model.QueueSpec;
 import io.stoker.model.ReservationSpec;
 import io.stoker.simulator.fleet.FleetModel;
 import io.stoker.simulator.physics.Tariff;
+import io.stoker.simulator.serve.SimulatedService;
 import java.util.List;
 
 /// Everything that decides a run but its jobs. A new model of how the world behaves belongs into
@@ -22,6 +23,7 @@ import java.util.List;
 /// @param horizonMillis when to stop although work is left, 0 for never
 /// @param seed seed of every draw
 /// @param tariff what GPU time costs
+/// @param services inference services, each with its load
 public record World(
         List<NodeSpec> nodes,
         FleetModel fleet,
@@ -32,12 +34,41 @@ public record World(
         long commitDelayMillis,
         long horizonMillis,
         long seed,
-        Tariff tariff) {
+        Tariff tariff,
+        List<SimulatedService> services) {
+
     public World {
+        services = List.copyOf(services);
         nodes = List.copyOf(nodes);
         queues = List.copyOf(queues);
         powerBudgets = List.copyOf(powerBudgets);
         reservations = List.copyOf(reservations);
+    }
+
+    /// A world without services.
+    public World(
+            List<NodeSpec> nodes,
+            FleetModel fleet,
+            PolicySpec policy,
+            List<QueueSpec> queues,
+            List<PowerBudget> powerBudgets,
+            List<ReservationSpec> reservations,
+            long commitDelayMillis,
+            long horizonMillis,
+            long seed,
+            Tariff tariff) {
+        this(
+                nodes,
+                fleet,
+                policy,
+                queues,
+                powerBudgets,
+                reservations,
+                commitDelayMillis,
+                horizonMillis,
+                seed,
+                tariff,
+                List.of());
     }
 
     /// {@return ideal machines under the default policies, without a horizon, seed 1}
@@ -72,6 +103,7 @@ public record World(
         private long horizonMillis;
         private long seed;
         private Tariff tariff;
+        private List<SimulatedService> services;
 
         private Builder(World from) {
             nodes = from.nodes;
@@ -84,6 +116,7 @@ public record World(
             horizonMillis = from.horizonMillis;
             seed = from.seed;
             tariff = from.tariff;
+            services = from.services;
         }
 
         public Builder nodes(List<NodeSpec> value) {
@@ -136,6 +169,11 @@ public record World(
             return this;
         }
 
+        public Builder services(List<SimulatedService> value) {
+            services = value;
+            return this;
+        }
+
         /// {@return the finished value}
         public World build() {
             return new World(
@@ -148,7 +186,8 @@ public record World(
                     commitDelayMillis,
                     horizonMillis,
                     seed,
-                    tariff);
+                    tariff,
+                    services);
         }
     }
 }

@@ -6,6 +6,7 @@ import io.stoker.cli.core.ExitCode;
 import io.stoker.cli.core.Session;
 import io.stoker.client.Services;
 import java.math.BigDecimal;
+import java.util.Locale;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
@@ -47,6 +48,7 @@ final class ServiceText {
             out.printf("  backing off until %s%n", status.retryAt());
         }
         out.printf("Scaling    %s%n", scaling(service));
+        printLoad(session, service);
         out.printf(
                 "Route      /s/%s/, or /v1/ with the model %s; %s%n",
                 service.metadata().name(),
@@ -86,6 +88,25 @@ final class ServiceText {
                         out.printf(
                                 "  %s  %d -> %d  %s: %s%n",
                                 one.at(), one.from(), one.to(), one.trigger(), one.reason()));
+    }
+
+    private static void printLoad(Session session, InferenceService service) {
+        InferenceService.Autoscaling now = service.status().autoscaling();
+        if (now == null) {
+            session.out()
+                    .println(
+                            "Load       unknown: no gateway reports, so the number of replicas stays");
+            return;
+        }
+        session.out()
+                .printf(
+                        Locale.ROOT,
+                        "Load       %s %.2f%s%nForecast   %s: %s%n",
+                        service.spec().replicas().metric(),
+                        now.load(),
+                        service.spec().job().realm().equals("simulated") ? " (simulated)" : "",
+                        now.forecast() ? "on, floor " + now.floor() : "off",
+                        now.forecastReason());
     }
 
     /// {@return the exit code, once the rollout is complete or stopped, or the time is over}

@@ -11,12 +11,14 @@ import io.stoker.simulator.edge.experiment.Comparison;
 import io.stoker.simulator.edge.experiment.ExperimentException;
 import io.stoker.simulator.edge.experiment.Experiments;
 import io.stoker.simulator.edge.trace.TraceException;
+import io.stoker.simulator.report.MeanOverRuns;
 import io.stoker.spec.document.Suggestions;
 import io.stoker.spec.json.Json;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import picocli.CommandLine.Model.CommandSpec;
@@ -35,6 +37,10 @@ public final class CompareVerb extends NamedVerb {
                     "gpuFragmentedRatio",
                     "nodeLoadVariance",
                     "deadlineMissRatio");
+
+    private static final Pattern SERVICE_MEASURES =
+            Pattern.compile(
+                    "services\\.[^.]+\\.(gpuHours|lateWindows|reactiveScaleUps|latencySeconds\\.p99|cacheHitRatio|busiestReplicaRatio)");
 
     public CompareVerb() {
         super(
@@ -109,12 +115,31 @@ public final class CompareVerb extends NamedVerb {
                                     .formatted(measure, Suggestions.hint(measure, known)));
                 }
             }
-            print(rows, vary, named.isEmpty() ? MEASURES : named, arguments, session);
+            print(rows, vary, named.isEmpty() ? usual(rows.getFirst()) : named, arguments, session);
             session.out().flush();
             return interruption.asked() ? ExitCode.INTERRUPTED : ExitCode.OK;
         } catch (ExperimentException | TraceException wrong) {
             throw CliFailure.usage(String.valueOf(wrong.getMessage()));
         }
+    }
+
+    /// {@return the measures that are shown unless others are named}
+    private static List<String> usual(Comparison.Row row) {
+        List<String> services =
+                row.cells().entrySet().stream()
+                        .filter(cell -> cell.getValue().runs() > 0)
+                        .map(Map.Entry::getKey)
+                        .filter(name -> SERVICE_MEASURES.matcher(name).matches())
+                        .toList();
+        if (services.isEmpty()) {
+            return MEASURES;
+        }
+        boolean jobs =
+                row.cells().get("jctSeconds.mean") instanceof MeanOverRuns cell && cell.runs() > 0;
+        return Stream.concat(
+                        services.stream(),
+                        jobs ? Stream.of("jctSeconds.mean", "preemptions") : Stream.empty())
+                .toList();
     }
 
     private static Comparison.Watcher watching(

@@ -228,8 +228,18 @@ public final class SimulateVerb extends NamedVerb {
                                 + result.stateHash().substring(0, 12));
         result.numbers()
                 .forEach((name, value) -> {
-                    if (value.isPresent() && (all || SHOWN.contains(name))) {
-                        session.out().printf("  %-22s %s%n", name, number(value.getAsDouble()));
+                    if (value.isPresent()
+                            && (all
+                                    || SHOWN.contains(name)
+                                    || name.startsWith("services.")
+                                            && !name.matches(".*\\.(mean|p90)"))) {
+                        session.out()
+                                .printf(
+                                        name.startsWith("services.")
+                                                ? "  %-42s %s%n"
+                                                : "  %-22s %s%n",
+                                        name,
+                                        number(value.getAsDouble()));
                     }
                 });
         if (result.horizonReached()) {

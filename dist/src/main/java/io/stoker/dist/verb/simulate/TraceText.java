@@ -156,7 +156,8 @@ final class TraceText {
                 .ifPresent(tokens ->
                         numbers.row(row("tokens of an answer", tokens, TraceText::number)));
         numbers.print(session.out(), session.ink(), 0);
-        session.say("Requests to a service are no jobs: no experiment runs them yet.");
+        session.say(
+                "Requests to a service are no jobs: an experiment takes them as a service's load.");
         new TraceText(session)
                 .leftOut((int) Math.min(requests.requests(), 1e9), requests.broken(), "in line");
     }

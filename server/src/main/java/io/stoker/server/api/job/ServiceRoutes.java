@@ -134,6 +134,8 @@ public record ServiceRoutes(Asking asking) implements ResourceApi {
                                                     : e.jobIds().size() + " replicas",
                                             service.status().target())
                                     .with("jobIds", e.jobIds());
+                    case ServiceEvent.LoadRecorded _ ->
+                            EventText.of("service %s: load was recorded", service.name());
                     case ServiceEvent.ServiceDeleted e ->
                             EventText.of("service %s was deleted by %s", service.name(), e.by())
                                     .by(e.by());

@@ -5,6 +5,7 @@ import static io.stoker.api.ApiVersion.V1;
 import io.stoker.api.NamedMetadata;
 import io.stoker.api.service.InferenceService;
 import io.stoker.api.service.ServiceEndpoint;
+import io.stoker.control.scale.ScalingStatus;
 import io.stoker.model.ReplicaTemplate;
 import io.stoker.model.RouteRules;
 import io.stoker.model.ScalingRules;
@@ -126,7 +127,20 @@ record ServiceShape(Views views, long now) {
                                         Json.lower(one.trigger()),
                                         one.reason()))
                         .toList(),
-                RightSizing.shown(views, service.subject(), service.spec().template().job()));
+                RightSizing.shown(views, service.subject(), service.spec().template().job()),
+                views.scaling(service)
+                        .filter(one -> one.fresh(now))
+                        .map(ServiceShape::autoscaling)
+                        .orElse(null));
+    }
+
+    private static InferenceService.Autoscaling autoscaling(ScalingStatus status) {
+        return new InferenceService.Autoscaling(
+                Math.round(status.load() * 100) / 100.0,
+                Math.round(status.efficiency() * 100) / 100.0,
+                status.forecastOn(),
+                status.floor(),
+                status.forecastReason());
     }
 
     private static String state(Service service, int ready) {

@@ -35,12 +35,14 @@ public final class Givens {
         objects.add(arrivals);
         int last = arrivals.count() - 1;
         String jobs =
-                "%d %d %s %s"
-                        .formatted(
-                                last,
-                                arrivals.atMillis(last),
-                                arrivals.spec(0, SimulatedCluster.START_AT),
-                                arrivals.spec(last, SimulatedCluster.START_AT));
+                last < 0
+                        ? ""
+                        : "%d %d %s %s"
+                                .formatted(
+                                        last,
+                                        arrivals.atMillis(last),
+                                        arrivals.spec(0, SimulatedCluster.START_AT),
+                                        arrivals.spec(last, SimulatedCluster.START_AT));
         sum.update(jobs.getBytes(StandardCharsets.UTF_8));
         arrivals.foreseen().ifPresent(objects::add);
         Policies.placementNames().forEach(name -> Policies.placement(name).ifPresent(objects::add));

@@ -11,6 +11,7 @@ import io.stoker.simulator.fleet.FleetModel;
 import io.stoker.simulator.shell.World;
 import io.stoker.simulator.workload.ArrivalSource;
 import io.stoker.simulator.workload.CheckpointedArrivals;
+import io.stoker.simulator.workload.NoArrivals;
 import io.stoker.simulator.workload.QueuedArrivals;
 import io.stoker.spec.document.Quantities;
 import io.stoker.spec.document.Tree;
@@ -65,6 +66,7 @@ public final class Experiments {
                     "cluster",
                     "shuffleNodes",
                     "workload",
+                    "services",
                     "queues",
                     "order",
                     "place",
@@ -141,7 +143,11 @@ public final class Experiments {
             throw new ExperimentException(
                     tree.mark(), "expected keys such as cluster: and workload:");
         }
-        return bind(Section.of(Section.overridden(root, "--set", overrides), KEYS), name, folder);
+        return bind(
+                Section.of(
+                        Section.overridden(ServiceReader.byName(root), "--set", overrides), KEYS),
+                name,
+                folder);
     }
 
     private Experiment bind(Section fields, String name, Path folder) {
@@ -152,13 +158,7 @@ public final class Experiments {
                         .read(required(fields, "cluster"), notices).stream()
                                 .map(node -> node.withLease(failures.leaseMillis()))
                                 .toList();
-        ArrivalSource workload =
-                new WorkloadReader(traces, folder, ClusterRoom.of(nodes))
-                        .read(required(fields, "workload"), notices);
-        Optional<CheckpointRules> checkpoint = checkpoint(fields);
-        if (checkpoint.isPresent()) {
-            workload = new CheckpointedArrivals(workload, checkpoint.get());
-        }
+        ArrivalSource workload = workload(fields, folder, nodes, notices);
         List<QueueSpec> queues = QueueReader.read(fields.tree("queues"));
         if (!queues.isEmpty() && fields.text("engine").filter("repack"::equals).isPresent()) {
             throw new ExperimentException(
@@ -179,6 +179,7 @@ public final class Experiments {
                         .tariff(PricesReader.read(fields, nodes))
                         .powerBudgets(PowerReader.read(fields, nodes))
                         .reservations(ReservationReader.read(fields))
+                        .services(new ServiceReader(traces, folder, notices).read(fields))
                         .commitDelayMillis(fields.duration("commitDelay").orElse(0))
                         .horizonMillis(fields.duration("horizon").orElse(0))
                         .seed(
@@ -195,6 +196,20 @@ public final class Experiments {
                 fields.duration("warmUp").orElse(0),
                 RepackKeys.read(fields),
                 notices);
+    }
+
+    private ArrivalSource workload(
+            Section fields, Path folder, List<NodeSpec> nodes, List<String> notices) {
+        if (fields.tree("workload").isEmpty() && fields.tree("services").isPresent()) {
+            return NoArrivals.INSTANCE;
+        }
+        ArrivalSource workload =
+                new WorkloadReader(traces, folder, ClusterRoom.of(nodes))
+                        .read(required(fields, "workload"), notices);
+        Optional<CheckpointRules> checkpoint = checkpoint(fields);
+        return checkpoint.isPresent()
+                ? new CheckpointedArrivals(workload, checkpoint.get())
+                : workload;
     }
 
     private static Tree required(Section fields, String key) {

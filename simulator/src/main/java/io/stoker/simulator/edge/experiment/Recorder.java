@@ -101,7 +101,8 @@ final class Recorder implements AutoCloseable {
                             result.notices(),
                             files);
             Files.writeString(
-                    folder.resolve("report.html"), ReportPage.html(head, result.measures(), found));
+                    folder.resolve("report.html"),
+                    ReportPage.html(head, result.measures(), found, result.services()));
         } catch (IOException unwritable) {
             throw new ExperimentException(
                     "--out %s cannot be written: %s".formatted(folder, unwritable));

@@ -2,6 +2,7 @@ package io.stoker.simulator.edge.experiment;
 
 import io.stoker.simulator.report.Distribution;
 import io.stoker.simulator.report.Measures;
+import io.stoker.simulator.serve.ServiceResult;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -23,6 +24,7 @@ import java.util.OptionalDouble;
 /// @param horizonReached whether the horizon ended it with work left
 /// @param interrupted whether somebody ended it early: everything is about the part that ran
 /// @param notices what people should know about the inputs
+/// @param services what each service used and delivered
 public record Result(
         String experiment,
         String engine,
@@ -35,9 +37,42 @@ public record Result(
         double peakHeapMib,
         boolean horizonReached,
         boolean interrupted,
-        List<String> notices) {
+        List<String> notices,
+        List<ServiceResult> services) {
+
     public Result {
         notices = List.copyOf(notices);
+        services = List.copyOf(services);
+    }
+
+    /// The result of a run without services.
+    public Result(
+            String experiment,
+            String engine,
+            long seed,
+            String stateHash,
+            Measures measures,
+            long events,
+            long journalEntries,
+            double wallSeconds,
+            double peakHeapMib,
+            boolean horizonReached,
+            boolean interrupted,
+            List<String> notices) {
+        this(
+                experiment,
+                engine,
+                seed,
+                stateHash,
+                measures,
+                events,
+                journalEntries,
+                wallSeconds,
+                peakHeapMib,
+                horizonReached,
+                interrupted,
+                notices,
+                List.of());
     }
 
     public double eventsPerSecond() {
@@ -96,6 +131,11 @@ public record Result(
         all.put("carbonKg", measures.carbonKg());
         all.put("wearHours", measures.wearHours());
         all.put("invariantViolations", OptionalDouble.of(measures.invariantViolations()));
+        for (ServiceResult service : services) {
+            service.numbers()
+                    .forEach((name, value) ->
+                            all.put("services." + service.name() + "." + name, value));
+        }
         return all;
     }
 

@@ -6,6 +6,7 @@ import io.stoker.model.NodeSpec;
 import io.stoker.simulator.edge.checkpoint.RunFile;
 import io.stoker.simulator.physics.AttemptCost;
 import io.stoker.simulator.report.RunTally;
+import io.stoker.simulator.serve.Serving;
 import io.stoker.simulator.shell.Observer;
 import io.stoker.simulator.shell.Scenario;
 import io.stoker.simulator.shell.SimulatedCluster;
@@ -176,7 +177,8 @@ public final class Simulation {
                 peakHeapMib,
                 cluster.horizonReached(),
                 interrupted,
-                notices);
+                notices,
+                cluster.serving().results(endAt));
     }
 
     private String interruption(SimulatedCluster cluster) {
@@ -188,7 +190,7 @@ public final class Simulation {
     }
 
     private RunKeeper.Running begin(Scenario scenario) {
-        long span = arrivals.atMillis(arrivals.count() - 1);
+        long span = spanMillis();
         RunTally tally = new RunTally(SimulatedCluster.START_AT, span);
         if (experiment.warmUpMillis() > 0) {
             tally.measureBetween(
@@ -237,7 +239,16 @@ public final class Simulation {
         return nodes;
     }
 
+    /// {@return the time until the last job comes or the last service's load ends}
+    private long spanMillis() {
+        long last = arrivals.count() == 0 ? 0 : arrivals.atMillis(arrivals.count() - 1);
+        return Math.max(last, Serving.spanMillis(experiment.world().services()));
+    }
+
     private void requireSense() {
+        if (!experiment.world().services().isEmpty()) {
+            return;
+        }
         if (arrivals.count() == 0) {
             throw new ExperimentException("workload: expected at least one job, found none");
         }
@@ -252,7 +263,7 @@ public final class Simulation {
     }
 
     private void requireMeasuredSpan() {
-        long last = arrivals.atMillis(arrivals.count() - 1);
+        long last = spanMillis();
         long horizon = experiment.world().horizonMillis();
         long end = horizon > 0 ? Math.min(last, horizon) : last;
         if (experiment.warmUpMillis() > 0 && experiment.warmUpMillis() >= end) {
@@ -271,7 +282,10 @@ public final class Simulation {
         sampleHeap();
         double wall = (now - startedNanos) / NANOS;
         long simulatedMillis = cluster.now() - SimulatedCluster.START_AT;
-        double done = (double) cluster.arrived() / arrivals.count();
+        double done =
+                experiment.world().services().isEmpty()
+                        ? (double) cluster.arrived() / arrivals.count()
+                        : Math.min(1, (double) simulatedMillis / spanMillis());
         if (experiment.world().horizonMillis() > 0) {
             done = Math.max(done, (double) simulatedMillis / experiment.world().horizonMillis());
         }

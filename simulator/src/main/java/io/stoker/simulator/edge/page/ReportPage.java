@@ -7,6 +7,7 @@ import io.stoker.simulator.report.Interruption;
 import io.stoker.simulator.report.Measures;
 import io.stoker.simulator.report.PowerPoint;
 import io.stoker.simulator.report.TimelineRow;
+import io.stoker.simulator.serve.ServiceResult;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -51,10 +52,16 @@ public final class ReportPage {
 
     /// {@return the page}
     public static String html(Head head, Measures measures, Detail detail) {
-        return new ReportPage(measures, detail).page(head);
+        return html(head, measures, detail, List.of());
     }
 
-    private String page(Head head) {
+    /// {@return the page of a run with services}
+    public static String html(
+            Head head, Measures measures, Detail detail, List<ServiceResult> services) {
+        return new ReportPage(measures, detail).page(head, services);
+    }
+
+    private String page(Head head, List<ServiceResult> services) {
         out.raw("<!doctype html>\n<html lang=\"en\"><head><meta charset=\"utf-8\">");
         out.raw("<meta name=\"viewport\" content=\"width=device-width\">");
         out.element("title", "", head.title() + " · Stoker, simulated");
@@ -65,6 +72,7 @@ public final class ReportPage {
         measures.violations().forEach(each -> out.element("p", "", "Violation: " + each));
         figures();
         out.raw("<div class=\"charts\">");
+        ServiceSections.draw(out, services);
         overTime();
         distributions();
         heldTime();

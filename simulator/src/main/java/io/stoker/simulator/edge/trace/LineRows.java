@@ -9,16 +9,25 @@ import java.util.List;
 import java.util.function.Function;
 
 /// A file without a header, one row a line; what is wrong with a row is kept with its line.
-final class LineRows {
+public final class LineRows {
 
     private LineRows() {}
+
+    /// {@return the first line that is neither blank nor a comment; empty when there is none}
+    public static String first(Path file, String comment) {
+        return TraceInput.head(file).stream()
+                .map(String::strip)
+                .filter(line -> !line.isEmpty() && !line.startsWith(comment))
+                .findFirst()
+                .orElse("");
+    }
 
     /// Reads a whole file.
     ///
     /// @param comment what lines begin with that are not rows
     /// @param parse makes a row of a line without the space around it; throws
     ///   IllegalArgumentException for one that is wrong
-    static <T> TraceRead<T> read(Path file, String comment, Function<String, T> parse) {
+    public static <T> TraceRead<T> read(Path file, String comment, Function<String, T> parse) {
         List<T> rows = new ArrayList<>();
         List<BrokenRow> broken = new ArrayList<>();
         try (BufferedReader text = TraceInput.open(file)) {

@@ -7,8 +7,8 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
-/// Requests to a model that is served: how many come when, and how long they are. They are no jobs,
-/// and no experiment runs them.
+/// Requests to a model that is served: how many come when, and how long they are. This is the
+/// summary that `stoker trace inspect` prints.
 ///
 /// Two formats: rates, `t_seconds,requests_per_second`, and single requests,
 /// `TIMESTAMP,ContextTokens,GeneratedTokens`, which are counted by the minute.
@@ -43,7 +43,8 @@ public record RequestTrace(
 
     private record Rate(double second, double perSecond) {}
 
-    private record Request(long at, long prompt, long answer) {}
+    /// One request: its time in epoch milliseconds, and its tokens.
+    public record Request(long at, long prompt, long answer) {}
 
     /// Reads a file.
     ///
@@ -80,13 +81,16 @@ public record RequestTrace(
                 read.broken());
     }
 
+    /// {@return the rows of a file of single requests}
+    public static TraceRead<Request> rows(Path file) {
+        return CsvRows.read(
+                file,
+                List.of("TIMESTAMP", "ContextTokens", "GeneratedTokens"),
+                RequestTrace::request);
+    }
+
     private static RequestTrace requests(Path file) {
-        TraceRead<Request> read =
-                CsvRows.read(
-                                file,
-                                List.of("TIMESTAMP", "ContextTokens", "GeneratedTokens"),
-                                RequestTrace::request)
-                        .requireRows();
+        TraceRead<Request> read = rows(file).requireRows();
         long first = read.rows().stream().mapToLong(Request::at).min().orElse(0);
         long last = read.rows().stream().mapToLong(Request::at).max().orElse(0);
         if (last - first > MOST_SPAN) {

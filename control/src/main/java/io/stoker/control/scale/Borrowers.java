@@ -1,0 +1,85 @@
+package io.stoker.control.scale;
+
+import io.stoker.control.state.ClusterState;
+import io.stoker.control.state.Node;
+import io.stoker.control.state.Worker;
+import io.stoker.model.GpuRequest;
+import io.stoker.model.JobKind;
+import io.stoker.model.JobSpec;
+import io.stoker.model.NodeState;
+import io.stoker.model.Service;
+import java.util.TreeMap;
+
+/// The jobs on GPUs that a service may need back. The scheduler decides which of them yield; this
+/// only estimates how long that takes. One pass over the fleet serves all services for a while.
+final class Borrowers {
+    private static final long VALID_MILLIS = 30_000;
+
+    /// The longest grace period of preemptible jobs, for each priority.
+    private final TreeMap<Integer, Long> graceMillis = new TreeMap<>();
+
+    private long freeMilli;
+    private long validUntilAt = Long.MIN_VALUE;
+
+    /// {@return the time that jobs get to save before so many further replicas can start}
+    long graceMillis(long now, ClusterState state, Service service, int replicas) {
+        if (state.policy().preemption().equals("off") || fit(now, state, service, replicas)) {
+            return 0;
+        }
+        // Another order, or a quota between queues, may take from jobs of any priority.
+        boolean byPriority =
+                state.policy().preemption().equals("priority") && state.queues().size() <= 1;
+        int priority = service.spec().template().job().priority();
+
+        return (byPriority ? graceMillis.headMap(priority) : graceMillis)
+                .values().stream().mapToLong(Long::longValue).max().orElse(0);
+    }
+
+    /// {@return the end of a scale-up's reason; empty when there are enough free GPUs}
+    String remark(long now, ClusterState state, Service service, int replicas) {
+        if (fit(now, state, service, replicas)) {
+            return "";
+        }
+        if (state.policy().preemption().equals("off")) {
+            return "; too few GPUs are free and preemption is off, so replicas wait (see `stoker policy preemption=priority`)";
+        }
+        long grace = graceMillis(now, state, service, replicas);
+        return "; too few GPUs are free"
+                + (grace == 0
+                        ? ""
+                        : ", and preempted jobs get up to %s to save"
+                                .formatted(Words.duration(grace)));
+    }
+
+    private boolean fit(long now, ClusterState state, Service service, int replicas) {
+        if (now >= validUntilAt) {
+            validUntilAt = now + VALID_MILLIS;
+            scan(state);
+        }
+        JobSpec job = service.spec().template().job();
+        return (long) replicas * job.workers() * job.worker().gpus().totalMilli() <= freeMilli;
+    }
+
+    private void scan(ClusterState state) {
+        graceMillis.clear();
+        freeMilli = 0;
+        for (Node node : state.nodes()) {
+            if (node.state() != NodeState.UP || node.drained()) {
+                continue;
+            }
+            for (int gpu = 0; gpu < node.spec().gpus().size(); gpu++) {
+                boolean faulty = (node.faultyGpus() >>> gpu & 1) != 0;
+                freeMilli +=
+                        faulty
+                                ? 0
+                                : GpuRequest.WHOLE_MILLI - state.free().heldMilli(node.id(), gpu);
+            }
+            for (Worker worker : node.holders()) {
+                JobSpec job = worker.job().spec();
+                if (job.preemption().preemptible() && job.kind() != JobKind.SERVICE) {
+                    graceMillis.merge(job.priority(), job.stop().graceMillis(), Math::max);
+                }
+            }
+        }
+    }
+}
