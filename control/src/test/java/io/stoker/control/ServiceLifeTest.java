@@ -145,6 +145,15 @@ class ServiceLifeTest {
     }
 
     @Test
+    void anUpdateRightAfterTheFirstReplicaIsReadyCanFallBackToIt() {
+        stage.put(chat("v1", 1));
+        stage.probe(stage.in(Phase.STARTING).getFirst(), true, false);
+        stage.put(chat("v2", 1));
+        stage.theatre.pass(ServiceSpec.Rollout.DEFAULT.timeoutMillis() + 1);
+        assertThat(stage.service().status().target()).isEqualTo(1);
+    }
+
+    @Test
     void aRevisionThatIsNeverReadyIsStoppedAfterTheTimeout() {
         stage.put(chat("v1", 2));
         stage.settle().put(chat("v2", 2));

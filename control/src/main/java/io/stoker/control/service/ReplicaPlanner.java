@@ -28,6 +28,7 @@ record ReplicaPlanner(ClusterState state, Gateways gateways, ServiceStep step) {
     private static final long PLACEMENT_MILLIS = 1_000;
 
     void plan() {
+        adoptFirstReady();
         stopBadRollout();
         int desired = step.service().desired();
         List<Replica> current = current();
@@ -44,6 +45,18 @@ record ReplicaPlanner(ClusterState state, Gateways gateways, ServiceStep step) {
                 && step.active().stream().allMatch(one -> one.revision() == status.target())) {
             step.rollout(status.target(), status.target(), "");
             step.note("revision %d is rolled out", status.target());
+        }
+    }
+
+    /// The first revision that serves is the one to go back to, also if an update follows at once.
+    private void adoptFirstReady() {
+        if (step.status().stable() == 0) {
+            step.active().stream()
+                    .filter(one ->
+                            one.phase() == Phase.READY
+                                    && step.service().revision(one.revision()).isPresent())
+                    .findFirst()
+                    .ifPresent(first -> step.rollout(step.status().target(), first.revision(), ""));
         }
     }
 

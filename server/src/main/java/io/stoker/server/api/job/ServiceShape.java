@@ -155,7 +155,11 @@ record ServiceShape(Views views, long now) {
         if (ready == 0) {
             return troubled ? "FAILING" : "STARTING";
         }
-        if (status.stable() != 0 && status.target() != status.stable()) {
+        if (status.target() != status.stable()
+                || status.replicas().stream()
+                        .anyMatch(one ->
+                                one.revision() != status.target()
+                                        && one.phase() != Phase.DRAINING)) {
             return "UPDATING";
         }
         return ready >= service.desired() ? "READY" : troubled ? "DEGRADED" : "STARTING";
