@@ -11,7 +11,7 @@ import io.stoker.model.Plan;
 import io.stoker.model.Pool;
 import io.stoker.model.PoolStatus;
 import io.stoker.scheduler.Planner;
-import io.stoker.scheduler.queue.Shape;
+import io.stoker.scheduler.job.PendingJob;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -54,9 +54,10 @@ final class PoolDemand {
     }
 
     /// {@return for each kind of waiting job that more nodes might help, the first job}
-    static List<Shape> waitingForNodes(ClusterState state) {
+    static List<PendingJob> waitingForNodes(ClusterState state) {
         return state.pending().shapes().stream()
                 .filter(shape -> shape.waiting() > 0 && nodesMayHelp(shape.reason()))
+                .map(shape -> shape.head().job())
                 .toList();
     }
 

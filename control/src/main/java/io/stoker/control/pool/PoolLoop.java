@@ -8,12 +8,9 @@ import io.stoker.control.state.ClusterState;
 import io.stoker.control.state.Node;
 import io.stoker.model.Command;
 import io.stoker.model.Event;
-import io.stoker.model.JobSpec;
 import io.stoker.model.PoolStatus;
 import io.stoker.model.Realm;
 import io.stoker.scheduler.job.PendingJob;
-import io.stoker.scheduler.queue.Shape;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -91,9 +88,7 @@ public final class PoolLoop implements Loop {
                         .map(pool -> new PoolStep(state, pool, now))
                         .toList();
         List<List<String>> idle = steps.stream().map(step -> idle(state, step)).toList();
-        List<JobSpec> specs = new ArrayList<>();
-        List<Shape> waiting = PoolDemand.waitingForNodes(state);
-        waiting.forEach(shape -> specs.add(shape.head().job().spec()));
+        List<PendingJob> waiting = PoolDemand.waitingForNodes(state);
         boolean asks =
                 !waiting.isEmpty()
                         && (idle.stream().anyMatch(names -> !names.isEmpty())
@@ -103,18 +98,15 @@ public final class PoolLoop implements Loop {
             return;
         }
         SortedMap<String, PoolDemand.Need> needs =
-                asks ? ask(now, state, steps, specs) : new TreeMap<>();
+                asks ? ask(now, state, steps, waiting) : new TreeMap<>();
         for (int i = 0; i < steps.size(); i++) {
             PoolStep step = steps.get(i);
             Realm realm = step.pool().spec().realm();
             step.scale(
                     needs.getOrDefault(step.pool().name(), PoolDemand.Need.none()),
                     idle.get(i),
-                    waiting.stream()
-                            .map(shape -> shape.head().job())
-                            .filter(job -> job.spec().realm() == realm)
-                            .map(PendingJob::jobId)
-                            .toList());
+                    waiting.stream().filter(job -> job.spec().realm() == realm).toList());
+
             List<Command> commands = step.commands();
             commands.forEach(actions::propose);
             // A command without an event was refused or lost.
@@ -159,7 +151,7 @@ public final class PoolLoop implements Loop {
     }
 
     private SortedMap<String, PoolDemand.Need> ask(
-            long now, ClusterState state, List<PoolStep> steps, List<JobSpec> waiting) {
+            long now, ClusterState state, List<PoolStep> steps, List<PendingJob> waiting) {
         nextAskAt =
                 now
                         + Math.clamp(
@@ -167,7 +159,9 @@ public final class PoolLoop implements Loop {
                                 MIN_ASK_MILLIS,
                                 MAX_ASK_MILLIS);
         List<String> types =
-                waiting.stream().flatMap(job -> job.worker().gpus().types().stream()).toList();
+                waiting.stream()
+                        .flatMap(job -> job.spec().worker().gpus().types().stream())
+                        .toList();
         try {
             var demand = new PoolDemand(state, now);
             steps.forEach(step -> demand.offer(step, types));

@@ -14,6 +14,7 @@ import io.stoker.model.PoolStatus.Backoff;
 import io.stoker.model.PoolStatus.Call;
 import io.stoker.model.PoolStatus.Member;
 import io.stoker.model.PoolStatus.Phase;
+import io.stoker.scheduler.job.PendingJob;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -229,7 +230,7 @@ final class PoolStep {
     ///
     /// @param idle from [#idle]
     /// @param waiting jobs of the pool's realm that more nodes might help
-    void scale(PoolDemand.Need need, List<String> idle, List<Long> waiting) {
+    void scale(PoolDemand.Need need, List<String> idle, List<PendingJob> waiting) {
         for (String name : pool.status().nodes(Phase.DRAINING)) {
             if (members.get(name) instanceof Member member
                     && member.phase() == Phase.DRAINING
@@ -263,7 +264,16 @@ final class PoolStep {
             int after = status().target();
             decisions.add(
                     new PoolStatus.Decision(
-                            now, before, after, heldGpuMilli() + need.gpuMilli(), reason));
+                            now,
+                            before,
+                            after,
+                            heldGpuMilli()
+                                    + (shapeUnknown()
+                                            ? waiting.stream()
+                                                    .mapToLong(job -> job.spec().totalGpuMilli())
+                                                    .sum()
+                                            : need.gpuMilli()),
+                            reason));
             if (decisions.size() > DECISIONS_KEPT) {
                 decisions.removeFirst();
             }
@@ -271,7 +281,7 @@ final class PoolStep {
         }
     }
 
-    private String grow(PoolDemand.Need need, List<Long> waiting) {
+    private String grow(PoolDemand.Need need, List<PendingJob> waiting) {
         int target = status().target();
         var names = new LinkedHashSet<>(need.resume());
         String reason =
@@ -282,11 +292,8 @@ final class PoolStep {
         if (names.isEmpty()) {
             reason = "the minimum is " + wanted;
         }
-        if (!waiting.isEmpty()
-                && learned.isEmpty()
-                && pool.spec().shape().isEmpty()
-                && pool.spec().max() > 0) {
-            jobs = waiting.stream().limit(JOBS_KEPT).toList();
+        if (!waiting.isEmpty() && shapeUnknown() && pool.spec().max() > 0) {
+            jobs = waiting.stream().map(PendingJob::jobId).limit(JOBS_KEPT).toList();
             reason =
                     wanted > 0
                             ? reason
@@ -328,6 +335,10 @@ final class PoolStep {
                 .formatted(
                         HostList.of(names.reversed()) + (names.size() == 1 ? " was" : " were"),
                         pool.spec().times().idleMillis() / 1_000);
+    }
+
+    private boolean shapeUnknown() {
+        return learned.isEmpty() && pool.spec().shape().isEmpty();
     }
 
     private long heldGpuMilli() {

@@ -45,6 +45,7 @@ public final class SimulatedFleet implements Fleet {
     private static final long ALL_GPUS = -1;
 
     private final List<SimulatedNode> nodes = new ArrayList<>();
+    private final TreeMap<String, Integer> places = new TreeMap<>();
     private final Workforce workers;
     private final Breakdowns breakdowns;
     private final FleetModel model;
@@ -82,12 +83,9 @@ public final class SimulatedFleet implements Fleet {
     /// nothing does, it stays so. For before [#start]; nodes that the cluster does not know join
     /// then.
     public void takeOver(StateImage state) {
-        Map<String, Integer> places = new TreeMap<>();
-        for (int index = 0; index < nodes.size(); index++) {
-            places.put(nodes.get(index).spec.name(), index);
-        }
+
         for (NodeImage known : state.nodes()) {
-            Integer index = places.get(known.spec().name());
+            Integer index = places().get(known.spec().name());
             if (index != null) {
                 SimulatedNode node = nodes.get(index);
                 remember(known.id(), index);
@@ -126,6 +124,9 @@ public final class SimulatedFleet implements Fleet {
                 goOn(node);
                 continue;
             }
+            if (nodes.get(node).suspended) {
+                continue;
+            }
             long lostAt = nodes.get(node).lostAt;
             if (lostAt != 0) {
                 comesLater(nodes.get(node), breakdowns.mendedAt(node, lostAt), node);
@@ -158,6 +159,50 @@ public final class SimulatedFleet implements Fleet {
         if (at != FailureSource.NEVER) {
             timers.callAt(at, TimerCode.of(TimerCode.RECOVER, node.life, index));
         }
+    }
+
+    /// Switches a node of a pool off, whatever it is doing.
+    public void suspend(String name) {
+        SimulatedNode node = nodes.get(placeNamed(name));
+        if (node.suspended) {
+            return;
+        }
+        nodesAway -= node.up && node.reachable ? 0 : 1;
+        node.suspended = true;
+        switchOff(node);
+        leave(node);
+    }
+
+    /// Has a suspended node join at this time.
+    public void resume(String name, long at) {
+        int index = placeNamed(name);
+        nodes.get(index).suspended = false;
+        comesLater(nodes.get(index), at, index);
+    }
+
+    /// The cluster removes a suspended node, which gets a new number when it returns.
+    private void leave(SimulatedNode node) {
+        int nodeId = node.nodeId;
+        if (nodeId >= 0) {
+            port.report(at -> new Command.LoseNode(at, nodeId, "the simulated node was suspended"));
+            indexOfNode[nodeId] = -1;
+            node.nodeId = -1;
+        }
+    }
+
+    /// Made on first use: most runs never look a node up by its name.
+    private Map<String, Integer> places() {
+        if (places.isEmpty()) {
+            for (int index = 0; index < nodes.size(); index++) {
+                places.put(nodes.get(index).spec.name(), index);
+            }
+        }
+        return places;
+    }
+
+    private int placeNamed(String name) {
+        return Optional.ofNullable(places().get(name))
+                .orElseThrow(() -> new IllegalArgumentException("pools: there is no node " + name));
     }
 
     /// A timer came due.
@@ -334,6 +379,9 @@ public final class SimulatedFleet implements Fleet {
         remember(nodeId, index);
         node.nodeId = nodeId;
         if (!node.up || !node.reachable) {
+            if (node.suspended) {
+                leave(node);
+            }
             return;
         }
         node.registered = true;
@@ -439,6 +487,16 @@ public final class SimulatedFleet implements Fleet {
             nodesAway++;
         }
         unheard(node);
+        switchOff(node);
+        if (node.spec.leaseMillis() == 0 && node.nodeId >= 0) {
+            int nodeId = node.nodeId;
+            port.report(at -> new Command.LoseNode(at, nodeId, "the simulated node went down"));
+        }
+        timers.callAt(
+                timers.now() + durationMillis, TimerCode.of(TimerCode.RECOVER, node.life, index));
+    }
+
+    private void switchOff(SimulatedNode node) {
         node.up = false;
         node.registered = false;
         node.beating = false;
@@ -447,12 +505,6 @@ public final class SimulatedFleet implements Fleet {
         node.unsaid.clear();
         node.unacknowledged.clear();
         node.gpus.power(timers.now(), false);
-        if (node.spec.leaseMillis() == 0 && node.nodeId >= 0) {
-            int nodeId = node.nodeId;
-            port.report(at -> new Command.LoseNode(at, nodeId, "the simulated node went down"));
-        }
-        timers.callAt(
-                timers.now() + durationMillis, TimerCode.of(TimerCode.RECOVER, node.life, index));
     }
 
     private void fallSilent(int index) {

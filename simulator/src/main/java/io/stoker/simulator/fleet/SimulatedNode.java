@@ -20,6 +20,9 @@ final class SimulatedNode {
     /// Whether the machine runs.
     boolean up = true;
 
+    /// Whether its pool has switched it off.
+    boolean suspended;
+
     /// Whether what it says arrives, and what it is told reaches it.
     boolean reachable = true;
 

@@ -8,9 +8,11 @@ package io.stoker.simulator.report;
 /// @param useful the same less time in which jobs went back to a checkpoint, and less runs that
 ///   were lost: those that did not end well, as far as no checkpoint holds them
 /// @param spread variance of the load over nodes, times milliseconds
-record Areas(double millis, double held, double running, double useful, double spread) {
+/// @param pooled GPUs in the cluster where pools change their number; 0 in other runs
+record Areas(
+        double millis, double held, double running, double useful, double spread, double pooled) {
 
-    static final Areas NONE = new Areas(0, 0, 0, 0, 0);
+    static final Areas NONE = new Areas(0, 0, 0, 0, 0, 0);
 
     Areas minus(Areas before) {
         return new Areas(
@@ -18,6 +20,7 @@ record Areas(double millis, double held, double running, double useful, double s
                 held - before.held,
                 running - before.running,
                 useful - before.useful,
-                spread - before.spread);
+                spread - before.spread,
+                pooled - before.pooled);
     }
 }

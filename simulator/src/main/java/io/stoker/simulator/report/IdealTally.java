@@ -179,7 +179,7 @@ public final class IdealTally extends Totals {
 
     @Override
     Areas areas() {
-        return new Areas(lastChangeAt - startAt, heldArea, heldArea, heldArea, 0);
+        return new Areas(lastChangeAt - startAt, heldArea, heldArea, heldArea, 0, 0);
     }
 
     @Override

@@ -22,6 +22,13 @@ final class LoadSpread {
         }
     }
 
+    void left(NodeMirror node) {
+        if (node.freeMilli.length > 0) {
+            nodes--;
+            add(node, -1);
+        }
+    }
+
     /// Counts a node (sign 1), or leaves it out while it changes (sign -1).
     void add(NodeMirror node, int sign) {
         if (node.freeMilli.length > 0) {

@@ -69,17 +69,24 @@ public final class Measures {
         return tally.eventCount();
     }
 
+    /// With pools this is the mean over time, so that ratios are of the GPUs that were there.
+    private double capacityMilli() {
+        return snapshot || areas.pooled() == 0
+                ? tally.capacityMilli()
+                : areas.pooled() / areas.millis();
+    }
+
     public double gpuCapacity() {
-        return tally.capacityMilli() / 1_000.0;
+        return capacityMilli() / 1_000.0;
     }
 
     /// {@return GPUs held, of all GPUs}
     public OptionalDouble gpuAllocatedRatio() {
-        if (tally.capacityMilli() == 0) {
+        if (capacityMilli() == 0) {
             return OptionalDouble.empty();
         }
         double held = snapshot ? tally.heldMilli() : areas.held() / areas.millis();
-        return OptionalDouble.of(held / tally.capacityMilli());
+        return OptionalDouble.of(held / capacityMilli());
     }
 
     public OptionalDouble gpuUnallocatedRatio() {
@@ -103,7 +110,7 @@ public final class Measures {
 
     /// {@return GPUs free but of no use to the work at hand, of all GPUs; see [FragmentMeter]}
     public OptionalDouble gpuFragmentedRatio() {
-        if (tally.capacityMilli() == 0 || !tally.hasNodes()) {
+        if (capacityMilli() == 0 || !tally.hasNodes()) {
             return OptionalDouble.empty();
         }
         double gpus =
@@ -123,16 +130,16 @@ public final class Measures {
     /// {@return how unevenly load lies on nodes: variance over nodes of the part of their GPUs that
     /// is held; see [LoadSpread]}
     public OptionalDouble nodeLoadVariance() {
-        return tally.hasNodes() && tally.capacityMilli() > 0
+        return tally.hasNodes() && capacityMilli() > 0
                 ? OptionalDouble.of(snapshot ? tally.spreadNow() : areas.spread() / areas.millis())
                 : OptionalDouble.empty();
     }
 
     /// {@return GPUs whose whole gang ran, of all GPUs}
     public OptionalDouble utilizationRatio() {
-        return snapshot || tally.capacityMilli() == 0
+        return snapshot || capacityMilli() == 0
                 ? OptionalDouble.empty()
-                : OptionalDouble.of(areas.running() / areas.millis() / tally.capacityMilli());
+                : OptionalDouble.of(areas.running() / areas.millis() / capacityMilli());
     }
 
     /// {@return GPU time in which jobs got on and which was not lost again, of the GPU time held:

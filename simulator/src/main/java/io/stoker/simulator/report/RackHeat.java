@@ -6,6 +6,7 @@ import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeSet;
 
 /// How full each rack was over time, in at most [#COLUMNS] columns of one length: when the run goes
 /// on beyond the last one, two become one and each stands for twice the time. Nodes that name no
@@ -21,6 +22,7 @@ final class RackHeat {
     private long columnMillis;
     private final Map<String, Integer> rows = new LinkedHashMap<>();
     private final List<Rack> racks = new ArrayList<>();
+    private final TreeSet<String> names = new TreeSet<>();
     private int[] rackOfNode = new int[16];
 
     private static final class Rack {
@@ -53,7 +55,10 @@ final class RackHeat {
         if (row == racks.size()) {
             racks.add(new Rack(name, startAt));
         }
-        racks.get(row).capacityMilli += 1_000L * spec.gpus().size();
+        // A node of a pool joins again after each suspend.
+        if (names.add(spec.name())) {
+            racks.get(row).capacityMilli += 1_000L * spec.gpus().size();
+        }
         if (nodeId >= rackOfNode.length) {
             rackOfNode = Arrays.copyOf(rackOfNode, Math.max(nodeId + 1, rackOfNode.length * 2));
         }

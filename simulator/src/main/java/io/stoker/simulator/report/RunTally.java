@@ -7,6 +7,7 @@ import io.stoker.model.Event;
 import io.stoker.model.JobSpec;
 import io.stoker.model.JobState;
 import io.stoker.model.NodeSpec;
+import io.stoker.model.PoolEvent;
 import io.stoker.scheduler.CycleReport;
 import io.stoker.scheduler.job.Endings;
 import io.stoker.scheduler.score.WorkMix;
@@ -50,7 +51,7 @@ public final class RunTally extends Totals implements Observer {
     private long nodeLosses;
     private int pendingJobs;
     private int runningJobs;
-    private long capacityMilli;
+
     private long heldMilli;
     private long runningMilli;
     private long lastChangeAt;
@@ -131,6 +132,8 @@ public final class RunTally extends Totals implements Observer {
             case Event.JobFinished e -> finished(at, e);
             case Event.DeadlinePromised e -> job(e.jobId()).promised = true;
             case Event.NodeJoined e -> joined(at, e.nodeId(), e.spec());
+            case Event.NodeRemoved e -> left(at, byNumber.node(e.nodeId()));
+            case PoolEvent _ -> nodeTime.hasPools();
             case Event.NodeReturned e -> up(at, e.nodeId(), true);
             case Event.NodeLost e -> {
                 up(at, e.nodeId(), false);
@@ -186,7 +189,7 @@ public final class RunTally extends Totals implements Observer {
         }
         JobLine line = new JobLine(jobId, spec, at);
         byNumber.add(line);
-        arrivals.submitted(at, line.gpuMilli, capacityMilli, this::fragmentedGpus);
+        arrivals.submitted(at, line.gpuMilli, capacityMilli(), this::fragmentedGpus);
         inOrder.add(line);
         fragments.saw(spec);
         pendingJobs++;
@@ -395,8 +398,14 @@ public final class RunTally extends Totals implements Observer {
         nodes.add(node);
         byNumber.add(nodeId, node);
         spread.joined(node);
-        nodeTime.joined();
-        capacityMilli += 1_000L * spec.gpus().size();
+        nodeTime.joined(node);
+    }
+
+    private void left(long at, NodeMirror node) {
+        settle(at);
+        nodes.remove(node);
+        spread.left(node);
+        nodeTime.left(node);
     }
 
     private void up(long at, int nodeId, boolean up) {
@@ -423,7 +432,8 @@ public final class RunTally extends Totals implements Observer {
                 heldArea,
                 runningArea,
                 runningArea - lostArea,
-                spread.area());
+                spread.area(),
+                nodeTime.pooledArea());
     }
 
     private void accrue(long at) {
@@ -484,7 +494,7 @@ public final class RunTally extends Totals implements Observer {
 
     @Override
     List<ArrivalPoint> arrivalCurve() {
-        return arrivals.points(inOrder, capacityMilli);
+        return arrivals.points(inOrder, capacityMilli());
     }
 
     @Override
@@ -539,7 +549,7 @@ public final class RunTally extends Totals implements Observer {
 
     @Override
     long capacityMilli() {
-        return capacityMilli;
+        return nodeTime.capacityMilli();
     }
 
     @Override

@@ -63,7 +63,13 @@ public final class WhyShape {
                         .toList(),
                 policy(views.policy()),
                 standing.map(WhyShape::priority).orElse(null),
-                start.map(one -> JobShape.estimate(one, now)).orElse(null));
+                // Forecasts know nothing of nodes that are not there yet.
+                start.filter(_ ->
+                                !(waits
+                                        && Reasons.of(views, job)
+                                                instanceof PendingReason.NodesResuming))
+                        .map(one -> JobShape.estimate(one, now))
+                        .orElse(null));
     }
 
     /// {@return the scheduler's reason, followed by the others that the fork found}

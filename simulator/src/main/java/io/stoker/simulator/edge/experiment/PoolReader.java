@@ -1,0 +1,125 @@
+package io.stoker.simulator.edge.experiment;
+
+import io.stoker.model.GpuRequest;
+import io.stoker.model.NodeSpec;
+import io.stoker.model.Pool;
+import io.stoker.model.PoolSpec;
+import io.stoker.model.Realm;
+import io.stoker.simulator.pool.SimulatedPool;
+import io.stoker.spec.document.Tree;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/// Reads `pools`: for each name the settings of a pool, its nodes' shape, and how they boot.
+final class PoolReader {
+    private static final List<String> KEYS =
+            List.of(
+                    "min",
+                    "max",
+                    "gpus",
+                    "type",
+                    "cpus",
+                    "memory",
+                    "boot",
+                    "bootFailures",
+                    "idle",
+                    "cooldown",
+                    "bootTimeout");
+    private static final long DEFAULT_BOOT_MILLIS = 180_000;
+
+    private PoolReader() {}
+
+    static List<SimulatedPool> read(Section experiment) {
+        Optional<Tree> tree = experiment.tree("pools");
+        if (tree.isEmpty()) {
+            return List.of();
+        }
+        if (!(tree.get() instanceof Tree.Entries all)
+                || all.values().isEmpty()
+                || all.values().size() > Pool.MAX_POOLS) {
+            throw new ExperimentException(
+                    tree.get().mark(),
+                    "pools: expected 1 to %d pools, such as {cloud: {max: 8, gpus: 8, boot: 3m}}"
+                            .formatted(Pool.MAX_POOLS));
+        }
+        return all.values().stream().map(PoolReader::pool).toList();
+    }
+
+    /// {@return the nodes of all pools; each pool is one rack}
+    static Stream<NodeSpec> nodes(List<SimulatedPool> pools) {
+        return pools.stream()
+                .map(SimulatedPool::spec)
+                .flatMap(pool -> {
+                    PoolSpec.Shape shape = pool.shape().orElseThrow();
+                    return pool.nodeNames().stream()
+                            .map(name ->
+                                    NodeSpec.simulated(name, shape.gpus(), shape.gpuType())
+                                            .withCapacity(shape.cpuMilli(), shape.memoryMib())
+                                            .in(pool.name(), pool.name())
+                                            .inRow(pool.name()));
+                });
+    }
+
+    private static SimulatedPool pool(Tree.Entry entry) {
+        if (!(entry.value() instanceof Tree.Entries map)) {
+            throw new ExperimentException(
+                    entry.keyMark(),
+                    "pools.%s: expected keys such as {max: 8}".formatted(entry.key()));
+        }
+        Section fields = Section.of(map, KEYS);
+        int max =
+                (int)
+                        fields.whole("max", 1, PoolSpec.MAX_NODES)
+                                .orElseThrow(() ->
+                                        new ExperimentException(
+                                                fields.mark(),
+                                                "pools.%s: key \"max\" is missing"
+                                                        .formatted(entry.key())));
+        int gpus = (int) fields.whole("gpus", 1, GpuRequest.MAX_PER_NODE).orElse(8);
+        String type = fields.text("type").filter(text -> !text.isBlank()).orElse("H100");
+        NodeSpec usual = NodeSpec.simulated("usual", gpus, type);
+        PoolSpec.Times times = PoolSpec.Times.DEFAULT;
+        long boot = fields.duration("boot").orElse(DEFAULT_BOOT_MILLIS);
+        long timeout =
+                fields.duration("bootTimeout")
+                        .orElse(Math.max(times.bootTimeoutMillis(), 2 * boot));
+        if (timeout <= boot) {
+            throw fields.wrong("bootTimeout", "more than boot");
+        }
+        try {
+            var shape =
+                    new PoolSpec.Shape(
+                            gpus,
+                            type,
+                            (int)
+                                    (1_000
+                                            * fields.whole("cpus", 1, 10_000)
+                                                    .orElse(usual.cpuMilli() / 1_000)),
+                            (long)
+                                    Math.ceil(
+                                            1_024
+                                                    * fields.gigabytes("memory", false)
+                                                            .orElse(usual.memoryMib() / 1_024.0)));
+            var spec =
+                    new PoolSpec(
+                            entry.key(),
+                            Realm.SIMULATED,
+                            (int) fields.whole("min", 0, max).orElse(0),
+                            max,
+                            List.of(),
+                            "simulated",
+                            "simulated",
+                            Optional.of(shape),
+                            new PoolSpec.Times(
+                                    fields.duration("idle").orElse(times.idleMillis()),
+                                    fields.duration("cooldown").orElse(times.cooldownMillis()),
+                                    timeout,
+                                    times.commandTimeoutMillis()));
+            return new SimulatedPool(spec, boot, fields.number("bootFailures", 0, 1).orElse(0));
+        } catch (IllegalArgumentException refused) {
+            throw new ExperimentException(
+                    entry.keyMark(), "pools.%s: %s".formatted(entry.key(), refused.getMessage()));
+        }
+    }
+}
