@@ -45,7 +45,7 @@ expect "pool gpu created" cli pool create gpu --min 0 --max 3 --gpus 2 --idle 2s
   --resume "$work/resume" --suspend "$work/suspend"
 printf 'name: gang\nworkers: 2\ngpus: 2\nrun: "true"\n' >"$work/gang.yaml"
 job=$(cli submit "$work/gang.yaml" --parsable)
-submitted_at=$(date +%s%3N)
+submitted_at=$(date -d "$(cli job "$job" -o json | jq -r .status.submittedAt)" +%s%3N)
 await "the resume command" test -s "$work/resumed"
 await "the end of the gang" job_is "$job" "COMPLETED 1"
 read -r nodes resumed_at <"$work/resumed"

@@ -22,8 +22,10 @@ public final class PoolLoop implements Loop {
     /// Jobs that arrive together are served by one order, and the scheduler sees them first.
     private static final long GATHER_MILLIS = 1_000;
 
-    /// A budget that refills or a preference that expires has no event.
+    /// A budget that refills or a preference that expires has no event, but changes why jobs wait.
     private static final long POLL_MILLIS = 15_000;
+
+    private static final long REPLAN_MILLIS = 300_000;
 
     /// [PoolDemand] copies the state, so larger states are asked less often.
     private static final long MIN_ASK_MILLIS = 2_000;
@@ -34,12 +36,15 @@ public final class PoolLoop implements Loop {
     private long leadAt;
     private long dueAt = Long.MAX_VALUE;
     private long nextAskAt;
+    private long pollAt = Long.MAX_VALUE;
+    private List<String> reasons = List.of();
 
     @Override
     public void lead(long now, ClusterState state, Actions actions) {
         releasedAt.clear();
         leadAt = now;
         nextAskAt = 0;
+        pollAt = Long.MAX_VALUE;
         dueAt = Long.MAX_VALUE;
         if (!state.pools().isEmpty()) {
             due(now + GATHER_MILLIS, actions);
@@ -73,13 +78,21 @@ public final class PoolLoop implements Loop {
 
     @Override
     public void wake(long now, ClusterState state, Actions actions) {
+        if (pollAt <= now) {
+            pollAt = state.pendingCount() > 0 ? now + POLL_MILLIS : Long.MAX_VALUE;
+            dueAt = reasons.equals(reasons(state)) ? dueAt : now;
+        }
         if (dueAt <= now) {
             dueAt = Long.MAX_VALUE;
             plan(now, state, actions);
         }
-        if (dueAt != Long.MAX_VALUE) {
-            actions.wakeAt(dueAt);
+        if (Math.min(dueAt, pollAt) != Long.MAX_VALUE) {
+            actions.wakeAt(Math.min(dueAt, pollAt));
         }
+    }
+
+    private static List<String> reasons(ClusterState state) {
+        return state.pending().shapes().stream().map(shape -> shape.reason().code()).toList();
     }
 
     private void plan(long now, ClusterState state, Actions actions) {
@@ -113,7 +126,9 @@ public final class PoolLoop implements Loop {
             due(commands.isEmpty() ? step.recheckAt() : now + MIN_ASK_MILLIS, actions);
         }
         if (!steps.isEmpty() && state.pendingCount() > 0) {
-            due(now + POLL_MILLIS, actions);
+            reasons = reasons(state);
+            pollAt = now + POLL_MILLIS;
+            due(now + REPLAN_MILLIS, actions);
         }
     }
 

@@ -6,8 +6,8 @@ import io.stoker.control.Input;
 import io.stoker.control.Outcome;
 import io.stoker.control.state.ClusterState;
 import io.stoker.model.Command;
-import io.stoker.model.Event;
 import io.stoker.model.NodeCondition;
+import io.stoker.model.PoolEvent;
 import io.stoker.model.PowerBudget;
 import io.stoker.model.QueueSpec;
 import io.stoker.model.ReservationSpec;
@@ -16,9 +16,13 @@ import io.stoker.simulator.engine.EventQueue;
 import io.stoker.simulator.fleet.FleetPort;
 import io.stoker.simulator.fleet.SimulatedFleet;
 import io.stoker.simulator.fleet.Timers;
+import io.stoker.simulator.pool.PoolMachines;
+import io.stoker.simulator.pool.SimulatedPool;
 import io.stoker.simulator.serve.Serving;
 import io.stoker.simulator.workload.Arrivals;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
@@ -73,6 +77,7 @@ public final class SimulatedCluster {
     private final EventQueue queue;
     private final Brain brain;
     private final SimulatedFleet fleet;
+    private final List<PoolMachines> pools = new ArrayList<>();
     private final Serving serving;
     private final ArrayDeque<Input> inbox = new ArrayDeque<>();
     private final ArrayDeque<Effect.Propose> proposals = new ArrayDeque<>();
@@ -105,12 +110,20 @@ public final class SimulatedCluster {
         for (QueueSpec each : world.queues()) {
             inbox.add(new Input.Request(0, new Command.PutQueue(now, each, "experiment")));
         }
+        for (SimulatedPool pool : world.pools()) {
+            pools.add(new PoolMachines(pool, fleet, world.seed(), now));
+            inbox.add(pools.getLast().create());
+        }
         drain();
         fleet.start();
+        int asleep =
+                world.pools().stream()
+                        .mapToInt(pool -> pool.spec().max() - pool.spec().min())
+                        .sum();
         // Nodes are up before the first job of the same moment arrives.
         while (!queue.isEmpty()
                 && queue.nextAt() == now
-                && live.registrations() < world.nodes().size()) {
+                && live.registrations() < world.nodes().size() - asleep) {
             step();
         }
         for (PowerBudget budget : world.powerBudgets()) {
@@ -296,11 +309,18 @@ public final class SimulatedCluster {
         return serving;
     }
 
+    /// {@return the pools, for their results}
+    public List<PoolMachines> pools() {
+        return List.copyOf(pools);
+    }
+
     private boolean over() {
         if (queue.isEmpty() && world.horizonMillis() == 0) {
             return true;
         }
-        if (nextArrival < arrivals.count() || live.registrations() == 0 || serving.active()) {
+        if (nextArrival < arrivals.count()
+                || live.registrations() == 0 && pools.isEmpty()
+                || serving.active()) {
             return horizonReached;
         }
         if (live.unfinished() == 0) {
@@ -311,11 +331,17 @@ public final class SimulatedCluster {
         }
         boolean settled =
                 fleet.nodesAway() == 0
+                        && pools.isEmpty()
                         && !world.fleet().failures().active()
                         && live.paused() == 0
                         && nextAt() > live.latestDeadline();
         long budgets = brain.state().scheduling().longestWindowWaitedFor();
-        long quiet = (settled ? SETTLED_MILLIS : QUIET_MILLIS) + budgets;
+        long quiet =
+                (settled ? SETTLED_MILLIS : QUIET_MILLIS)
+                        + budgets
+                        + world.pools().stream()
+                                .mapToLong(pool -> pool.spec().times().bootTimeoutMillis())
+                                .sum();
         // Where nothing is left to happen, time passes until the horizon.
         long next = Math.min(nextAt(), horizonAt());
         return next - live.lastJobEventAt() > quiet + world.fleet().startupMillis();
@@ -364,6 +390,9 @@ public final class SimulatedCluster {
                 live.observe(now, publish.event());
                 serving.event(now, publish.event());
                 observer.event(publish.at(), publish.event());
+                if (publish.event() instanceof PoolEvent event) {
+                    pools.forEach(pool -> pool.changed(now, event, inbox));
+                }
             }
             case Effect.WakeAt wake -> wakeAt(Math.max(now, wake.at()));
             case Effect.Explain explain -> observer.explained(explain.report());
@@ -493,77 +522,6 @@ public final class SimulatedCluster {
         @Override
         public void connected(int nodeId) {
             inbox.add(new Input.Connected(nodeId));
-        }
-    }
-
-    /// Counts what decides whether a run is over.
-    private static final class LiveJobs {
-
-        private int unfinished;
-        private int paused;
-        private int registrations;
-        private long latestDeadline;
-        private long lastJobEventAt;
-
-        LiveJobs(long startAt) {
-            lastJobEventAt = startAt;
-        }
-
-        void takeOver(StateImage state) {
-            unfinished = (int) state.jobs().stream().filter(job -> !job.state().terminal()).count();
-            registrations = state.nodes().size();
-        }
-
-        void observe(long now, Event event) {
-            switch (event) {
-                case Event.JobSubmitted e -> {
-                    unfinished++;
-                    paused += e.pausedUntil() != 0 ? 1 : 0;
-                    latestDeadline = Math.max(latestDeadline, e.spec().time().deadlineAt());
-                    lastJobEventAt = now;
-                }
-                case Event.JobRequeued e -> {
-                    paused += e.pausedUntil() != 0 ? 1 : 0;
-                    lastJobEventAt = now;
-                }
-                case Event.JobResumed _ -> {
-                    paused--;
-                    lastJobEventAt = now;
-                }
-                case Event.TaskDiverged _ -> unfinished++;
-                case Event.JobFinished _ -> {
-                    unfinished--;
-                    lastJobEventAt = now;
-                }
-                case Event.GangPlaced _,
-                        Event.GangGrown _,
-                        Event.GangShrunk _,
-                        Event.JobStarted _,
-                        Event.AttemptEnded _ ->
-                        lastJobEventAt = now;
-                case Event.NodeJoined _, Event.NodeReturned _ -> registrations++;
-                default -> {}
-            }
-        }
-
-        int unfinished() {
-            return unfinished;
-        }
-
-        int paused() {
-            return paused;
-        }
-
-        long latestDeadline() {
-            return latestDeadline;
-        }
-
-        int registrations() {
-            return registrations;
-        }
-
-        long lastJobEventAt() {
-            return lastJobEventAt;
         }
     }
 }

@@ -7,6 +7,7 @@ import io.stoker.model.QueueSpec;
 import io.stoker.model.ReservationSpec;
 import io.stoker.simulator.fleet.FleetModel;
 import io.stoker.simulator.physics.Tariff;
+import io.stoker.simulator.pool.SimulatedPool;
 import io.stoker.simulator.serve.SimulatedService;
 import java.util.List;
 
@@ -24,6 +25,7 @@ import java.util.List;
 /// @param seed seed of every draw
 /// @param tariff what GPU time costs
 /// @param services inference services, each with its load
+/// @param pools those of the nodes that are started and stopped on demand
 public record World(
         List<NodeSpec> nodes,
         FleetModel fleet,
@@ -35,9 +37,11 @@ public record World(
         long horizonMillis,
         long seed,
         Tariff tariff,
-        List<SimulatedService> services) {
+        List<SimulatedService> services,
+        List<SimulatedPool> pools) {
 
     public World {
+        pools = List.copyOf(pools);
         services = List.copyOf(services);
         nodes = List.copyOf(nodes);
         queues = List.copyOf(queues);
@@ -45,7 +49,7 @@ public record World(
         reservations = List.copyOf(reservations);
     }
 
-    /// A world without services.
+    /// A world without services and pools.
     public World(
             List<NodeSpec> nodes,
             FleetModel fleet,
@@ -68,6 +72,7 @@ public record World(
                 horizonMillis,
                 seed,
                 tariff,
+                List.of(),
                 List.of());
     }
 
@@ -104,6 +109,7 @@ public record World(
         private long seed;
         private Tariff tariff;
         private List<SimulatedService> services;
+        private List<SimulatedPool> pools;
 
         private Builder(World from) {
             nodes = from.nodes;
@@ -117,6 +123,7 @@ public record World(
             seed = from.seed;
             tariff = from.tariff;
             services = from.services;
+            pools = from.pools;
         }
 
         public Builder nodes(List<NodeSpec> value) {
@@ -174,6 +181,11 @@ public record World(
             return this;
         }
 
+        public Builder pools(List<SimulatedPool> value) {
+            pools = value;
+            return this;
+        }
+
         /// {@return the finished value}
         public World build() {
             return new World(
@@ -187,7 +199,8 @@ public record World(
                     horizonMillis,
                     seed,
                     tariff,
-                    services);
+                    services,
+                    pools);
         }
     }
 }

@@ -125,6 +125,14 @@ public final class CompareVerb extends NamedVerb {
 
     /// {@return the measures that are shown unless others are named}
     private static List<String> usual(Comparison.Row row) {
+        return Stream.concat(
+                        ofWork(row).stream(),
+                        row.cells().keySet().stream()
+                                .filter(name -> name.matches("pools\\..*\\.nodeHours")))
+                .toList();
+    }
+
+    private static List<String> ofWork(Comparison.Row row) {
         List<String> services =
                 row.cells().entrySet().stream()
                         .filter(cell -> cell.getValue().runs() > 0)

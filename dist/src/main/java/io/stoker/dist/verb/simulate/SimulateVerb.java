@@ -231,11 +231,12 @@ public final class SimulateVerb extends NamedVerb {
                     if (value.isPresent()
                             && (all
                                     || SHOWN.contains(name)
+                                    || name.startsWith("pools.")
                                     || name.startsWith("services.")
                                             && !name.matches(".*\\.(mean|p90)"))) {
                         session.out()
                                 .printf(
-                                        name.startsWith("services.")
+                                        name.matches("(services|pools)\\..*")
                                                 ? "  %-42s %s%n"
                                                 : "  %-22s %s%n",
                                         name,

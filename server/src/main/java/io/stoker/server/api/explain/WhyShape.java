@@ -63,11 +63,7 @@ public final class WhyShape {
                         .toList(),
                 policy(views.policy()),
                 standing.map(WhyShape::priority).orElse(null),
-                // Forecasts know nothing of nodes that are not there yet.
-                start.filter(_ ->
-                                !(waits
-                                        && Reasons.of(views, job)
-                                                instanceof PendingReason.NodesResuming))
+                start.filter(_ -> Reasons.foreseeable(views, job))
                         .map(one -> JobShape.estimate(one, now))
                         .orElse(null));
     }

@@ -85,7 +85,10 @@ public final class JobShape {
                 display(job),
                 flags(job),
                 waits
-                        ? views.estimate(job.id()).map(start -> estimate(start, now)).orElse(null)
+                        ? views.estimate(job.id())
+                                .filter(_ -> Reasons.foreseeable(views, job))
+                                .map(start -> estimate(start, now))
+                                .orElse(null)
                         : null,
                 waits ? reason(job) : null,
                 Json.orNull(job.heldBy()),

@@ -19,4 +19,10 @@ public final class Reasons {
             return new PendingReason.NotEvaluated();
         }
     }
+
+    /// {@return whether a forecast can tell the job's start} It knows nothing of nodes that are not
+    /// there yet.
+    public static boolean foreseeable(Views views, JobImage job) {
+        return !(of(views, job) instanceof PendingReason.NodesResuming);
+    }
 }

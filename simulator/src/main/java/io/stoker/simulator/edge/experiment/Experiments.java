@@ -8,6 +8,7 @@ import io.stoker.model.edge.SmallFile;
 import io.stoker.scheduler.state.Policies;
 import io.stoker.simulator.edge.trace.TraceFolder;
 import io.stoker.simulator.fleet.FleetModel;
+import io.stoker.simulator.pool.SimulatedPool;
 import io.stoker.simulator.shell.World;
 import io.stoker.simulator.workload.ArrivalSource;
 import io.stoker.simulator.workload.CheckpointedArrivals;
@@ -67,6 +68,7 @@ public final class Experiments {
                     "shuffleNodes",
                     "workload",
                     "services",
+                    "pools",
                     "queues",
                     "order",
                     "place",
@@ -153,11 +155,16 @@ public final class Experiments {
     private Experiment bind(Section fields, String name, Path folder) {
         List<String> notices = new ArrayList<>();
         FailureReader.Found failures = new FailureReader(traces, folder).read(fields, notices);
+        List<SimulatedPool> pools = PoolReader.read(fields);
+        List<NodeSpec> fixed =
+                fields.tree("cluster").isEmpty() && !pools.isEmpty()
+                        ? List.of()
+                        : new ClusterReader(traces, folder)
+                                .read(required(fields, "cluster"), notices);
         List<NodeSpec> nodes =
-                new ClusterReader(traces, folder)
-                        .read(required(fields, "cluster"), notices).stream()
-                                .map(node -> node.withLease(failures.leaseMillis()))
-                                .toList();
+                PoolReader.withNodes(fields, pools, fixed).stream()
+                        .map(node -> node.withLease(failures.leaseMillis()))
+                        .toList();
         ArrivalSource workload = workload(fields, folder, nodes, notices);
         List<QueueSpec> queues = QueueReader.read(fields.tree("queues"));
         if (!queues.isEmpty() && fields.text("engine").filter("repack"::equals).isPresent()) {
@@ -179,6 +186,7 @@ public final class Experiments {
                         .tariff(PricesReader.read(fields, nodes))
                         .powerBudgets(PowerReader.read(fields, nodes))
                         .reservations(ReservationReader.read(fields))
+                        .pools(pools)
                         .services(new ServiceReader(traces, folder, notices).read(fields))
                         .commitDelayMillis(fields.duration("commitDelay").orElse(0))
                         .horizonMillis(fields.duration("horizon").orElse(0))

@@ -46,8 +46,21 @@ final class PoolReader {
         return all.values().stream().map(PoolReader::pool).toList();
     }
 
-    /// {@return the nodes of all pools; each pool is one rack}
-    static Stream<NodeSpec> nodes(List<SimulatedPool> pools) {
+    /// {@return the nodes of all pools, followed by the cluster's, of which the last may be
+    /// `lateNodes`}
+    static List<NodeSpec> withNodes(
+            Section experiment, List<SimulatedPool> pools, List<NodeSpec> fixed) {
+        List<NodeSpec> all = Stream.concat(nodes(pools), fixed.stream()).toList();
+        if (!pools.isEmpty() && all.stream().map(NodeSpec::name).distinct().count() < all.size()) {
+            throw new ExperimentException(
+                    experiment.at("pools"),
+                    "pools: two nodes would have the same name; rename the pool");
+        }
+        return all;
+    }
+
+    /// Each pool is one rack.
+    private static Stream<NodeSpec> nodes(List<SimulatedPool> pools) {
         return pools.stream()
                 .map(SimulatedPool::spec)
                 .flatMap(pool -> {

@@ -102,7 +102,8 @@ final class Recorder implements AutoCloseable {
                             files);
             Files.writeString(
                     folder.resolve("report.html"),
-                    ReportPage.html(head, result.measures(), found, result.services()));
+                    ReportPage.html(
+                            head, result.measures(), found, result.services(), result.pools()));
         } catch (IOException unwritable) {
             throw new ExperimentException(
                     "--out %s cannot be written: %s".formatted(folder, unwritable));

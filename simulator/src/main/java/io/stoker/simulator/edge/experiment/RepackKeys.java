@@ -33,6 +33,7 @@ record RepackKeys(Overhead overhead, int slowdownMilli) {
                     "startup",
                     "stop",
                     "commitDelay",
+                    "pools",
                     "prices");
 
     /// {@return the keys, when the engine is `repack`}

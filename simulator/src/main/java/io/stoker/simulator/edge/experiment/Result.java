@@ -1,5 +1,6 @@
 package io.stoker.simulator.edge.experiment;
 
+import io.stoker.simulator.pool.PoolResult;
 import io.stoker.simulator.report.Distribution;
 import io.stoker.simulator.report.Measures;
 import io.stoker.simulator.serve.ServiceResult;
@@ -25,6 +26,7 @@ import java.util.OptionalDouble;
 /// @param interrupted whether somebody ended it early: everything is about the part that ran
 /// @param notices what people should know about the inputs
 /// @param services what each service used and delivered
+/// @param pools what each pool cost
 public record Result(
         String experiment,
         String engine,
@@ -38,14 +40,16 @@ public record Result(
         boolean horizonReached,
         boolean interrupted,
         List<String> notices,
-        List<ServiceResult> services) {
+        List<ServiceResult> services,
+        List<PoolResult> pools) {
 
     public Result {
         notices = List.copyOf(notices);
         services = List.copyOf(services);
+        pools = List.copyOf(pools);
     }
 
-    /// The result of a run without services.
+    /// The result of a run without services and pools.
     public Result(
             String experiment,
             String engine,
@@ -72,6 +76,7 @@ public record Result(
                 horizonReached,
                 interrupted,
                 notices,
+                List.of(),
                 List.of());
     }
 
@@ -135,6 +140,11 @@ public record Result(
             service.numbers()
                     .forEach((name, value) ->
                             all.put("services." + service.name() + "." + name, value));
+        }
+        for (PoolResult pool : pools) {
+            pool.numbers()
+                    .forEach((name, value) ->
+                            all.put("pools." + pool.name() + "." + name, OptionalDouble.of(value)));
         }
         return all;
     }

@@ -178,7 +178,8 @@ public final class Simulation {
                 cluster.horizonReached(),
                 interrupted,
                 notices,
-                cluster.serving().results(endAt));
+                cluster.serving().results(endAt),
+                cluster.pools().stream().map(pool -> pool.result(endAt)).toList());
     }
 
     private String interruption(SimulatedCluster cluster) {

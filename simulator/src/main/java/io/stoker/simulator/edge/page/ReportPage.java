@@ -1,5 +1,6 @@
 package io.stoker.simulator.edge.page;
 
+import io.stoker.simulator.pool.PoolResult;
 import io.stoker.simulator.report.Detail;
 import io.stoker.simulator.report.Distribution;
 import io.stoker.simulator.report.HeldShare;
@@ -52,16 +53,20 @@ public final class ReportPage {
 
     /// {@return the page}
     public static String html(Head head, Measures measures, Detail detail) {
-        return html(head, measures, detail, List.of());
+        return html(head, measures, detail, List.of(), List.of());
     }
 
-    /// {@return the page of a run with services}
+    /// {@return the page of a run with services or pools}
     public static String html(
-            Head head, Measures measures, Detail detail, List<ServiceResult> services) {
-        return new ReportPage(measures, detail).page(head, services);
+            Head head,
+            Measures measures,
+            Detail detail,
+            List<ServiceResult> services,
+            List<PoolResult> pools) {
+        return new ReportPage(measures, detail).page(head, services, pools);
     }
 
-    private String page(Head head, List<ServiceResult> services) {
+    private String page(Head head, List<ServiceResult> services, List<PoolResult> pools) {
         out.raw("<!doctype html>\n<html lang=\"en\"><head><meta charset=\"utf-8\">");
         out.raw("<meta name=\"viewport\" content=\"width=device-width\">");
         out.element("title", "", head.title() + " · Stoker, simulated");
@@ -73,6 +78,7 @@ public final class ReportPage {
         figures();
         out.raw("<div class=\"charts\">");
         ServiceSections.draw(out, services);
+        PoolSections.draw(out, pools);
         overTime();
         distributions();
         heldTime();

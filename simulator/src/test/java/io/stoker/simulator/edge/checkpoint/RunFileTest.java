@@ -89,6 +89,7 @@ class RunFileTest {
     /// steps and again at two thirds.
     @ParameterizedTest
     @CsvSource({
+        "pool.yaml, workload.jobs=100",
         "octet.yaml, seed=3",
         "fair-queues.yaml, workload.jobs=200",
         "elastic-vs-fixed.yaml, workload.jobs=200",

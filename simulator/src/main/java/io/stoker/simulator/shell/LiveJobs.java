@@ -1,0 +1,75 @@
+package io.stoker.simulator.shell;
+
+import io.stoker.model.Event;
+import io.stoker.model.StateImage;
+
+/// Counts what decides whether a run is over.
+final class LiveJobs {
+
+    private int unfinished;
+    private int paused;
+    private int registrations;
+    private long latestDeadline;
+    private long lastJobEventAt;
+
+    LiveJobs(long startAt) {
+        lastJobEventAt = startAt;
+    }
+
+    void takeOver(StateImage state) {
+        unfinished = (int) state.jobs().stream().filter(job -> !job.state().terminal()).count();
+        registrations = state.nodes().size();
+    }
+
+    void observe(long now, Event event) {
+        switch (event) {
+            case Event.JobSubmitted e -> {
+                unfinished++;
+                paused += e.pausedUntil() != 0 ? 1 : 0;
+                latestDeadline = Math.max(latestDeadline, e.spec().time().deadlineAt());
+                lastJobEventAt = now;
+            }
+            case Event.JobRequeued e -> {
+                paused += e.pausedUntil() != 0 ? 1 : 0;
+                lastJobEventAt = now;
+            }
+            case Event.JobResumed _ -> {
+                paused--;
+                lastJobEventAt = now;
+            }
+            case Event.TaskDiverged _ -> unfinished++;
+            case Event.JobFinished _ -> {
+                unfinished--;
+                lastJobEventAt = now;
+            }
+            case Event.GangPlaced _,
+                    Event.GangGrown _,
+                    Event.GangShrunk _,
+                    Event.JobStarted _,
+                    Event.AttemptEnded _ ->
+                    lastJobEventAt = now;
+            case Event.NodeJoined _, Event.NodeReturned _ -> registrations++;
+            default -> {}
+        }
+    }
+
+    int unfinished() {
+        return unfinished;
+    }
+
+    int paused() {
+        return paused;
+    }
+
+    long latestDeadline() {
+        return latestDeadline;
+    }
+
+    int registrations() {
+        return registrations;
+    }
+
+    long lastJobEventAt() {
+        return lastJobEventAt;
+    }
+}
