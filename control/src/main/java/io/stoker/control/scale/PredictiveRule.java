@@ -109,13 +109,14 @@ final class PredictiveRule {
                         return "in a replay of %s of load, no forecast saves scale-ups or overload"
                                 .formatted(known);
                     }
-                    return "in a replay of %s of load, the %s forecast saves %s of reactive scale-ups and %s of overload for %s more replica time%s"
+                    return "in a replay of %s of load, the %s forecast saves %s of reactive scale-ups and %s of overload for %s %s replica time%s"
                             .formatted(
                                     known,
                                     verdict.model(),
                                     Words.percent(verdict.fewerScaleUps()),
                                     Words.percent(verdict.lessOverload()),
-                                    Words.percent(verdict.extraCost()),
+                                    Words.percent(Math.abs(verdict.extraCost())),
+                                    verdict.extraCost() < 0 ? "less" : "more",
                                     verdict.helps()
                                             ? ""
                                             : "; none saves enough within "

@@ -56,10 +56,10 @@ public final class Serving {
 
     /// Takes the answer to [#REQUEST].
     ///
-    /// @throws IllegalArgumentException when the cluster has refused a service
+    /// @throws RefusedException when the cluster has refused a service
     public static void answered(Outcome outcome) {
         if (outcome instanceof Outcome.Refused refused) {
-            throw new IllegalArgumentException("services: " + refused.rejection().message());
+            throw new RefusedException("services: " + refused.rejection().message());
         }
     }
 
@@ -114,5 +114,14 @@ public final class Serving {
 
     public List<ServiceResult> results(long endAt) {
         return runs.values().stream().map(run -> run.result(endAt)).toList();
+    }
+
+    /// The cluster has refused a service. With a commit delay, that shows only during the run.
+    public static final class RefusedException extends IllegalArgumentException {
+        private static final long serialVersionUID = 1;
+
+        RefusedException(String message) {
+            super(message);
+        }
     }
 }

@@ -270,7 +270,7 @@ class ServingTest {
                 "load: {rates: [1]}, queue: none | services: "
             })
     void badInputIsRefusedWithItsKey(String service, String message) {
-        assertThatThrownBy(() -> run(service))
+        assertThatThrownBy(() -> run(service, "commitDelay: 5ms"))
                 .isInstanceOf(ExperimentException.class)
                 .hasMessageContaining(message);
     }

@@ -113,6 +113,8 @@ public final class Simulation {
     private Result run(Keeping keeping) {
         try {
             return runWithin(keeping);
+        } catch (Serving.RefusedException refused) {
+            throw new ExperimentException(String.valueOf(refused.getMessage()));
         } catch (OutOfMemoryError full) {
             long mostMib = Runtime.getRuntime().maxMemory() >> 20;
             throw new ExperimentException(HeapNeed.words(mostMib, doneRatio));
