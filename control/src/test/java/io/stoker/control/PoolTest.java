@@ -264,6 +264,27 @@ class PoolTest {
     }
 
     @Test
+    void aBudgetThatRefillsResumesNodesThoughNoEventTellsOfIt() {
+        stage.theatre.ask(
+                new Command.PutQueue(
+                        stage.theatre.now,
+                        new QueueSpec("paid", false)
+                                .toBuilder()
+                                        .budgetGpuMillis(400_000)
+                                        .budgetWindowMillis(3_600_000)
+                                        .build(),
+                        "root"));
+        long first = submit(gang(1, 8).withQueue("paid"));
+        stage.pass(200);
+        stage.finish(first);
+        submit(gang(2, 8).withQueue("paid"));
+        stage.pass((int) ((3_600_000 - stage.theatre.now % 3_600_000) / 1_000) - 1);
+        assertThat(stage.resumes()).hasSize(1);
+        stage.pass(30);
+        assertThat(stage.resumes()).hasSize(2);
+    }
+
+    @Test
     void replicasResumeNodes() {
         stage.theatre.ask(
                 new ServiceCommand.PutService(

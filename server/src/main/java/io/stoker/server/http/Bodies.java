@@ -68,6 +68,16 @@ public final class Bodies {
     public static Collection<String> gpuTypes(Views views) {
         Set<String> types = new TreeSet<>();
         views.nodes().forEach(node -> node.spec().gpus().forEach(gpu -> types.add(gpu.type())));
+        for (Pool pool : views.pools()) {
+            pool.status()
+                    .learned()
+                    .ifPresent(node -> node.gpus().forEach(gpu -> types.add(gpu.type())));
+            pool.spec()
+                    .shape()
+                    .map(PoolSpec.Shape::gpuType)
+                    .filter(type -> !type.isEmpty())
+                    .ifPresent(types::add);
+        }
         return types;
     }
 

@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Real commands of a pool.
+@Timeout(50)
 class PoolProgramTest {
     @TempDir Path folder;
 
@@ -60,31 +61,36 @@ class PoolProgramTest {
 
     @Test
     void aCommandThatHangsIsKilledWithItsChildren() throws Exception {
-        PoolProgram.Result result = run("sleep 60 & echo $!; wait", 1_000);
-        assertThat(result.error()).isEqualTo("timed out after 1 s and was killed");
-        Path stat = Path.of("/proc", result.output(), "stat");
-        await(() -> !Files.exists(stat) || Files.readString(stat).contains(") Z"));
+        Path pipe = pipe("held");
+        // The reader ends when the last writer has.
+        Process reader = new ProcessBuilder("cat", pipe.toString()).start();
+        try {
+            assertThat(run("sleep 100 >%s & wait".formatted(pipe), 2_000).error())
+                    .isEqualTo("timed out after 2 s and was killed");
+            assertThat(reader.waitFor(40, TimeUnit.SECONDS)).isTrue();
+        } finally {
+            reader.destroy();
+        }
     }
 
     @Test
     void aBackgroundProgramOutlivesTheCommandAndCanStillWrite() throws Exception {
-        Path go = folder.resolve("go");
-        Path done = folder.resolve("done");
+        Path go = pipe("go");
+        Path done = pipe("done");
         assertThat(
                         run(
-                                        "(while [ -d %s ] && [ ! -e %s ]; do sleep 0.05; done; echo log && touch %s) &"
-                                                .formatted(folder, go, done),
+                                        "(read word <%s; /bin/echo log; echo $? >%s) &"
+                                                .formatted(go, done),
                                         30_000)
                                 .error())
                 .isEmpty();
-        Files.createFile(go);
-        await(() -> Files.exists(done));
+        Files.writeString(go, "go\n");
+        assertThat(Files.readAllLines(done)).containsExactly("0");
     }
 
-    private static void await(java.util.concurrent.Callable<Boolean> condition) throws Exception {
-        for (int tries = 0; tries < 600 && !condition.call(); tries++) {
-            Thread.sleep(50);
-        }
-        assertThat(condition.call()).isTrue();
+    private Path pipe(String name) throws Exception {
+        assertThat(new ProcessBuilder("mkfifo", folder.resolve(name).toString()).start().waitFor())
+                .isZero();
+        return folder.resolve(name);
     }
 }

@@ -89,9 +89,6 @@ final class PoolReader {
                                                 fields.mark(),
                                                 "pools.%s: key \"max\" is missing"
                                                         .formatted(entry.key())));
-        int gpus = (int) fields.whole("gpus", 1, GpuRequest.MAX_PER_NODE).orElse(8);
-        String type = fields.text("type").filter(text -> !text.isBlank()).orElse("H100");
-        NodeSpec usual = NodeSpec.simulated("usual", gpus, type);
         PoolSpec.Times times = PoolSpec.Times.DEFAULT;
         long boot = fields.duration("boot").orElse(DEFAULT_BOOT_MILLIS);
         long timeout =
@@ -101,19 +98,6 @@ final class PoolReader {
             throw fields.wrong("bootTimeout", "more than boot");
         }
         try {
-            var shape =
-                    new PoolSpec.Shape(
-                            gpus,
-                            type,
-                            (int)
-                                    (1_000
-                                            * fields.whole("cpus", 1, 10_000)
-                                                    .orElse(usual.cpuMilli() / 1_000)),
-                            (long)
-                                    Math.ceil(
-                                            1_024
-                                                    * fields.gigabytes("memory", false)
-                                                            .orElse(usual.memoryMib() / 1_024.0)));
             var spec =
                     new PoolSpec(
                             entry.key(),
@@ -123,7 +107,7 @@ final class PoolReader {
                             List.of(),
                             "simulated",
                             "simulated",
-                            Optional.of(shape),
+                            Optional.of(shape(fields)),
                             new PoolSpec.Times(
                                     fields.duration("idle").orElse(times.idleMillis()),
                                     fields.duration("cooldown").orElse(times.cooldownMillis()),
@@ -134,5 +118,20 @@ final class PoolReader {
             throw new ExperimentException(
                     entry.keyMark(), "pools.%s: %s".formatted(entry.key(), refused.getMessage()));
         }
+    }
+
+    private static PoolSpec.Shape shape(Section fields) {
+        int gpus = (int) fields.whole("gpus", 1, GpuRequest.MAX_PER_NODE).orElse(8);
+        String type = fields.text("type").filter(text -> !text.isBlank()).orElse("H100");
+        NodeSpec usual = NodeSpec.simulated("usual", gpus, type);
+        return new PoolSpec.Shape(
+                gpus,
+                type,
+                (int) (1_000 * fields.whole("cpus", 1, 10_000).orElse(usual.cpuMilli() / 1_000)),
+                (long)
+                        Math.ceil(
+                                1_024
+                                        * fields.gigabytes("memory", false)
+                                                .orElse(usual.memoryMib() / 1_024.0)));
     }
 }
