@@ -1,6 +1,8 @@
 package io.stoker.server.http;
 
 import io.stoker.model.JobSpec;
+import io.stoker.model.Pool;
+import io.stoker.model.PoolSpec;
 import io.stoker.model.ServiceSpec;
 import io.stoker.model.Workflow;
 import io.stoker.server.view.Views;
