@@ -64,7 +64,7 @@ public final class GatewayBenchmark implements Benchmark {
             throw new IllegalArgumentException("rounds, perSecond: expected 1 or more, found 0");
         }
         List<Map<String, Object>> rows = new ArrayList<>();
-        try (LiveCluster cluster = LiveCluster.start(parameters.text("stoker"), 1);
+        try (LiveCluster cluster = LiveCluster.start(parameters.text("stoker"), 4);
                 GatewayRig rig = new GatewayRig(cluster)) {
             int replica = rig.serve("fast", 1, 2).getFirst();
             Target gateway = rig.gateway(parameters.text("stoker"), "fast");
