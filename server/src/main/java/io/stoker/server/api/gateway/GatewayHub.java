@@ -7,6 +7,7 @@ import io.stoker.api.service.RoutingTable;
 import io.stoker.control.service.GatewayReport;
 import io.stoker.model.AccessToken;
 import io.stoker.model.Event;
+import io.stoker.model.Realm;
 import io.stoker.model.RouteRules;
 import io.stoker.model.Service;
 import io.stoker.model.ServiceEvent;
@@ -107,7 +108,11 @@ public final class GatewayHub implements AutoCloseable {
         // First: what is read after it is at least as new.
         long index = views.index();
         List<RoutingTable.Entry> services =
-                views.services().stream().map(one -> entry(views, one)).toList();
+                views.services().stream()
+                        // No process stands behind a simulated replica.
+                        .filter(one -> one.spec().template().job().realm() != Realm.SIMULATED)
+                        .map(one -> entry(views, one))
+                        .toList();
         List<String> tokenIds =
                 views.access().tokens().values().stream()
                         .filter(token -> !Sessions.isNote(token.note()))
