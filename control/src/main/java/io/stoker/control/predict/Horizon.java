@@ -12,6 +12,9 @@ public record Horizon(ScalingRules rules, long leadMillis) {
     private static final long MIN_BIN_MILLIS = 5_000;
     private static final long MAX_BIN_MILLIS = 300_000;
 
+    /// Within the cooldown after a scale-down, a smaller excess counts as noise.
+    private static final double REVERSAL_TOLERANCE = 0.3;
+
     /// The past counts half after so many seasons.
     private static final double HALF_LIFE_SEASONS = 4;
 
@@ -24,10 +27,14 @@ public record Horizon(ScalingRules rules, long leadMillis) {
         return rules.seasonMillis() / period(rules);
     }
 
-    /// {@return the tolerance for a reactive scale-up while a floor is in force} The floor follows
-    /// small changes with the next bin.
-    public static double forecastTolerance(ScalingRules rules) {
-        return FORECAST_TOLERANCE_FACTOR * rules.tolerance();
+    /// {@return the tolerance for a reactive scale-up, in the autoscaler and in its replay}
+    ///
+    /// @param floored whether a floor is in force, which follows small changes with the next bin
+    /// @param cooling whether the last change was a scale-down within the cooldown
+    public static double tolerance(ScalingRules rules, boolean floored, boolean cooling) {
+        return Math.max(
+                cooling ? REVERSAL_TOLERANCE : 0,
+                (floored ? FORECAST_TOLERANCE_FACTOR : 1) * rules.tolerance());
     }
 
     static int period(ScalingRules rules) {

@@ -11,7 +11,7 @@ final class Replay {
     private final Horizon horizon;
     private final int[] ordered;
     private int desired;
-    private int sinceDown;
+    private long sinceDown;
     private long bins;
 
     /// Sums over the scored bins, which fade.
@@ -43,14 +43,12 @@ final class Replay {
                 load
                                 > desired
                                         * rules.target()
-                                        * (1
-                                                + (floors[2] > 0
-                                                        ? Horizon.forecastTolerance(rules)
-                                                        : rules.tolerance()))
+                                        * (1 + Horizon.tolerance(rules, floors[2] > 0, cooling))
                         && desired < rules.max();
         int kept = Math.max(floors[2], needed(peak));
         if (up) {
             desired = needed(load);
+            sinceDown = horizon.cooldownBins();
         } else if (kept < desired && peak < desired * rules.target() * (1 - rules.tolerance())) {
             desired = kept;
             sinceDown = 0;

@@ -14,9 +14,6 @@ final class ReactiveRule {
     /// Load at this multiple of the target is answered from the panic window.
     private static final double PANIC_FACTOR = 2;
 
-    /// Within the cooldown after a scale-down, a smaller excess counts as noise.
-    static final double REVERSAL_TOLERANCE = 0.3;
-
     record Change(int replicas, Trigger trigger, String reason) {}
 
     private final ScalingRules rules;
@@ -57,9 +54,7 @@ final class ReactiveRule {
         boolean panic = now < panicUntilAt && recent > mean;
         double level = panic ? recent : mean;
         double tolerance =
-                Math.max(
-                        changedWithinCooldown(now, service, -1) ? REVERSAL_TOLERANCE : 0,
-                        floor > 0 ? Horizon.forecastTolerance(rules) : rules.tolerance());
+                Horizon.tolerance(rules, floor > 0, changedWithinCooldown(now, service, -1));
         if (level > capacity * (1 + tolerance)) {
             long millis =
                     panic
