@@ -29,7 +29,8 @@ class PortCheckTest {
         "garbage, GET /health got an answer that is not HTTP"
     })
     void theStatusLineDecides(String line, String failure) throws IOException {
-        try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+        try (ServerSocket server =
+                new ServerSocket(FreePorts.next(), 1, InetAddress.getLoopbackAddress())) {
             Thread.startVirtualThread(() -> {
                 try (Socket socket = server.accept()) {
                     socket.getOutputStream()
@@ -46,7 +47,8 @@ class PortCheckTest {
 
     @Test
     void aSilentServerPassesAConnectionProbeAndFailsAnHttpProbe() throws IOException {
-        try (ServerSocket server = new ServerSocket(0, 5, InetAddress.getLoopbackAddress())) {
+        try (ServerSocket server =
+                new ServerSocket(FreePorts.next(), 5, InetAddress.getLoopbackAddress())) {
             int port = server.getLocalPort();
             assertThat(PortCheck.failure("127.0.0.1", port, ReplicaTemplate.Probe.READINESS))
                     .isEmpty();

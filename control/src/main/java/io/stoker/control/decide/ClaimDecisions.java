@@ -1,5 +1,6 @@
 package io.stoker.control.decide;
 
+import io.stoker.control.node.NodeSum;
 import io.stoker.control.state.Attempt;
 import io.stoker.control.state.ClusterState;
 import io.stoker.control.state.Job;

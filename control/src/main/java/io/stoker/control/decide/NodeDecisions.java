@@ -1,6 +1,7 @@
 package io.stoker.control.decide;
 
 import io.stoker.control.bounds.Limits;
+import io.stoker.control.node.Registration;
 import io.stoker.control.state.Attempt;
 import io.stoker.control.state.ClusterState;
 import io.stoker.control.state.Job;

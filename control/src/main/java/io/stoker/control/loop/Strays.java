@@ -1,6 +1,6 @@
 package io.stoker.control.loop;
 
-import io.stoker.control.decide.Registration;
+import io.stoker.control.node.Registration;
 import io.stoker.control.state.Attempt;
 import io.stoker.control.state.ClusterState;
 import io.stoker.control.state.Job;

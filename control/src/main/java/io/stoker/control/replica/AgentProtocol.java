@@ -2,8 +2,8 @@ package io.stoker.control.replica;
 
 import io.stoker.control.Input;
 import io.stoker.control.Outcome;
-import io.stoker.control.decide.Registration;
 import io.stoker.control.loop.Strays;
+import io.stoker.control.node.Registration;
 import io.stoker.control.state.ClusterState;
 import io.stoker.model.Command;
 import io.stoker.model.FaultReport;

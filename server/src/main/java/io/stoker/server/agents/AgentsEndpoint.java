@@ -6,7 +6,7 @@ import io.prometheus.metrics.core.metrics.GaugeWithCallback;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import io.stoker.control.Fleet;
 import io.stoker.control.Input;
-import io.stoker.control.decide.Registration;
+import io.stoker.control.node.Registration;
 import io.stoker.model.AttemptImage;
 import io.stoker.model.JobImage;
 import io.stoker.model.NodeImage;

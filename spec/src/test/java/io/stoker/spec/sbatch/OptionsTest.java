@@ -258,7 +258,7 @@ class OptionsTest {
                         new Scripts()
                                 .file(
                                         Scripts.with(
-                                                "--mem=16GB --tmp=2048 -O --threads-per-core=1 -t -1")))
+                                                "--mem=16G --tmp=2048 -O --threads-per-core=1 -t -1")))
                 .containsEntry("memory", "16GiB")
                 .containsEntry("scratch", "2GiB")
                 .containsEntry("env.SLURM_OVERCOMMIT", "1")

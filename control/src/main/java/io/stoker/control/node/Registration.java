@@ -1,4 +1,4 @@
-package io.stoker.control.decide;
+package io.stoker.control.node;
 
 /// What a node registered with: its incarnation, and which registration of it that was. The state
 /// keeps both in one text, `INCARNATION#NUMBER`, or the incarnation alone where nobody counts.
@@ -32,7 +32,7 @@ public record Registration(String incarnation, long number) {
     }
 
     /// {@return whether it was long under way, and a newer one of the same agent came first}
-    boolean overtakenBy(Registration last) {
+    public boolean overtakenBy(Registration last) {
         return number != 0 && incarnation.equals(last.incarnation) && number <= last.number;
     }
 }

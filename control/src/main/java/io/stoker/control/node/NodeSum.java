@@ -1,11 +1,11 @@
-package io.stoker.control.decide;
+package io.stoker.control.node;
 
 import io.stoker.model.Allocation;
 import io.stoker.model.GpuRequest;
 import io.stoker.model.NodeSpec;
 
 /// Adds up what is held and kept on one node.
-final class NodeSum {
+public final class NodeSum {
 
     private final NodeSpec spec;
     private final int[] milli;
@@ -16,13 +16,13 @@ final class NodeSum {
     private long scratchMib;
     private boolean clash;
 
-    NodeSum(NodeSpec spec) {
+    public NodeSum(NodeSpec spec) {
         this.spec = spec;
         milli = new int[spec.gpus().size()];
         slices = new int[spec.gpus().size()];
     }
 
-    void add(Allocation worker) {
+    public void add(Allocation worker) {
         for (long left = worker.gpuMask(); left != 0; left &= left - 1) {
             int gpu = Long.numberOfTrailingZeros(left);
             if (gpu >= milli.length) {
@@ -41,7 +41,7 @@ final class NodeSum {
     }
 
     /// {@return whether the node holds it all}
-    boolean fits() {
+    public boolean fits() {
         return !clash
                 && cpuMilli <= spec.cpuMilli()
                 && memoryMib <= spec.memoryMib()
