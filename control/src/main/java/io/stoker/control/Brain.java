@@ -142,6 +142,7 @@ public final class Brain {
                 }
             }
             case Input.Observed o -> state().free().observe(o.nodeId(), o.condition());
+            case Input.HealthReported _ -> {}
             case Input.WorkersSilent s -> {
                 if (leading) {
                     gangs.silent(now, s.nodeId(), s.workers(), state(), out);

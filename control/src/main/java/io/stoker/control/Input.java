@@ -6,6 +6,7 @@ import io.stoker.control.service.ReplicaProbe;
 import io.stoker.control.size.Recommendation;
 import io.stoker.model.Command;
 import io.stoker.model.NodeCondition;
+import io.stoker.model.health.Finding;
 import java.util.List;
 
 /// What a shell may tell the brain. Each comes with the shell's time as an argument of
@@ -42,6 +43,10 @@ public sealed interface Input {
 
     /// All silent workers of a node; empty when there are none, or the node is not heard. Soft.
     record WorkersSilent(int nodeId, List<SilentWorker> workers) implements Input {}
+
+    /// All current findings of a node, when they change; empty when none is left. Soft: a node
+    /// repeats them to a new leader.
+    record HealthReported(int nodeId, List<Finding> findings) implements Input {}
 
     /// How long a worker takes for its own part of a step. Soft.
     record StepTimed(long jobId, long epoch, int rank, double seconds) implements Input {}

@@ -5,6 +5,8 @@ import io.stoker.control.loop.SilentWorker;
 import io.stoker.control.service.ReplicaProbe;
 import io.stoker.model.RunningWorker;
 import io.stoker.model.WorkerSize;
+import io.stoker.model.health.Finding;
+import io.stoker.protocol.health.FindingCodec;
 import io.stoker.protocol.proto.Heartbeat;
 import io.stoker.protocol.proto.WorkerProgress;
 import io.stoker.server.shell.LiveShell;
@@ -15,6 +17,7 @@ import io.stoker.server.view.WorkerUse;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /// Takes what rides along with a heartbeat to where it is shown and watched: readings of GPUs, and
 /// what workers say and use.
@@ -22,6 +25,7 @@ final class NodeNews {
 
     private final LiveShell shell;
     private volatile boolean hadSilent;
+    private volatile Optional<List<Finding>> findings = Optional.empty();
 
     NodeNews(LiveShell shell) {
         this.shell = shell;
@@ -45,6 +49,15 @@ final class NodeNews {
                                             gpu.getXid(),
                                             gpu.getEccUncorrected()))
                             .toList());
+        }
+        if (message.hasHealth()) {
+            int gpus = shell.views().node(id).map(node -> node.spec().gpus().size()).orElse(0);
+            Optional<List<Finding>> reported =
+                    Optional.of(FindingCodec.decode(message.getHealth(), gpus));
+            if (!reported.equals(findings)) {
+                findings = reported;
+                shell.tell(new Input.HealthReported(id, reported.get()));
+            }
         }
         for (WorkerProgress progress : message.getProgressList()) {
             JobProgress.Words words = words(progress);
