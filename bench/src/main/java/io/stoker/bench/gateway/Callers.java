@@ -86,8 +86,7 @@ final class Callers {
                                     socket.getInputStream().readAllBytes(),
                                     StandardCharsets.US_ASCII);
                     flowing.decrementAndGet();
-                    return text.endsWith("0\r\n\r\n")
-                            && text.split("data: ").length == StandInReplica.TOKENS + 1;
+                    return isWhole(text);
                 }
             });
         }
@@ -96,6 +95,17 @@ final class Callers {
                         .filter(ok -> ok)
                         .count();
         return new Streams(whole, peak.get());
+    }
+
+    /// Chunks may end anywhere within a token. Every second line is the size of one.
+    private static boolean isWhole(String answer) {
+        String[] lines = answer.substring(answer.indexOf("\r\n\r\n") + 4).split("\r\n");
+        StringBuilder body = new StringBuilder();
+        for (int i = 1; i < lines.length; i += 2) {
+            body.append(lines[i]);
+        }
+        return answer.endsWith("\r\n0\r\n\r\n")
+                && StandInReplica.TOKEN.repeat(StandInReplica.TOKENS).contentEquals(body);
     }
 
     private static <T> List<T> all(ExecutorService threads, List<Callable<T>> tasks)

@@ -9,6 +9,7 @@ import io.vertx.core.http.HttpServerResponse;
 /// A replica that costs almost nothing, so that the proxy before it is what gets measured.
 public final class StandInReplica {
     static final int TOKENS = 100;
+    static final String TOKEN = "data: {\"choices\":[{\"delta\":{\"content\":\"token\"}}]}\n\n";
     private static final long TOKEN_MILLIS = 100;
 
     private final Vertx vertx = Vertx.vertx();
@@ -42,7 +43,7 @@ public final class StandInReplica {
         if (left == 0) {
             response.end();
         } else if (!response.closed()) {
-            response.write("data: {\"choices\":[{\"delta\":{\"content\":\"token\"}}]}\n\n");
+            response.write(TOKEN);
             vertx.setTimer(TOKEN_MILLIS, _ -> stream(response, left - 1));
         }
     }
