@@ -108,6 +108,7 @@ serve 2 round-robin
 call basics || fail "basics"
 
 step "prefix cache"
+# Each conversation alternates between two replicas, which keep two of the three.
 in_turn=$(call cache_hits)
 serve 3 prefix
 by_prefix=$(call cache_hits)
