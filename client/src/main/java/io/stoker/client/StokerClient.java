@@ -13,6 +13,9 @@ import io.stoker.api.compat.SlurmRequest;
 import io.stoker.api.explain.Decision;
 import io.stoker.api.explain.Estimate;
 import io.stoker.api.explain.SchedulingPlan;
+import io.stoker.api.health.ClusterHealth;
+import io.stoker.api.health.NodeHealth;
+import io.stoker.api.health.RackHealth;
 import io.stoker.api.node.Gpu;
 import io.stoker.api.policy.Policy;
 import io.stoker.api.pool.AutoscalerStatus;
@@ -93,6 +96,20 @@ public record StokerClient(ServerClient connection) {
 
     public Faults faults() {
         return new Faults(api("faults"));
+    }
+
+    /// {@return the cluster's health, its riskiest nodes and the predictor's precision}
+    public Reply<ClusterHealth> health() {
+        return api("health").get(ClusterHealth.class);
+    }
+
+    /// {@return the health of a node, by name or number, with the evidence}
+    public Reply<NodeHealth> health(String node) {
+        return api("health").at("nodes").at(node).get(NodeHealth.class);
+    }
+
+    public Items<RackHealth> rackHealth(int max) {
+        return api("health").at("racks").list(RackHealth.class, max);
     }
 
     public Tokens tokens() {

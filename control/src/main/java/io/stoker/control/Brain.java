@@ -2,6 +2,8 @@ package io.stoker.control;
 
 import io.stoker.control.decide.Decision;
 import io.stoker.control.decide.StateMachine;
+import io.stoker.control.health.HealthLoop;
+import io.stoker.control.health.HealthStatus;
 import io.stoker.control.loop.Actions;
 import io.stoker.control.loop.CheckpointLoop;
 import io.stoker.control.loop.DispatchLoop;
@@ -58,6 +60,7 @@ public final class Brain {
     private final Gateways gateways = new Gateways();
     private final ServiceLoop services = new ServiceLoop(gateways);
     private final ScaleLoop scaling = new ScaleLoop();
+    private final HealthLoop health = new HealthLoop();
 
     /// What Stoker does on its own, in the order in which it does it.
     private final List<Loop> loops;
@@ -95,7 +98,8 @@ public final class Brain {
                         scheduling,
                         sizes,
                         new PoolLoop(),
-                        new DecommissionLoop());
+                        new DecommissionLoop(),
+                        health);
     }
 
     /// {@return the state, for reading on the stepping thread}
@@ -106,6 +110,11 @@ public final class Brain {
     /// {@return what the autoscaler knows about each service, by name}
     public Map<String, ScalingStatus> scaling() {
         return leading ? scaling.statuses() : new TreeMap<>();
+    }
+
+    /// {@return the failure risk of nodes, which only a leader computes}
+    public HealthStatus health() {
+        return leading ? health.status() : HealthStatus.OFF;
     }
 
     /// {@return whether this replica leads}
@@ -142,7 +151,11 @@ public final class Brain {
                 }
             }
             case Input.Observed o -> state().free().observe(o.nodeId(), o.condition());
-            case Input.HealthReported _ -> {}
+            case Input.HealthReported h -> {
+                if (leading) {
+                    health.reported(now, h.nodeId(), h.findings(), state(), out);
+                }
+            }
             case Input.WorkersSilent s -> {
                 if (leading) {
                     gangs.silent(now, s.nodeId(), s.workers(), state(), out);

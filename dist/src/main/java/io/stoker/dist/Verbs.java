@@ -44,6 +44,7 @@ import io.stoker.dist.verb.admin.GatewayVerb;
 import io.stoker.dist.verb.admin.ReplayVerb;
 import io.stoker.dist.verb.admin.RestoreVerb;
 import io.stoker.dist.verb.admin.UpVerb;
+import io.stoker.dist.verb.health.HealthVerb;
 import io.stoker.dist.verb.simulate.ChaosVerb;
 import io.stoker.dist.verb.simulate.CompareVerb;
 import io.stoker.dist.verb.simulate.SimulateVerb;
@@ -110,6 +111,7 @@ public final class Verbs {
                 new NodeAction(false),
                 new MarkLostVerb(),
                 new EventsVerb(),
+                new HealthVerb(),
                 FaultVerb.verb(),
                 SimVerb.verb(),
                 new SimulateVerb(),

@@ -25,7 +25,7 @@ public final class FeatureLevel {
     /// Users of an OpenID Connect issuer are known by issuer and subject ([IssuerUser]).
     public static final int ISSUER_USERS = 4;
 
-    /// Services and node pools.
+    /// Services, node pools and failure risk.
     public static final int SERVICES = 5;
 
     /// The newest level that this version understands.
@@ -77,7 +77,6 @@ public final class FeatureLevel {
                     Command.ClearFault _,
                     Command.PutQueue _,
                     Command.DeleteQueue _,
-                    Command.SetPolicy _,
                     Command.SetGenerator _,
                     Command.PutSchedule _,
                     Command.DeleteSchedule _,
@@ -92,6 +91,7 @@ public final class FeatureLevel {
                     Command.DeleteReservation _,
                     Command.TurnReservation _ ->
                     FIRST;
+            case Command.SetPolicy c -> c.policy().health().isEmpty() ? FIRST : SERVICES;
             case Command.SetWitnesses _, Command.AnnounceStop _, Command.LoseWorkers _ -> WITNESSES;
             case IssuerUserCommand.LinkIssuerUser _, IssuerUserCommand.UnlinkIssuerUser _ ->
                     ISSUER_USERS;

@@ -1,5 +1,7 @@
 package io.stoker.model;
 
+import java.util.List;
+
 /// Which policies the scheduler runs with. Journalled, so that a replay plans as production did.
 /// Start from [#DEFAULT] and refine with the `with` methods.
 ///
@@ -18,6 +20,8 @@ package io.stoker.model;
 ///   never
 /// @param usageHalfLifeMillis time in which past usage comes to count half, under `fair` and
 ///   `multifactor`; 0 for counting only what is held now
+/// @param health what becomes of nodes' failure risk: `off`, `record` or `act`; empty when nobody
+///   chose, which a live cluster takes for `record` and a simulation for `off`
 public record PolicySpec(
         String order,
         String place,
@@ -28,7 +32,10 @@ public record PolicySpec(
         boolean strict,
         int ageingPerHour,
         long reserveAfterMillis,
-        long usageHalfLifeMillis) {
+        long usageHalfLifeMillis,
+        String health) {
+    /// The choices for [#health()].
+    public static final List<String> HEALTH_MODES = List.of("off", "record", "act");
 
     /// One week.
     public static final long DEFAULT_HALF_LIFE_MILLIS = 604_800_000;
@@ -64,6 +71,65 @@ public record PolicySpec(
             throw new IllegalArgumentException(
                     "usageHalfLife: expected 0 or more ms, found " + usageHalfLifeMillis);
         }
+    }
+
+    /// Policies that leave the health mode unset.
+    public PolicySpec(
+            String order,
+            String place,
+            String backfill,
+            String preemption,
+            String defragment,
+            boolean elastic,
+            boolean strict,
+            int ageingPerHour,
+            long reserveAfterMillis,
+            long usageHalfLifeMillis) {
+        this(
+                order,
+                place,
+                backfill,
+                preemption,
+                defragment,
+                elastic,
+                strict,
+                ageingPerHour,
+                reserveAfterMillis,
+                usageHalfLifeMillis,
+                "");
+    }
+
+    /// {@return the health mode in effect: `off`, `record` or `act`}
+    public String healthMode() {
+        return health.isEmpty() ? "record" : health;
+    }
+
+    /// {@return whether fault history is kept and failure risk is computed}
+    public boolean recordsHealth() {
+        return !health.equals("off");
+    }
+
+    /// {@return whether failure risk steers placement, checkpoints and moves}
+    public boolean actsOnHealth() {
+        return health.equals("act");
+    }
+
+    /// State digests are made from this text, so a mode that nobody asked for stays out of it.
+    @Override
+    public String toString() {
+        return ("PolicySpec[order=" + order + ", place=" + place + ", backfill=" + backfill)
+                + (", preemption="
+                        + preemption
+                        + ", defragment="
+                        + defragment
+                        + ", elastic="
+                        + elastic)
+                + (", strict=" + strict + ", ageingPerHour=" + ageingPerHour)
+                + (", reserveAfterMillis="
+                        + reserveAfterMillis
+                        + ", usageHalfLifeMillis="
+                        + usageHalfLifeMillis)
+                + (health.isEmpty() || !recordsHealth() ? "]" : ", health=" + health + "]");
     }
 
     /// {@return a builder that starts from this one}
@@ -111,6 +177,10 @@ public record PolicySpec(
         return toBuilder().usageHalfLifeMillis(value).build();
     }
 
+    public PolicySpec withHealth(String value) {
+        return toBuilder().health(value).build();
+    }
+
     /// Collects the parts of a [PolicySpec]. Mutable, for one thread.
     public static final class Builder {
         private String order;
@@ -123,6 +193,7 @@ public record PolicySpec(
         private int ageingPerHour;
         private long reserveAfterMillis;
         private long usageHalfLifeMillis;
+        private String health;
 
         private Builder(PolicySpec from) {
             order = from.order;
@@ -135,6 +206,7 @@ public record PolicySpec(
             ageingPerHour = from.ageingPerHour;
             reserveAfterMillis = from.reserveAfterMillis;
             usageHalfLifeMillis = from.usageHalfLifeMillis;
+            health = from.health;
         }
 
         public Builder order(String value) {
@@ -187,6 +259,11 @@ public record PolicySpec(
             return this;
         }
 
+        public Builder health(String value) {
+            health = value;
+            return this;
+        }
+
         /// {@return the finished value}
         ///
         /// @throws IllegalArgumentException when a part is out of range or two contradict
@@ -201,7 +278,8 @@ public record PolicySpec(
                     strict,
                     ageingPerHour,
                     reserveAfterMillis,
-                    usageHalfLifeMillis);
+                    usageHalfLifeMillis,
+                    health);
         }
     }
 }

@@ -137,7 +137,8 @@ final class RecordCodec {
                         .setStrict(policy.strict())
                         .setAgeingPerHour(policy.ageingPerHour())
                         .setReserveAfterMillis(policy.reserveAfterMillis())
-                        .setElastic(policy.elastic());
+                        .setElastic(policy.elastic())
+                        .setHealth(policy.health());
         // What an older version would have meant is not written, so its bytes stay the same.
         if (!policy.backfill().equals(PolicySpec.DEFAULT.backfill())) {
             record.setBackfill(policy.backfill());
@@ -172,7 +173,8 @@ final class RecordCodec {
                 record.getStrict(),
                 record.getAgeingPerHour(),
                 record.getReserveAfterMillis(),
-                halfLife(record.getUsageHalfLifeMillis()));
+                halfLife(record.getUsageHalfLifeMillis()),
+                record.getHealth());
     }
 
     private static long halfLife(long written) {

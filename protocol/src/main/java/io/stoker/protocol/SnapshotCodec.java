@@ -27,6 +27,8 @@ import io.stoker.model.SigningKey;
 import io.stoker.model.StateImage;
 import io.stoker.model.StateImage.KeyImage;
 import io.stoker.model.UsageImage;
+import io.stoker.model.health.NodeFaults;
+import io.stoker.protocol.health.NodeFaultsCodec;
 import io.stoker.protocol.proto.EndRecord;
 import io.stoker.protocol.proto.FinishedRecord;
 import io.stoker.protocol.proto.HeaderRecord;
@@ -116,6 +118,8 @@ public final class SnapshotCodec {
                     PieceRecord.newBuilder().setIssuerUser(IssuerUserCodec.encode(user));
             case Decommission one ->
                     PieceRecord.newBuilder().setDecommission(DecommissionCodec.encode(one));
+            case NodeFaults faults ->
+                    PieceRecord.newBuilder().setNodeFaults(NodeFaultsCodec.encode(faults));
             case Pool pool -> PieceRecord.newBuilder().setPool(PoolCodec.encode(pool));
             case Service service ->
                     PieceRecord.newBuilder().setService(ServiceCodec.encode(service));
@@ -333,6 +337,7 @@ public final class SnapshotCodec {
                 case ISSUER_USER -> resources.add(IssuerUserCodec.decode(piece.getIssuerUser()));
                 case DECOMMISSION ->
                         resources.add(DecommissionCodec.decode(piece.getDecommission()));
+                case NODE_FAULTS -> resources.add(NodeFaultsCodec.decode(piece.getNodeFaults()));
                 case POOL -> resources.add(PoolCodec.decode(piece.getPool()));
                 case SERVICE -> resources.add(ServiceCodec.decode(piece.getService()));
                 case LOAD_HISTORY -> resources.add(ServiceCodec.decode(piece.getLoadHistory()));

@@ -3,6 +3,7 @@ package io.stoker.protocol;
 import io.stoker.model.Command;
 import io.stoker.model.Decommission;
 import io.stoker.model.DecommissionCommand;
+import io.stoker.model.FaultKind;
 import io.stoker.model.NodeSpec;
 import io.stoker.model.Pool;
 import io.stoker.model.PoolCommand;
@@ -12,6 +13,7 @@ import io.stoker.model.Realm;
 import io.stoker.model.Resource;
 import io.stoker.model.RightSizeCommand;
 import io.stoker.model.WorkerSize;
+import io.stoker.model.health.NodeFaults;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -48,7 +50,10 @@ final class PoolExamples {
                     List.of(new PoolStatus.Decision(1, 2, 3, 4, "jobs wait")));
 
     static final List<Resource> RESOURCES =
-            List.of(new Pool(SPEC, 6, STATUS), new Decommission("n1", true, 5, "ada"));
+            List.of(
+                    new Pool(SPEC, 6, STATUS),
+                    new Decommission("n1", true, 5, "ada"),
+                    NodeFaults.none(1).opened(3, 5, FaultKind.GPU_ERROR, 2).closed(3, 9));
 
     private PoolExamples() {}
 

@@ -145,7 +145,8 @@ abstract class RandomCluster extends RandomJobs {
                 draws.happens(0.5),
                 positive(),
                 positiveLong(),
-                1 + (positiveLong() >>> 1));
+                1 + (positiveLong() >>> 1),
+                text(0, 9));
     }
 
     GeneratorSpec generator() {

@@ -90,7 +90,7 @@ final class RandomStates extends RandomCluster {
                                                                 ? ServiceExamples.service(job())
                                                                 : ServiceExamples.HISTORY)
                                                         : PoolExamples.RESOURCES.get(
-                                                                draws.below(2)))
+                                                                draws.below(3)))
                                                 : new IssuerUser("ada", "https://a", "" + number()))
                                         : new NodeLease(
                                                 whole(),

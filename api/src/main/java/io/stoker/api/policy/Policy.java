@@ -17,12 +17,14 @@ public record Policy(String apiVersion, String kind, Spec spec, Choices choices)
             boolean strict,
             int ageingPerHour,
             double reserveAfterSeconds,
-            double usageHalfLifeSeconds) {}
+            double usageHalfLifeSeconds,
+            @Values({"off", "record", "act"}) String health) {}
 
     public record Choices(
             List<String> order,
             List<String> place,
             List<String> backfill,
             List<String> preemption,
-            List<String> defragment) {}
+            List<String> defragment,
+            List<String> health) {}
 }

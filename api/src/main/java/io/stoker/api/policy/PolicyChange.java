@@ -19,4 +19,5 @@ public record PolicyChange(
         @Nullable Integer ageingPerHour,
         @Nullable Double reserveAfterSeconds,
         @Nullable Double usageHalfLifeSeconds,
+        @Values({"off", "record", "act"}) @Nullable String health,
         @Doc("the same keys, one level down") @Nullable Map<String, Object> spec) {}

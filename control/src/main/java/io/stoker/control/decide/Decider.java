@@ -6,6 +6,7 @@ import io.stoker.model.Command;
 import io.stoker.model.DecommissionCommand;
 import io.stoker.model.Event;
 import io.stoker.model.IssuerUserCommand;
+import io.stoker.model.PolicySpec;
 import io.stoker.model.PoolCommand;
 import io.stoker.model.Rejection;
 import io.stoker.model.RightSizeCommand;
@@ -123,6 +124,10 @@ public final class Decider {
             return Decision.refused(
                     unknownPolicy(
                             "defragment", "on beside conservative backfilling", List.of("off")));
+        }
+        if (!PolicySpec.HEALTH_MODES.contains(c.policy().healthMode())) {
+            return Decision.refused(
+                    unknownPolicy("health", c.policy().health(), PolicySpec.HEALTH_MODES));
         }
         return Decision.done(new Event.PolicyChanged(c.policy(), c.by()));
     }

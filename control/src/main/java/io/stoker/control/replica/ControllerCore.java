@@ -8,6 +8,7 @@ import io.stoker.control.Outcome;
 import io.stoker.control.SteadyClock;
 import io.stoker.control.decide.Decider;
 import io.stoker.control.decide.StateMachine;
+import io.stoker.control.health.HealthStatus;
 import io.stoker.control.loop.PlanningFailure;
 import io.stoker.control.scale.ScalingStatus;
 import io.stoker.control.state.ClusterState;
@@ -93,6 +94,10 @@ public final class ControllerCore {
     /// {@return what the autoscaler knows about each service, by name}
     public Map<String, ScalingStatus> scaling() {
         return brain.scaling();
+    }
+
+    public HealthStatus health() {
+        return brain.health();
     }
 
     public boolean leading() {

@@ -85,6 +85,7 @@ public final class ClusterState {
     final PoolTable pools = new PoolTable();
     final PoolTable.Decommissions decommissions = new PoolTable.Decommissions();
     final ServiceTable.Histories loadHistories = new ServiceTable.Histories();
+    final NodeTally.Histories faultHistories = new NodeTally.Histories();
 
     /// The one list of resource kinds. Its order is that of the image, so a new kind goes last.
     final List<ResourceTable<?, ?>> tables =
@@ -97,7 +98,8 @@ public final class ClusterState {
                     services,
                     pools,
                     decommissions,
-                    loadHistories);
+                    loadHistories,
+                    faultHistories);
 
     Optional<SigningKey> signingKey = Optional.empty();
     int featureLevel = FeatureLevel.FIRST;
@@ -498,5 +500,9 @@ public final class ClusterState {
 
     public ServiceTable.Histories loadHistories() {
         return loadHistories;
+    }
+
+    public NodeTally.Histories faultHistories() {
+        return faultHistories;
     }
 }

@@ -183,10 +183,12 @@ public final class Evolver {
                 state.free.removeNode(node.id);
                 state.nodeSlots.set(node.id, null);
                 state.leases.remove(node.id);
+                state.faultHistories.remove(node.id);
                 state.nodesByName.remove(node.spec.name());
             }
             case Event.FaultOpened e -> {
                 state.tally.failed(node(state, e.nodeId()).spec, e.fault());
+                state.faultHistories.opened(state, at, node(state, e.nodeId()), e);
                 state.nextFaultId = e.faultId() + 1;
                 state.note(
                         new FaultImage(e.faultId(), e.nodeId(), e.fault(), at, e.quarantined(), 0));
@@ -205,6 +207,7 @@ public final class Evolver {
                                     open.openedAt(),
                                     open.quarantined(),
                                     at));
+                    state.faultHistories.closed(at, open);
                     refreshFaultyGpus(state, open.nodeId());
                 }
             }

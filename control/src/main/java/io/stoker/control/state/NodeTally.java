@@ -1,11 +1,15 @@
 package io.stoker.control.state;
 
+import io.stoker.model.Event;
+import io.stoker.model.FaultImage;
 import io.stoker.model.FaultKind;
 import io.stoker.model.FaultReport;
+import io.stoker.model.FeatureLevel;
 import io.stoker.model.NodeSpec;
 import io.stoker.model.NodeState;
 import io.stoker.model.Realm;
 import io.stoker.model.Reliability;
+import io.stoker.model.health.NodeFaults;
 
 /// Counts how long real nodes were up and how often they failed: what a job's best time between
 /// checkpoints follows from. Changed by [Evolver] alone.
@@ -72,5 +76,39 @@ public final class NodeTally {
     public long meanMillis(int nodes, long now) {
         long seen = nodeMillis + up * Math.max(0, now - at);
         return new Reliability(seen, failures, now).meanMillis() / Math.max(1, nodes);
+    }
+
+    /// Each node's fault history, by node id; nodes that never failed have none.
+    public static final class Histories extends ResourceTable<Integer, NodeFaults> {
+        Histories() {
+            super(NodeFaults.class, NodeFaults.KIND);
+        }
+
+        @Override
+        Integer key(String id) {
+            return Integer.valueOf(id);
+        }
+
+        /// Tests, slow GPUs and the shutdown of a drained node say nothing about the next failure.
+        void opened(ClusterState state, long at, Node node, Event.FaultOpened event) {
+            FaultReport fault = event.fault();
+            boolean planned = node.drained && fault.gpu() < 0;
+            if (state.featureLevel >= FeatureLevel.SERVICES
+                    && state.policy.recordsHealth()
+                    && !fault.injected()
+                    && fault.kind() != FaultKind.GPU_SLOW
+                    && !planned) {
+                put(
+                        node.id,
+                        getOrDefault(node.id, NodeFaults.none(node.id))
+                                .opened(event.faultId(), at, fault.kind(), fault.gpu()));
+            }
+        }
+
+        void closed(long at, FaultImage fault) {
+            if (get(fault.nodeId()) instanceof NodeFaults history) {
+                put(fault.nodeId(), history.closed(fault.id(), at));
+            }
+        }
     }
 }

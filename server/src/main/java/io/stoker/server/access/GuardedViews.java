@@ -2,6 +2,7 @@ package io.stoker.server.access;
 
 import io.stoker.control.forecast.Calibration;
 import io.stoker.control.forecast.StartEstimate;
+import io.stoker.control.health.HealthStatus;
 import io.stoker.control.scale.ScalingStatus;
 import io.stoker.control.size.Recommendation;
 import io.stoker.model.AccessRole;
@@ -324,6 +325,11 @@ final class GuardedViews implements Views {
     @Override
     public Optional<CycleReport> lastCycle() {
         return all.lastCycle();
+    }
+
+    @Override
+    public HealthStatus health() {
+        return all.health();
     }
 
     @Override

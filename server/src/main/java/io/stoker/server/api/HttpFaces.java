@@ -26,6 +26,7 @@ import io.stoker.server.api.explain.DecisionRoutes;
 import io.stoker.server.api.explain.EstimateRoutes;
 import io.stoker.server.api.gateway.GatewayHub;
 import io.stoker.server.api.gateway.GatewayRoutes;
+import io.stoker.server.api.health.HealthRoutes;
 import io.stoker.server.api.job.JobRoutes;
 import io.stoker.server.api.job.ScheduleRoutes;
 import io.stoker.server.api.job.ServiceRoutes;
@@ -147,6 +148,7 @@ public final class HttpFaces implements AutoCloseable {
                         new NodeRoutes(asking, events),
                         new PoolRoutes(asking, caller),
                         new FaultRoutes(asking, injector),
+                        new HealthRoutes(guarded.views()),
                         new ClusterRoutes(guarded, cluster, events, config.version()),
                         new StateRoutes(guarded),
                         new ControllerRoutes(whole),

@@ -30,6 +30,7 @@ public final class Metrics implements AutoCloseable {
         jobs = new JobMetrics(registry, controller.views());
         gauges = new ClusterGauges(registry);
         PoolMetrics.register(registry, controller.views());
+        HealthMetrics.register(registry, controller.views());
         scaling = new ScalingMeters(registry);
         Info.builder()
                 .name("stoker_build_info")

@@ -334,6 +334,7 @@ public final class LiveShell implements Controller, FleetInbox, AutoCloseable {
                 batch.clear();
                 core.wakeIfDue(now);
                 views.scaling(now, core::scaling);
+                views.health(core.health());
                 views.flush(core.state(), core.leading());
                 core.flush();
             }

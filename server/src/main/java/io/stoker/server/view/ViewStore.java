@@ -2,6 +2,7 @@ package io.stoker.server.view;
 
 import io.stoker.control.forecast.Calibration;
 import io.stoker.control.forecast.StartEstimate;
+import io.stoker.control.health.HealthStatus;
 import io.stoker.control.scale.ScalingStatus;
 import io.stoker.control.size.Recommendation;
 import io.stoker.control.state.ClusterState;
@@ -75,6 +76,7 @@ public final class ViewStore implements Views {
     private volatile Optional<CycleReport> lastCycle = Optional.empty();
     private volatile long index;
     private volatile Map<String, ScalingStatus> scaling = Map.of();
+    private volatile HealthStatus health = HealthStatus.OFF;
     private volatile int featureLevel = FeatureLevel.FIRST;
     private volatile boolean ready;
 
@@ -234,6 +236,15 @@ public final class ViewStore implements Views {
     @Override
     public Optional<ScalingStatus> scaling(Service service) {
         return Optional.ofNullable(scaling.get(service.name()));
+    }
+
+    public void health(HealthStatus status) {
+        health = status;
+    }
+
+    @Override
+    public HealthStatus health() {
+        return health;
     }
 
     /// {@return where plans are recorded; for the brain's thread}

@@ -2,6 +2,7 @@ package io.stoker.server.view;
 
 import io.stoker.control.forecast.Calibration;
 import io.stoker.control.forecast.StartEstimate;
+import io.stoker.control.health.HealthStatus;
 import io.stoker.control.scale.ScalingStatus;
 import io.stoker.control.size.Recommendation;
 import io.stoker.model.ArrayTask;
@@ -171,6 +172,9 @@ public interface Views {
 
     /// {@return what the autoscaler knows about a service; empty until a gateway has reported}
     Optional<ScalingStatus> scaling(Service service);
+
+    /// {@return the failure risk of nodes with its evidence}
+    HealthStatus health();
 
     /// {@return the plan of a journal entry; only the newest ones are kept}
     Optional<PlanRecord> plan(long index);

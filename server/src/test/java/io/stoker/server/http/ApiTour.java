@@ -53,6 +53,7 @@ final class ApiTour {
             cluster();
             new ServiceTour(cluster).run();
             new PoolTour(cluster).run();
+            new HealthTour(cluster).run();
             calls = cluster.calls;
             streamed = cluster.streamed;
         }

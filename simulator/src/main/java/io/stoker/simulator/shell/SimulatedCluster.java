@@ -4,9 +4,12 @@ import io.stoker.control.Brain;
 import io.stoker.control.Effect;
 import io.stoker.control.Input;
 import io.stoker.control.Outcome;
+import io.stoker.control.health.HealthStatus;
 import io.stoker.control.state.ClusterState;
 import io.stoker.model.Command;
+import io.stoker.model.FeatureLevel;
 import io.stoker.model.NodeCondition;
+import io.stoker.model.PolicySpec;
 import io.stoker.model.PoolEvent;
 import io.stoker.model.PowerBudget;
 import io.stoker.model.QueueSpec;
@@ -106,7 +109,16 @@ public final class SimulatedCluster {
     SimulatedCluster(Scenario scenario, Observer observer, boolean heartbeats) {
         this(scenario, observer, heartbeats, new ClusterState(), START_AT, false);
         inbox.add(new Input.Lead());
-        inbox.add(new Input.Request(0, new Command.SetPolicy(now, world.policy(), "experiment")));
+        PolicySpec policy =
+                world.policy().health().isEmpty()
+                        ? world.policy().withHealth("off")
+                        : world.policy();
+        inbox.add(new Input.Request(0, new Command.SetPolicy(now, policy, "experiment")));
+        if (policy.recordsHealth()) {
+            inbox.add(
+                    new Input.Request(
+                            0, new Command.RaiseFeatureLevel(now, FeatureLevel.SERVICES)));
+        }
         for (QueueSpec each : world.queues()) {
             inbox.add(new Input.Request(0, new Command.PutQueue(now, each, "experiment")));
         }
@@ -297,6 +309,11 @@ public final class SimulatedCluster {
     /// {@return the brain's state, for reading}
     public ClusterState state() {
         return brain.state();
+    }
+
+    /// {@return the failure risk of nodes, and how good the forecasts were}
+    public HealthStatus health() {
+        return brain.health();
     }
 
     /// {@return the fleet, for reading and for breaking things}

@@ -29,6 +29,7 @@ final class PolicyKeys {
             case "backfill" -> policy.backfill(value);
             case "preemption" -> policy.preemption(value);
             case "defragment" -> policy.defragment(value);
+            case "health" -> policy.health(value);
             case "elastic" -> policy.elastic(truth(key, value));
             case "strict" -> policy.strict(truth(key, value));
             case "ageingPerHour" ->
@@ -41,7 +42,7 @@ final class PolicyKeys {
             default ->
                     throw new IllegalArgumentException(
                             ("--set: there is no policy \"%s\"; there is order, place, backfill, preemption, defragment,"
-                                            + " elastic, strict, ageingPerHour, reserveAfterSeconds, usageHalfLifeSeconds")
+                                            + " health, elastic, strict, ageingPerHour, reserveAfterSeconds, usageHalfLifeSeconds")
                                     .formatted(key));
         }
     }

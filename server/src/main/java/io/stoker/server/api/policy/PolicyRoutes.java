@@ -6,6 +6,7 @@ import io.stoker.api.policy.Policy;
 import io.stoker.api.policy.PolicyChange;
 import io.stoker.model.AccessRole;
 import io.stoker.model.Command;
+import io.stoker.model.FeatureLevel;
 import io.stoker.model.PolicySpec;
 import io.stoker.scheduler.state.Policies;
 import io.stoker.server.api.resource.ResourceApi;
@@ -67,18 +68,23 @@ public final class PolicyRoutes implements ResourceApi {
                         now.strict(),
                         now.ageingPerHour(),
                         now.reserveAfterMillis() / 1000.0,
-                        now.usageHalfLifeMillis() / 1000.0),
+                        now.usageHalfLifeMillis() / 1000.0,
+                        now.healthMode()),
                 new Policy.Choices(
                         Policies.orderNames(),
                         Policies.placementNames(),
                         Policies.backfillNames(),
                         Policies.preemptionNames(),
-                        Policies.defragmentNames()));
+                        Policies.defragmentNames(),
+                        PolicySpec.HEALTH_MODES));
     }
 
     private Reply changePolicy(Request request) {
         PolicySpec before = views.policy();
         PolicySpec wanted = Bodies.fields(request, fields -> changed(before, fields));
+        if (!wanted.health().equals(before.health())) {
+            asking.requireFeatureLevel(FeatureLevel.SERVICES, "health modes");
+        }
         if (!wanted.equals(before)) {
             asking.ask(at -> new Command.SetPolicy(at, wanted, Callers.by(request)));
         }
@@ -94,6 +100,10 @@ public final class PolicyRoutes implements ResourceApi {
                         .withBackfill(fields.text("backfill").orElse(before.backfill()))
                         .withPreemption(fields.text("preemption").orElse(before.preemption()))
                         .withDefragment(fields.text("defragment").orElse(before.defragment()))
+                        .withHealth(
+                                fields.text("health")
+                                        .filter(mode -> !mode.equals(before.healthMode()))
+                                        .orElse(before.health()))
                         .withElastic(fields.truth("elastic").orElse(before.elastic()))
                         .withStrict(fields.truth("strict").orElse(before.strict()))
                         .withAgeingPerHour(

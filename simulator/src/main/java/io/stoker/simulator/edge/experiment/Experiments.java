@@ -78,6 +78,7 @@ public final class Experiments {
                     "backfill",
                     "preemption",
                     "defragment",
+                    "health",
                     "checkpoint",
                     "restart",
                     "elastic",
@@ -258,6 +259,7 @@ public final class Experiments {
                                 .orElse(normal.backfill()))
                 .withPreemption(preemption(fields))
                 .withDefragment(defragment(fields))
+                .withHealth(health(fields))
                 .withElastic(flag(fields, "elastic", normal.elastic()))
                 .withStrict(flag(fields, "strict", normal.strict()))
                 .withAgeingPerHour(
@@ -297,6 +299,12 @@ public final class Experiments {
                             .formatted(backfill));
         }
         return on ? "on" : "off";
+    }
+
+    /// YAML reads a bare `off` as a truth value.
+    private static String health(Section fields) {
+        boolean off = fields.text("health").flatMap(Quantities::truth).equals(Optional.of(false));
+        return off ? "" : fields.oneOf("health", PolicySpec.HEALTH_MODES).orElse("");
     }
 
     private static boolean flag(Section fields, String key, boolean otherwise) {

@@ -25,6 +25,7 @@ record RepackKeys(Overhead overhead, int slowdownMilli) {
                     "backfill",
                     "preemption",
                     "defragment",
+                    "health",
                     "checkpoint",
                     "restart",
                     "failures",

@@ -1,0 +1,210 @@
+package io.stoker.control.health;
+
+import io.stoker.control.loop.Actions;
+import io.stoker.control.loop.Loop;
+import io.stoker.control.loop.Subscriptions;
+import io.stoker.control.state.ClusterState;
+import io.stoker.control.state.Node;
+import io.stoker.model.Event;
+import io.stoker.model.NodeState;
+import io.stoker.model.health.Finding;
+import io.stoker.model.health.NodeFaults;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/// Keeps each node's failure risk: at once when its evidence changes, and hourly as evidence ages.
+/// Fault history is replicated state; findings, calibration and scores begin anew with each leader.
+public final class HealthLoop implements Loop {
+    private static final long REFRESH_MILLIS = 3_600_000;
+    private static final long NEVER = Long.MAX_VALUE;
+
+    private final Map<Integer, List<Finding>> findings = new TreeMap<>();
+    private final TreeMap<Integer, NodeRisk> risks = new TreeMap<>();
+    private RiskCalibration calibration = new RiskCalibration();
+    private Warnings warnings = new Warnings();
+    private boolean recording;
+    private long since;
+    private long refreshAt = NEVER;
+    private long roundAt;
+    private transient @Nullable HealthStatus status;
+
+    /// {@return an immutable copy; the same one until something changes}
+    public HealthStatus status() {
+        if (status == null) {
+            status =
+                    recording
+                            ? new HealthStatus(
+                                    since,
+                                    background(),
+                                    Collections.unmodifiableSortedMap(new TreeMap<>(risks)),
+                                    warnings.score(),
+                                    calibration.outcomes())
+                            : HealthStatus.OFF;
+        }
+        return status;
+    }
+
+    @Override
+    public void lead(long now, ClusterState state, Actions actions) {
+        findings.clear();
+        restart(now, state, actions);
+    }
+
+    private void restart(long now, ClusterState state, Actions actions) {
+        risks.clear();
+        calibration = new RiskCalibration();
+        warnings = new Warnings();
+        recording = state.policy().recordsHealth();
+        since = now;
+        refreshAt = NEVER;
+        roundAt = now;
+        refresh(now, state, actions);
+    }
+
+    @Override
+    public void subscribe(Subscriptions on) {
+        on.event(Event.FaultOpened.class, this::opened);
+        on.event(
+                Event.FaultClosed.class,
+                (at, e, state, actions) ->
+                        state.fault(e.faultId())
+                                .ifPresent(fault -> changed(at, fault.nodeId(), state, actions)));
+        on.event(
+                Event.NodeReturned.class,
+                (at, e, state, actions) -> reported(at, e.nodeId(), List.of(), state, actions));
+        on.event(
+                Event.NodeRemoved.class,
+                (at, e, state, actions) -> reported(at, e.nodeId(), List.of(), state, actions));
+        on.event(
+                Event.PolicyChanged.class,
+                (at, e, state, actions) -> {
+                    if (e.policy().recordsHealth() == recording) {
+                        refresh(at, state, actions);
+                    } else {
+                        restart(at, state, actions);
+                    }
+                });
+    }
+
+    /// Takes all current findings of a node. Those about GPUs that it does not have are dropped.
+    public void reported(
+            long now, int nodeId, List<Finding> reported, ClusterState state, Actions actions) {
+        Node node = state.node(nodeId);
+        List<Finding> own =
+                node == null
+                        ? List.of()
+                        : reported.stream()
+                                .filter(one -> one.gpu() < node.spec().gpus().size())
+                                .limit(Finding.MAX_PER_NODE)
+                                .toList();
+        if (own.isEmpty()) {
+            findings.remove(nodeId);
+        } else {
+            findings.put(nodeId, own);
+        }
+        changed(now, nodeId, state, actions);
+    }
+
+    private void opened(long at, Event.FaultOpened event, ClusterState state, Actions actions) {
+        NodeFaults history = state.faultHistories().get(event.nodeId());
+        if (history != null && history.recent().getLast().faultId() == event.faultId()) {
+            warnings.failed(at, event.nodeId());
+            calibration.failed(at, event.nodeId());
+            changed(at, event.nodeId(), state, actions);
+        }
+    }
+
+    private void changed(long now, int nodeId, ClusterState state, Actions actions) {
+        if (recording) {
+            assess(now, nodeId, state);
+            if (refreshAt == NEVER && !risks.isEmpty()) {
+                refreshAt = now + REFRESH_MILLIS;
+                actions.wakeAt(refreshAt);
+            }
+        }
+    }
+
+    private void assess(long now, int nodeId, ClusterState state) {
+        NodeFaults history = state.faultHistories().getOrDefault(nodeId, NodeFaults.none(nodeId));
+        List<Finding> found = findings.getOrDefault(nodeId, List.of());
+        if (history.total() == 0 && found.isEmpty()) {
+            if (risks.remove(nodeId) != null) {
+                status = null;
+            }
+            return;
+        }
+        String basis = RiskModel.basis(now, history.recent(), found);
+        double chance = calibration.risk(basis, RiskModel.expected(now, history.recent(), found));
+        var risk = new NodeRisk(now, chance, basis, history, found);
+        risks.put(nodeId, risk);
+        status = null;
+        if (risk.atRisk() && inService(state.node(nodeId), history)) {
+            warnings.warn(now, nodeId);
+        }
+    }
+
+    /// A node that is down cannot fail again, so its forecast is not scored.
+    private static boolean inService(@Nullable Node node, NodeFaults history) {
+        return node != null
+                && node.state() == NodeState.UP
+                && history.recent().stream()
+                        .noneMatch(one -> one.gpu() < 0 && one.repairedAt() == 0);
+    }
+
+    @Override
+    public void wake(long now, ClusterState state, Actions actions) {
+        if (now >= refreshAt) {
+            refresh(now, state, actions);
+        } else if (refreshAt != NEVER) {
+            actions.wakeAt(refreshAt);
+        }
+    }
+
+    private void refresh(long now, ClusterState state, Actions actions) {
+        status = null;
+        if (!recording) {
+            return;
+        }
+        warnings.expire(now);
+        calibration.settle(now);
+        Set<Integer> known = new TreeSet<>(state.faultHistories().keySet());
+        known.addAll(findings.keySet());
+        known.forEach(nodeId -> assess(now, nodeId, state));
+        if (refreshAt == NEVER && risks.isEmpty()) {
+            return;
+        }
+        if (now >= roundAt) {
+            sample(now, state);
+        }
+        refreshAt = now + REFRESH_MILLIS;
+        actions.wakeAt(refreshAt);
+    }
+
+    private void sample(long now, ClusterState state) {
+        roundAt = now + RiskCalibration.ROUND_MILLIS;
+        calibration.begin(now, state.nextNodeId());
+        double background = background();
+        for (Node node : state.nodes()) {
+            NodeRisk risk = risks.get(node.id());
+            if (risk == null && node.state() == NodeState.UP) {
+                calibration.forecast(
+                        node.id(), NodeRisk.NO_EVIDENCE, RiskModel.BACKGROUND, background);
+            } else if (risk != null && inService(node, risk.history())) {
+                calibration.forecast(
+                        node.id(),
+                        risk.basis(),
+                        RiskModel.expected(now, risk.history().recent(), risk.findings()),
+                        risk.risk());
+            }
+        }
+    }
+
+    private double background() {
+        return calibration.risk(NodeRisk.NO_EVIDENCE, RiskModel.BACKGROUND);
+    }
+}

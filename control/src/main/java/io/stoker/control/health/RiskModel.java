@@ -1,0 +1,105 @@
+package io.stoker.control.health;
+
+import io.stoker.model.health.Finding;
+import io.stoker.model.health.NodeFaults;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+
+/// A node's expected number of failures in the next 48 hours, before [RiskCalibration] corrects it.
+///
+/// The history's part is a self-exciting process: each incident adds two terms that decay from its
+/// repair. Their weights and the background are the maximum-likelihood fit to days 0 to 200 of
+/// StepFun's InfiniteHBD trace. The weights of findings are assumed: no public data links them to
+/// later failures.
+public final class RiskModel {
+    static final long DAY_MILLIS = 86_400_000;
+
+    /// How far a forecast looks ahead.
+    public static final long HORIZON_MILLIS = 2 * DAY_MILLIS;
+
+    /// A node with this risk or more is at risk: about ten times the background.
+    public static final double AT_RISK = 0.05;
+
+    static final double BACKGROUND = 0.0054;
+
+    private static final double FAST_WEIGHT = 0.080;
+    private static final double SLOW_WEIGHT = 0.024;
+    private static final long SLOW_HALF_LIFE_MILLIS = 7 * DAY_MILLIS;
+    private static final int REPEAT_INCIDENTS = 3;
+    private static final long REPEAT_MILLIS = 28 * DAY_MILLIS;
+
+    private RiskModel() {}
+
+    /// {@return the expected number of failures within the horizon}
+    public static double expected(
+            long now, List<NodeFaults.Entry> history, List<Finding> findings) {
+        return BACKGROUND + ofHistory(now, history) + ofFindings(findings);
+    }
+
+    /// {@return the chance of at least one failure, from their expected number}
+    public static double chance(double expected) {
+        return -StrictMath.expm1(-expected);
+    }
+
+    /// {@return whether a node had three incidents in the last 28 days}
+    public static boolean repeatOffender(long now, List<NodeFaults.Entry> history) {
+        int count = history.size();
+        return count >= REPEAT_INCIDENTS
+                && now - history.get(count - REPEAT_INCIDENTS).at() <= REPEAT_MILLIS;
+    }
+
+    /// {@return the strongest kind of evidence; forecasts are calibrated for each kind}
+    static String basis(long now, List<NodeFaults.Entry> history, List<Finding> findings) {
+        if (ofFindings(findings) > ofHistory(now, history)) {
+            Finding strongest =
+                    Collections.max(
+                            findings, Comparator.comparingDouble(one -> weight(one.kind())));
+            return strongest.kind().name().toLowerCase(Locale.ROOT).replace('_', '-');
+        }
+        if (history.isEmpty()) {
+            return NodeRisk.NO_EVIDENCE;
+        }
+        if (repeatOffender(now, history)) {
+            return "repeated-faults";
+        }
+        return age(now, history.getLast()) < SLOW_HALF_LIFE_MILLIS ? "recent-fault" : "older-fault";
+    }
+
+    static double ofHistory(long now, List<NodeFaults.Entry> history) {
+        double sum = 0;
+        for (NodeFaults.Entry one : history) {
+            double age = age(now, one);
+            sum +=
+                    FAST_WEIGHT * StrictMath.pow(0.5, age / DAY_MILLIS)
+                            + SLOW_WEIGHT * StrictMath.pow(0.5, age / SLOW_HALF_LIFE_MILLIS);
+        }
+        return sum;
+    }
+
+    /// Each kind counts once: one cause often shows on all GPUs of a node.
+    static double ofFindings(List<Finding> findings) {
+        return findings.isEmpty()
+                ? 0
+                : findings.stream()
+                        .map(Finding::kind)
+                        .distinct()
+                        .mapToDouble(RiskModel::weight)
+                        .sum();
+    }
+
+    private static long age(long now, NodeFaults.Entry incident) {
+        return Math.max(0, now - Math.max(incident.at(), incident.repairedAt()));
+    }
+
+    private static double weight(Finding.Kind kind) {
+        return switch (kind) {
+            case MISSING_READINGS -> 0.2;
+            case ANOMALY, TREND, NVLINK -> 0.06;
+            case CORRECTED_ERRORS, THROTTLE, XID -> 0.03;
+            case REMAPPED_ROWS -> 0.01;
+            case FOREIGN_PROCESS -> 0;
+        };
+    }
+}

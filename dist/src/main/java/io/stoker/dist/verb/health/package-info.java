@@ -1,0 +1,6 @@
+/// `stoker health`.
+@NullMarked
+package io.stoker.dist.verb.health;
+
+import org.jspecify.annotations.NullMarked;
+
