@@ -2,6 +2,8 @@ package io.stoker.bench;
 
 import io.stoker.bench.gateway.GatewayBenchmark;
 import io.stoker.bench.harness.Benchmark;
+import io.stoker.bench.health.PredictBenchmark;
+import io.stoker.bench.health.WarningsBenchmark;
 import io.stoker.bench.recovery.ChaosBenchmark;
 import io.stoker.bench.recovery.FailoverBenchmark;
 import io.stoker.bench.recovery.RecoverBenchmark;
@@ -61,6 +63,8 @@ final class Benchmarks {
                     new ChaosBenchmark(),
                     new FleetBenchmark(),
                     new DeathsBenchmark(),
+                    new PredictBenchmark(),
+                    new WarningsBenchmark(),
                     new JmhBenchmark());
 
     private Benchmarks() {}

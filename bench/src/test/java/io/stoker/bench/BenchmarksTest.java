@@ -288,6 +288,17 @@ class BenchmarksTest {
     }
 
     @Test
+    void simulatedPrecursorsGiveWarningsAndFalseAlarmsTakeNothingOutOfService() throws Exception {
+        var failing = small("warnings", "nodes=800", "days=8", "precursorPercent=100").rows();
+        var healthy = small("warnings", "nodes=800", "days=10", "faults=0").rows();
+
+        assertThat((long) failing.get(1).get("hits")).isPositive();
+        assertThat((long) healthy.getFirst().get("count")).isPositive();
+        assertThat(healthy.getFirst().get("hits")).isEqualTo(0L);
+        assertThat(healthy.getLast().get("count")).isEqualTo(0L);
+    }
+
+    @Test
     void lostHeartbeatsAndShortPausesKillNobodyButLongPausesDo() throws Exception {
         Map<String, Object> brief = small("deaths", "nodes=200", "minutes=60").rows().getFirst();
         Map<String, Object> endless =

@@ -4,8 +4,10 @@ import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.StreamObserver;
 import io.stoker.model.NodeSpec;
+import io.stoker.model.health.Finding;
 import io.stoker.protocol.Seal;
 import io.stoker.protocol.WordsCodec;
+import io.stoker.protocol.health.FindingCodec;
 import io.stoker.protocol.proto.AgentsGrpc;
 import io.stoker.protocol.proto.Bundle;
 import io.stoker.protocol.proto.FromAgent;
@@ -33,6 +35,12 @@ final class ManyAgents implements AutoCloseable {
     // As a real agent has them.
     private static final int DIRECT_EVERY = 10;
     private static final int BUNDLES_A_PERIOD = 5;
+
+    /// One node in so many has a finding; all repeat their findings with their telemetry.
+    private static final int FINDING_EVERY = 100;
+
+    private static final List<Finding> FINDINGS =
+            List.of(new Finding(0, "", Finding.Kind.TREND, "the temperature keeps rising"));
 
     /// An aggregator's port is its place in the list.
     private static final String HOST = "127.0.0.1";
@@ -111,7 +119,7 @@ final class ManyAgents implements AutoCloseable {
             if (due - System.nanoTime() > 1_000_000) {
                 LockSupport.parkNanos(due - System.nanoTime());
             }
-            send(i, silent, heartbeat(telemetry));
+            send(i, silent, heartbeat(i, telemetry));
             if ((streams.size() - 1 - i) % Math.ceilDiv(streams.size(), BUNDLES_A_PERIOD) == 0) {
                 bundles.forEach((node, bundle) ->
                         streams.get(node)
@@ -147,12 +155,15 @@ final class ManyAgents implements AutoCloseable {
         }
     }
 
-    private Heartbeat.Builder heartbeat(boolean telemetry) {
+    private Heartbeat.Builder heartbeat(int node, boolean telemetry) {
         Heartbeat.Builder out =
                 Heartbeat.newBuilder()
                         .setSequence(sequence)
                         .setCpuUtilizationRatio(0.4)
                         .setMemoryUsedBytes(200L << 30);
+        if (telemetry) {
+            out.setHealth(FindingCodec.encode(node % FINDING_EVERY == 0 ? FINDINGS : List.of()));
+        }
         for (int gpu = 0; telemetry && gpu < gpus; gpu++) {
             out.addGpus(
                     GpuTelemetry.newBuilder()

@@ -23,6 +23,11 @@ public final class HealthLoop implements Loop {
     private static final long REFRESH_MILLIS = 3_600_000;
     private static final long NEVER = Long.MAX_VALUE;
 
+    /// Evidence that comes together, as after a rack's failure, is acted on once.
+    private static final long ACT_DELAY_MILLIS = 5_000;
+
+    private static final long ACT_EVERY_MILLIS = 300_000;
+
     private final Map<Integer, List<Finding>> findings = new TreeMap<>();
     private final TreeMap<Integer, NodeRisk> risks = new TreeMap<>();
     private RiskCalibration calibration = new RiskCalibration();
@@ -31,6 +36,9 @@ public final class HealthLoop implements Loop {
     private long since;
     private long refreshAt = NEVER;
     private long roundAt;
+    private RiskActions acting = new RiskActions();
+    private long actAt = NEVER;
+    private boolean avoidedStale;
     private transient @Nullable HealthStatus status;
 
     /// {@return an immutable copy; the same one until something changes}
@@ -60,6 +68,8 @@ public final class HealthLoop implements Loop {
         calibration = new RiskCalibration();
         warnings = new Warnings();
         recording = state.policy().recordsHealth();
+        acting = new RiskActions();
+        actAt = NEVER;
         since = now;
         refreshAt = NEVER;
         roundAt = now;
@@ -122,6 +132,7 @@ public final class HealthLoop implements Loop {
     private void changed(long now, int nodeId, ClusterState state, Actions actions) {
         if (recording) {
             assess(now, nodeId, state);
+            actSoon(now, state, actions);
             if (refreshAt == NEVER && !risks.isEmpty()) {
                 refreshAt = now + REFRESH_MILLIS;
                 actions.wakeAt(refreshAt);
@@ -163,13 +174,41 @@ public final class HealthLoop implements Loop {
         } else if (refreshAt != NEVER) {
             actions.wakeAt(refreshAt);
         }
+        if (now >= actAt) {
+            act(now, state, actions);
+        }
+        if (actAt != NEVER) {
+            actions.wakeAt(actAt);
+        }
+    }
+
+    private void actSoon(long now, ClusterState state, Actions actions) {
+        if (state.policy().actsOnHealth()) {
+            avoidedStale = true;
+            actAt = Math.min(actAt, now + ACT_DELAY_MILLIS);
+            actions.wakeAt(actAt);
+        }
+    }
+
+    private void act(long now, ClusterState state, Actions actions) {
+        if (avoidedStale) {
+            avoidedStale = false;
+            state.free().setRisky(RiskActions.avoided(risks.values(), background(), state));
+        }
+        acting.protect(now, risks, background(), state, actions);
+        actAt = state.free().risky().isEmpty() ? NEVER : now + ACT_EVERY_MILLIS;
     }
 
     private void refresh(long now, ClusterState state, Actions actions) {
         status = null;
+        if (!state.policy().actsOnHealth()) {
+            state.free().setRisky(List.of());
+            actAt = NEVER;
+        }
         if (!recording) {
             return;
         }
+        actSoon(now, state, actions);
         warnings.expire(now);
         calibration.settle(now);
         Set<Integer> known = new TreeSet<>(state.faultHistories().keySet());

@@ -24,6 +24,7 @@ public final class RiskModel {
 
     static final double BACKGROUND = 0.0054;
 
+    private static final double MAX_RISK = 0.999;
     private static final double FAST_WEIGHT = 0.080;
     private static final double SLOW_WEIGHT = 0.024;
     private static final long SLOW_HALF_LIFE_MILLIS = 7 * DAY_MILLIS;
@@ -40,7 +41,7 @@ public final class RiskModel {
 
     /// {@return the chance of at least one failure, from their expected number}
     public static double chance(double expected) {
-        return -StrictMath.expm1(-expected);
+        return Math.min(MAX_RISK, -StrictMath.expm1(-expected));
     }
 
     /// {@return whether a node had three incidents in the last 28 days}

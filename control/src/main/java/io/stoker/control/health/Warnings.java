@@ -5,18 +5,21 @@ import java.util.TreeMap;
 
 /// Counts how warnings turn out. A node at risk has one open warning, which ends with its failure
 /// or after 48 hours.
-final class Warnings {
+public final class Warnings {
     private final Map<Integer, Long> open = new TreeMap<>();
     private long hits;
     private long falseAlarms;
     private long failures;
     private long leadMillis;
 
-    void warn(long now, int nodeId) {
+    /// Begins without warnings.
+    public Warnings() {}
+
+    public void warn(long now, int nodeId) {
         open.putIfAbsent(nodeId, now);
     }
 
-    void failed(long at, int nodeId) {
+    public void failed(long at, int nodeId) {
         failures++;
         Long since = open.remove(nodeId);
         if (since != null && at - since <= RiskModel.HORIZON_MILLIS) {
@@ -27,13 +30,13 @@ final class Warnings {
         }
     }
 
-    void expire(long now) {
+    public void expire(long now) {
         int before = open.size();
         open.values().removeIf(since -> now - since >= RiskModel.HORIZON_MILLIS);
         falseAlarms += before - open.size();
     }
 
-    HealthStatus.Score score() {
+    public HealthStatus.Score score() {
         return new HealthStatus.Score(open.size(), hits, falseAlarms, failures, leadMillis);
     }
 }

@@ -40,6 +40,7 @@ public final class FreeIndex {
     private final MostTogether mostTogether = new MostTogether(nodes, classes, roster.domains());
     private int openMarks;
     private long allocatedSum;
+    private List<Integer> risky = List.of();
 
     /// An index without nodes.
     public FreeIndex() {}
@@ -454,6 +455,17 @@ public final class FreeIndex {
         if (nodes.knows(nodeId) && nodes.specials.observe(nodeId, condition)) {
             nodes.reprint(nodeId);
         }
+    }
+
+    /// Names the nodes that large gangs take last. Soft, like [#observe]; it never changes what
+    /// fits.
+    public void setRisky(List<Integer> nodeIds) {
+        risky = List.copyOf(nodeIds);
+    }
+
+    /// {@return the nodes that large gangs take last}
+    public List<Integer> risky() {
+        return risky;
     }
 
     /// {@return what was last measured on a node}

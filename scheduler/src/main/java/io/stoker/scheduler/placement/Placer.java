@@ -29,6 +29,8 @@ import java.util.function.Function;
 /// count: a gang fits if and only if this finds it a place. GPU types are tried one by one for the
 /// whole gang first, and mixed last.
 public final class Placer {
+    /// Gangs of this many workers or more avoid risky nodes.
+    public static final int LARGE_GANG = 8;
 
     private final FreeIndex free;
     private final Placement placement;
@@ -158,7 +160,7 @@ public final class Placer {
         hide(some, true);
         fill(some, target.tiers(), workers);
         hide(some, false);
-        if (workers.size() < most && !some.avoidNodes().isEmpty()) {
+        if (workers.size() < most && avoids(some)) {
             fill(some, target.tiers(), workers);
         }
         power.end();
@@ -168,9 +170,9 @@ public final class Placer {
     /// Tries to place a gang in the domain of one level that another worker stands in.
     public Outcome placeBeside(Allocation other, Level level, Shape.Key gang) {
         int mark = free.mark();
-        hide(gang, true);
+        hide(gang.avoidNodes(), true);
         Outcome outcome = new TogetherPlacer(free).placeBeside(other, level, gang);
-        hide(gang, false);
+        hide(gang.avoidNodes(), false);
         power.begin();
         boolean breaks = power.breaks(outcome.workers());
         Optional<PendingReason> budget = power.end();
@@ -198,7 +200,7 @@ public final class Placer {
         hide(gang, true);
         Outcome outcome = ofOneType(gang);
         hide(gang, false);
-        boolean again = outcome.workers().isEmpty() && !gang.avoidNodes().isEmpty();
+        boolean again = outcome.workers().isEmpty() && avoids(gang);
         return again ? ofOneType(gang) : outcome;
     }
 
@@ -222,7 +224,7 @@ public final class Placer {
         hide(gang, true);
         fill(gang, tiers, workers);
         hide(gang, false);
-        if (workers.size() < gang.workers() && !gang.avoidNodes().isEmpty()) {
+        if (workers.size() < gang.workers() && avoids(gang)) {
             fill(gang, tiers, workers);
         }
         if (workers.size() < gang.workers()) {
@@ -234,8 +236,23 @@ public final class Placer {
         return new Outcome(workers.size(), workers);
     }
 
+    private boolean avoids(Shape.Key gang) {
+        return !gang.avoidNodes().isEmpty() || !risky(gang).isEmpty();
+    }
+
+    /// A preferred domain outranks risk: a gang that is spread out is slower for its whole run.
+    private List<Integer> risky(Shape.Key gang) {
+        boolean large = gang.workers() >= LARGE_GANG || gang.topology().spares() > 0;
+        return large && gang.topology().preferred().isEmpty() ? free.risky() : List.of();
+    }
+
     private void hide(Shape.Key gang, boolean hidden) {
-        for (int node : gang.avoidNodes()) {
+        hide(gang.avoidNodes(), hidden);
+        hide(risky(gang), hidden);
+    }
+
+    private void hide(List<Integer> nodes, boolean hidden) {
+        for (int node : nodes) {
             free.listing().hide(node, hidden || power.leavesOut(node));
         }
     }

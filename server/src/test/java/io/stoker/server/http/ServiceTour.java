@@ -22,9 +22,10 @@ record ServiceTour(RecordedCluster api) {
                 GET /api/v1/services/chat => /status/state
                 GET /api/v1/services/chat/endpoints
                 GET /api/v1/routing/table => /services/0/rules /services/0/targets
-                POST /api/v1/routing/caller {} => /user /queues
+                POST /api/v1/routing/caller => /user /queues
                 PUT /api/v1/gateways/g1 {'url':'https://g1:8003','index':1,'healthy':[7],
-                  'loads':[{'service':'other','millis':1000,'concurrency':2.5E-4}]}
+                  'builtIn':false,'draining':[],'ejected':[],'failing':[],
+                  'loads':[{'service':'other','millis':1000,'concurrency':2.5E-4,'requests':0,'queued':0,'waiting':0}]}
                 PUT /api/v1/gateways/g1 {'url':'g1','draining':['x'],'loads':[{'queued':-1}]}
                 GET /api/v1/gateways => /items
                 DELETE /api/v1/services/chat => /metadata

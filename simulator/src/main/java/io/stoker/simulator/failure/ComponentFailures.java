@@ -24,6 +24,7 @@ import java.util.Map;
 ///   ones; `rate` stays what it is
 /// @param racks whether racks fail as a whole
 /// @param repairMillis how long every repair takes, 0 for what is drawn for its cause
+/// @param gpuPrecursors share of GPU faults that show beforehand
 public record ComponentFailures(
         String name,
         double rate,
@@ -34,7 +35,8 @@ public record ComponentFailures(
         double lemonShape,
         double refaultChance,
         boolean racks,
-        long repairMillis)
+        long repairMillis,
+        double gpuPrecursors)
         implements FailureProfile {
 
     private static final double LEMON_SHAPE = 0.93;
@@ -72,10 +74,40 @@ public record ComponentFailures(
                         "failures: expected rates of 0 or more, found " + each);
             }
         }
+        if (!(gpuPrecursors >= 0 && gpuPrecursors <= 1)) {
+            throw new IllegalArgumentException(
+                    "failures.precursors: expected a share from 0 to 1, found " + gpuPrecursors);
+        }
         if (!(refaultChance >= 0 && refaultChance < 1)) {
             throw new IllegalArgumentException(
                     "failures: expected a chance of 0 to less than 1, found " + refaultChance);
         }
+    }
+
+    /// A profile whose GPU faults come without a precursor.
+    public ComponentFailures(
+            String name,
+            double rate,
+            Map<Component, Double> causes,
+            double softRate,
+            double slowRate,
+            double maintenanceRate,
+            double lemonShape,
+            double refaultChance,
+            boolean racks,
+            long repairMillis) {
+        this(
+                name,
+                rate,
+                causes,
+                softRate,
+                slowRate,
+                maintenanceRate,
+                lemonShape,
+                refaultChance,
+                racks,
+                repairMillis,
+                0);
     }
 
     private static ComponentFailures standard(
@@ -123,7 +155,8 @@ public record ComponentFailures(
                 lemonShape,
                 refaultChance,
                 racks,
-                repairMillis);
+                repairMillis,
+                gpuPrecursors);
     }
 
     /// {@return the same with or without what makes failures depend on each other: nodes that fail
@@ -139,7 +172,8 @@ public record ComponentFailures(
                 lemons ? LEMON_SHAPE : 0,
                 refaults ? REFAULT_CHANCE : 0,
                 wholeRacks,
-                repairMillis);
+                repairMillis,
+                gpuPrecursors);
     }
 
     /// {@return the same with repairs that all take as long}
@@ -154,6 +188,23 @@ public record ComponentFailures(
                 lemonShape,
                 refaultChance,
                 racks,
-                value);
+                value,
+                gpuPrecursors);
+    }
+
+    /// {@return the same failures, with a precursor before this share of GPU faults}
+    public ComponentFailures withGpuPrecursors(double share) {
+        return new ComponentFailures(
+                name,
+                rate,
+                causes,
+                softRate,
+                slowRate,
+                maintenanceRate,
+                lemonShape,
+                refaultChance,
+                racks,
+                repairMillis,
+                share);
     }
 }

@@ -101,6 +101,9 @@ final class ComponentSource implements FailureSource {
         next[node] = cause(node);
         nextGpu[node] = next[node].ofGpu() ? draws[node].below(gpuCounts[node]) : -1;
         leadMillis[node] = Signs.leadMillis(draws[node], next[node]);
+        if (next[node].ofGpu() && profile.gpuPrecursors() > 0) {
+            leadMillis[node] = signs.gpuLeadMillis(node, at, profile.gpuPrecursors());
+        }
     }
 
     private double earlyChance(int node) {

@@ -27,6 +27,11 @@ public interface FailureSource {
         return List.of();
     }
 
+    /// {@return what a health detector on the node has to go by; looking changes nothing}
+    default List<Precursor> symptoms(int node, long now) {
+        return precursors(node, now);
+    }
+
     /// {@return how many groups of nodes can be struck together}
     default int groups() {
         return 0;

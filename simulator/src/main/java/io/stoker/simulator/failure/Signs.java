@@ -28,7 +28,17 @@ final class Signs {
 
     /// {@return how long before a failure of this kind it shows, ms; 0 when it does not}
     static long leadMillis(Draws draws, Component component) {
-        return draws.happens(component.shown)
+        return leadMillis(draws, component.shown);
+    }
+
+    /// {@return the same for a GPU fault at `at`; it takes no draw from the node's stream, so the
+    /// share does not change what fails}
+    long gpuLeadMillis(int node, long at, double share) {
+        return leadMillis(Draws.at(~seed + (at * 1_000_003L + node) * GOLDEN), share);
+    }
+
+    private static long leadMillis(Draws draws, double share) {
+        return draws.happens(share)
                 ? Math.round(Variates.logNormal(draws, LEAD_MEDIAN_MILLIS, LEAD_SIGMA))
                 : 0;
     }

@@ -48,11 +48,28 @@ public record SteadyFailures(
             double spread = mostPerMinute - leastPerMinute;
             perMinute[node] = leastPerMinute + spread * draws[node].unit();
         }
-        return new Drawn(this, draws, perMinute);
+        return new Drawn(this, draws, perMinute, new long[draws.length]);
     }
 
-    private record Drawn(SteadyFailures profile, Draws[] draws, double[] perMinute)
+    private record Drawn(SteadyFailures profile, Draws[] draws, double[] perMinute, long[] failsAt)
             implements FailureSource {
+        private static final long SYMPTOM_MILLIS = 120_000;
+
+        /// Assumed: one failure in five shows for two minutes, and a node has a false alarm in one
+        /// of twenty such periods.
+        @Override
+        public List<Precursor> symptoms(int node, long now) {
+            long left = failsAt[node] - now;
+            if (left >= 0 && left < SYMPTOM_MILLIS && failsAt[node] % 5 == 0) {
+                return List.of(new Precursor(-1, 1 - (double) left / SYMPTOM_MILLIS));
+            }
+            boolean falseAlarm =
+                    perMinute[node] > 0
+                            && Draws.stream(now / SYMPTOM_MILLIS, "alarm/" + node).happens(0.05);
+            return falseAlarm
+                    ? List.of(new Precursor(-1, (double) (now % SYMPTOM_MILLIS) / SYMPTOM_MILLIS))
+                    : List.of();
+        }
 
         @Override
         public long nextAt(int node, long now) {
@@ -60,7 +77,8 @@ public record SteadyFailures(
                 return NEVER;
             }
             double wait = draws[node].exponential(60_000 / perMinute[node]);
-            return now + Math.max(1, Math.round(wait));
+            failsAt[node] = now + Math.max(1, Math.round(wait));
+            return failsAt[node];
         }
 
         @Override

@@ -6,6 +6,7 @@ import io.stoker.model.FaultImage;
 import io.stoker.model.FaultKind;
 import io.stoker.model.FaultReport;
 import io.stoker.model.WorkerExit;
+import io.stoker.model.health.Finding;
 import io.stoker.simulator.failure.Failure;
 import io.stoker.simulator.failure.FailureSource;
 import io.stoker.simulator.failure.Precursor;
@@ -19,6 +20,9 @@ final class Breakdowns {
     private static final int REPAIRS_TRIED = 1_000;
     private static final String OPERATOR = "simulator";
     private static final String MAINTENANCE = "planned maintenance";
+
+    /// How far a precursor must have come to stand out from noise (assumed).
+    private static final double DETECTED_FROM = 0.25;
 
     private final FailureSource failures;
     private final List<SimulatedNode> nodes;
@@ -118,6 +122,22 @@ final class Breakdowns {
                             ? reading.showing(precursor)
                             : reading);
         }
+    }
+
+    /// {@return what the node's detector reports now}
+    List<Finding> findings(int index) {
+        List<Precursor> symptoms = failures.symptoms(index, timers.now());
+        return symptoms.isEmpty()
+                ? List.of()
+                : symptoms.stream()
+                        .filter(one -> one.progress() >= DETECTED_FROM)
+                        .map(one ->
+                                new Finding(
+                                        one.gpu(),
+                                        "",
+                                        Finding.Kind.TREND,
+                                        "simulated: the temperature keeps rising"))
+                        .toList();
     }
 
     void scheduleGroups() {

@@ -1,6 +1,7 @@
 package io.stoker.simulator.fleet;
 
 import io.stoker.control.Fleet;
+import io.stoker.control.Input;
 import io.stoker.model.AttemptImage;
 import io.stoker.model.Cause;
 import io.stoker.model.Command;
@@ -13,6 +14,7 @@ import io.stoker.model.Order;
 import io.stoker.model.RunningWorker;
 import io.stoker.model.StateImage;
 import io.stoker.model.WorkerExit;
+import io.stoker.model.health.Finding;
 import io.stoker.scheduler.job.Endings;
 import io.stoker.simulator.failure.FailureSource;
 import io.stoker.simulator.physics.AttemptCost;
@@ -25,6 +27,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalDouble;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.function.LongFunction;
 
 /// Simulated machines with their agents, as a step machine: orders and timers in, reports and new
@@ -307,6 +310,18 @@ public final class SimulatedFleet implements Fleet {
         return readings;
     }
 
+    /// Reports the findings of each node whose findings have changed since the last call.
+    public void reportFindings(Consumer<Input> leader) {
+        for (int index = 0; index < nodes.size(); index++) {
+            SimulatedNode node = nodes.get(index);
+            List<Finding> found = node.registered ? breakdowns.findings(index) : node.findings;
+            if (!found.equals(node.findings)) {
+                node.findings = found;
+                leader.accept(new Input.HealthReported(node.nodeId, found));
+            }
+        }
+    }
+
     /// {@return energy of the whole fleet since it was made, joules}
     ///
     /// @param at until when; the last change of a load or later
@@ -385,6 +400,7 @@ public final class SimulatedFleet implements Fleet {
             return;
         }
         node.registered = true;
+        node.findings = List.of();
         port.connected(nodeId);
         breakdowns.returned(node);
         for (LongFunction<Command> words : node.unsaid) {

@@ -3,6 +3,7 @@ package io.stoker.simulator.fleet;
 import io.stoker.model.Command;
 import io.stoker.model.NodeSpec;
 import io.stoker.model.RunningWorker;
+import io.stoker.model.health.Finding;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -10,6 +11,8 @@ import java.util.function.LongFunction;
 
 /// One simulated machine and its agent's memory.
 final class SimulatedNode {
+    /// What it last reported since it registered.
+    List<Finding> findings = List.of();
 
     final NodeSpec spec;
     final GpuBank gpus;

@@ -16,6 +16,7 @@ import io.stoker.model.QueueSpec;
 import io.stoker.model.ReservationSpec;
 import io.stoker.model.StateImage;
 import io.stoker.simulator.engine.EventQueue;
+import io.stoker.simulator.failure.FailureProfile;
 import io.stoker.simulator.fleet.FleetPort;
 import io.stoker.simulator.fleet.SimulatedFleet;
 import io.stoker.simulator.fleet.Timers;
@@ -52,6 +53,7 @@ public final class SimulatedCluster {
     private static final long ARRIVAL = 1L << OWNER_SHIFT;
     private static final long WAKE = 2L << OWNER_SHIFT;
     private static final long COMMIT = 3L << OWNER_SHIFT;
+    private static final long FINDINGS = 6L << OWNER_SHIFT;
     private static final long SERVE = 7L << OWNER_SHIFT;
     private static final long OWNER_MASK = 0xFL << OWNER_SHIFT;
 
@@ -73,6 +75,9 @@ public final class SimulatedCluster {
 
     /// How often nodes' telemetry is read where the placement looks at it.
     private static final long OBSERVE_MILLIS = 10_000;
+
+    /// How often nodes report their findings, unless the health policy is off.
+    private static final long FINDINGS_MILLIS = 1_800_000;
 
     private final World world;
     private final Arrivals arrivals;
@@ -118,6 +123,9 @@ public final class SimulatedCluster {
             inbox.add(
                     new Input.Request(
                             0, new Command.RaiseFeatureLevel(now, FeatureLevel.SERVICES)));
+            if (!world.fleet().failures().equals(FailureProfile.NONE)) {
+                queue.add(now + FINDINGS_MILLIS, FINDINGS);
+            }
         }
         for (QueueSpec each : world.queues()) {
             inbox.add(new Input.Request(0, new Command.PutQueue(now, each, "experiment")));
@@ -257,6 +265,9 @@ public final class SimulatedCluster {
             fleet.due(code);
         } else if (owner == SERVE) {
             serving.due(now, state(), inbox);
+        } else if (owner == FINDINGS) {
+            fleet.reportFindings(inbox::add);
+            queue.add(now + FINDINGS_MILLIS, FINDINGS);
         } else if (owner == ARRIVAL) {
             arrive();
         } else {

@@ -25,7 +25,16 @@ final class FailureReader {
     private static final List<String> RECORD_KEYS = List.of("servers", "days");
 
     private static final List<String> CHANGES =
-            List.of("rate", "soft", "slow", "maintenance", "lemons", "refaults", "racks", "repair");
+            List.of(
+                    "rate",
+                    "soft",
+                    "slow",
+                    "maintenance",
+                    "lemons",
+                    "refaults",
+                    "racks",
+                    "repair",
+                    "precursors");
 
     private static final List<String> KEYS =
             Stream.of(List.of("profile", "trace", "lease"), RECORD_KEYS, CHANGES)
@@ -79,7 +88,8 @@ final class FailureReader {
                         rate(own, "slow", failures.slowRate()),
                         rate(own, "maintenance", failures.maintenanceRate()))
                 .withDependence(on(own, "lemons"), on(own, "refaults"), on(own, "racks"))
-                .withRepairMillis(own.duration("repair").orElse(0));
+                .withRepairMillis(own.duration("repair").orElse(0))
+                .withGpuPrecursors(own.number("precursors", 0, 1).orElse(0));
     }
 
     private static double rate(Section own, String key, double otherwise) {

@@ -112,6 +112,7 @@ public final class WallClockDriver implements Fleet {
     }
 
     private void readTelemetry() {
+        fleet.reportFindings(link::tell);
         for (int nodeId : owned.keySet()) {
             readings.put(nodeId, fleet.telemetry(nodeId));
         }

@@ -90,6 +90,7 @@ class RunFileTest {
     @ParameterizedTest
     @CsvSource({
         "pool.yaml, workload.jobs=100",
+        "octet.yaml, health=act",
         "octet.yaml, seed=3",
         "fair-queues.yaml, workload.jobs=200",
         "elastic-vs-fixed.yaml, workload.jobs=200",

@@ -1,0 +1,207 @@
+package io.stoker.control.health;
+
+import io.stoker.control.loop.Actions;
+import io.stoker.control.state.Attempt;
+import io.stoker.control.state.ClusterState;
+import io.stoker.control.state.Job;
+import io.stoker.control.state.Node;
+import io.stoker.control.state.Worker;
+import io.stoker.model.Allocation;
+import io.stoker.model.CheckpointInterval;
+import io.stoker.model.CheckpointRules;
+import io.stoker.model.Checkpoints;
+import io.stoker.model.Command;
+import io.stoker.model.JobSpec;
+import io.stoker.model.NodeState;
+import io.stoker.model.SaveReason;
+import io.stoker.scheduler.capacity.FreeIndex;
+import io.stoker.scheduler.job.LostWork;
+import io.stoker.scheduler.job.RunningGang;
+import io.stoker.scheduler.placement.Placer;
+import io.stoker.scheduler.queue.Shape;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/// What the leader does about risk under `health=act`: it names the nodes that large gangs avoid,
+/// asks jobs on them to save earlier, and moves a gang where that is expected to pay. It never
+/// drains a node.
+final class RiskActions {
+    /// Who is named in the events of checkpoints and moves.
+    static final String BY = "failure risk";
+
+    /// At most one node in so many is avoided, so that widespread evidence steers nothing.
+    private static final int AVOIDED_ONE_IN = 20;
+
+    /// Bounds what a placement spends on hiding them.
+    private static final int MAX_AVOIDED = 1_024;
+
+    private static final long ANSWER_MILLIS = 60_000;
+    private static final long MOVE_COOLDOWN_MILLIS = RiskModel.DAY_MILLIS;
+
+    private final Map<Long, Long> askedAt = new TreeMap<>();
+    private final Map<Long, Long> movedAt = new TreeMap<>();
+
+    /// What a running job has on avoided nodes.
+    private static final class Exposure {
+        final Job job;
+        final Attempt attempt;
+        final Set<Integer> nodes = new TreeSet<>();
+        int workers;
+
+        /// Failures expected within the horizon, above the background.
+        double excess;
+
+        Exposure(Job job, Attempt attempt) {
+            this.job = job;
+            this.attempt = attempt;
+        }
+    }
+
+    /// {@return the riskiest nodes that are up and have at least twice the background risk}
+    static List<Integer> avoided(
+            Collection<NodeRisk> risks, double background, ClusterState state) {
+        return risks.stream()
+                .filter(one -> one.risk() >= 2 * background)
+                .filter(one ->
+                        state.node(one.history().nodeId()) instanceof Node node
+                                && node.state() == NodeState.UP)
+                .sorted(Comparator.comparingDouble(one -> -one.risk()))
+                .limit(Math.clamp(state.nodesByName().size() / AVOIDED_ONE_IN, 1, MAX_AVOIDED))
+                .map(one -> one.history().nodeId())
+                .toList();
+    }
+
+    /// Looks at the jobs on avoided nodes that are at risk; moves one of them at most.
+    void protect(
+            long now,
+            Map<Integer, NodeRisk> risks,
+            double background,
+            ClusterState state,
+            Actions actions) {
+        Map<Long, Exposure> exposed = exposed(risks, background, state);
+        askedAt.keySet().retainAll(exposed.keySet());
+        movedAt.values().removeIf(at -> now - at >= MOVE_COOLDOWN_MILLIS);
+        boolean mayMove = state.pendingCount() == 0 && state.scheduling().claims().isEmpty();
+        for (Exposure one : exposed.values()) {
+            long interval = interval(one, background);
+            if (mayMove
+                    && movable(one)
+                    && gainMillis(now, one, interval, state) > 0
+                    && hasRoom(one, state)) {
+                mayMove = false;
+                movedAt.put(one.job.id(), now);
+                actions.propose(new Command.RequeueJob(now, one.job.id(), BY, reason(one, state)));
+            } else if (one.job.maySave()
+                    && now - Math.max(savedAt(one), askedAt.getOrDefault(one.job.id(), 0L))
+                            >= interval) {
+                askedAt.put(one.job.id(), now);
+                long untilAt = now + Math.max(ANSWER_MILLIS, one.job.spec().stop().graceMillis());
+                actions.propose(
+                        new Command.AskCheckpoint(
+                                now, one.job.id(), SaveReason.REQUEST, untilAt, BY));
+            }
+        }
+    }
+
+    private static Map<Long, Exposure> exposed(
+            Map<Integer, NodeRisk> risks, double background, ClusterState state) {
+        Map<Long, Exposure> exposed = new TreeMap<>();
+        for (int nodeId : state.free().risky()) {
+            NodeRisk risk = risks.get(nodeId);
+            Node node = state.node(nodeId);
+            if (risk == null || node == null || !risk.atRisk()) {
+                continue;
+            }
+            for (Worker worker : node.holders()) {
+                if (worker.attempt().live()
+                        && worker.attempt().startedAt() != 0
+                        && !worker.spare()
+                        && !worker.exited()
+                        && !worker.left()) {
+                    Exposure one =
+                            exposed.computeIfAbsent(
+                                    worker.job().id(),
+                                    _ -> new Exposure(worker.job(), worker.attempt()));
+                    one.workers++;
+                    if (one.nodes.add(nodeId)) {
+                        one.excess +=
+                                StrictMath.log1p(-background) - StrictMath.log1p(-risk.risk());
+                    }
+                }
+            }
+        }
+        return exposed;
+    }
+
+    /// {@return the best time between checkpoints at the job's present failure rate}
+    private static long interval(Exposure one, double background) {
+        double failures = one.excess + background * one.attempt.size();
+        return CheckpointInterval.advise(
+                one.job.checkpoints().saveMillis(),
+                Math.max(1, Math.round(RiskModel.HORIZON_MILLIS / failures)));
+    }
+
+    private static long savedAt(Exposure one) {
+        return Math.max(
+                one.attempt.startedAt(),
+                one.job.checkpoints().newest().map(Checkpoints.Saved::at).orElse(0L));
+    }
+
+    /// Only a gang that may stand anywhere, and avoids risky nodes, is sure to end up elsewhere.
+    private boolean movable(Exposure one) {
+        JobSpec spec = one.job.spec();
+        return spec.workers() >= Placer.LARGE_GANG
+                && spec.checkpoint().resumes()
+                && Shape.Key.of(spec, List.of(), false).wantsGpusAlone()
+                && !movedAt.containsKey(one.job.id());
+    }
+
+    /// {@return the time that a failure is expected to cost the gang, less what a move costs now}
+    private static double gainMillis(long now, Exposure one, long interval, ClusterState state) {
+        RunningGang gang = state.scheduling().running().find(one.attempt.epoch()).orElse(null);
+        if (gang == null) {
+            return 0;
+        }
+        CheckpointRules rules = one.job.spec().checkpoint();
+        long period = rules.everyMillis() > 0 ? rules.everyMillis() : 2 * (now - savedAt(one));
+        period = one.job.maySave() ? Math.min(period, interval) : period;
+        long startup = gang.startedAt() - gang.placedAt();
+        double ahead = Math.clamp(gang.expectedEndAt() - now, 0, RiskModel.HORIZON_MILLIS);
+        double chance = RiskModel.chance(one.excess * ahead / RiskModel.HORIZON_MILLIS);
+        double failure = startup + rules.restartMillis() + period / 2.0;
+        double move = startup + LostWork.millis(gang, now) + one.job.checkpoints().saveMillis();
+        return chance * failure - move;
+    }
+
+    /// {@return whether the workers on risky nodes fit on free GPUs of other nodes}
+    private static boolean hasRoom(Exposure one, ClusterState state) {
+        JobSpec spec = one.job.spec();
+        FreeIndex free = state.free();
+        Shape.Key displaced = Shape.Key.of(spec, free.risky(), false).alone(one.workers);
+        List<Allocation> places =
+                Placer.of(state.scheduling(), state.policy())
+                        .look(
+                                one.job.id(),
+                                displaced,
+                                free.target(spec.realm(), spec.worker().gpus()));
+        return !places.isEmpty()
+                && places.stream().noneMatch(place -> free.risky().contains(place.nodeId()));
+    }
+
+    private static String reason(Exposure one, ClusterState state) {
+        String name =
+                state.nodeImage(one.nodes.iterator().next())
+                        .map(node -> node.spec().name())
+                        .orElse("");
+        return "%s%s may fail: %d %% within 48 hours"
+                .formatted(
+                        name,
+                        one.nodes.size() > 1 ? " or another of its nodes" : "",
+                        Math.round(100 * RiskModel.chance(one.excess)));
+    }
+}

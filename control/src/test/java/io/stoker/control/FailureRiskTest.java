@@ -1,0 +1,234 @@
+package io.stoker.control;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.within;
+
+import io.stoker.control.health.NodeRisk;
+import io.stoker.control.state.StateRestorer;
+import io.stoker.model.Cause;
+import io.stoker.model.CheckpointRules;
+import io.stoker.model.Command;
+import io.stoker.model.FaultKind;
+import io.stoker.model.FaultReport;
+import io.stoker.model.FeatureLevel;
+import io.stoker.model.JobSpec;
+import io.stoker.model.JobState;
+import io.stoker.model.PolicySpec;
+import io.stoker.model.StopRules;
+import io.stoker.model.WorkerExit;
+import io.stoker.model.WorkerRequest;
+import io.stoker.model.health.Finding;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/// Failure risk: what it follows from, how it is scored, and what the leader does about it.
+class FailureRiskTest {
+    private static final long HOUR = 3_600_000;
+    private static final long DAY = 24 * HOUR;
+
+    private Theatre t = new Theatre();
+
+    @BeforeEach
+    void addsNodes() {
+        t.ask(new Command.RaiseFeatureLevel(t.now, FeatureLevel.SERVICES));
+        for (int i = 0; i < 10; i++) {
+            t.joinReal("n" + i, 8, 0);
+        }
+    }
+
+    private void mode(String mode) {
+        t.ask(new Command.SetPolicy(t.now, PolicySpec.DEFAULT.withHealth(mode), "ada"));
+    }
+
+    private void fails(int node, FaultKind kind, boolean injected) {
+        var done =
+                (Outcome.Done)
+                        t.ask(
+                                new Command.ReportFault(
+                                        t.now, node, new FaultReport(kind, 2, injected, "Xid 79")));
+        t.ask(new Command.ClearFault(t.now, done.subject(), "ada"));
+    }
+
+    private void fails(int node) {
+        fails(node, FaultKind.GPU_ERROR, false);
+    }
+
+    private void reports(int node, Finding.Kind... kinds) {
+        t.step(
+                new Input.HealthReported(
+                        node,
+                        Stream.of(kinds).map(kind -> new Finding(1, "", kind, "seen")).toList()));
+        t.pass(10_000);
+    }
+
+    private NodeRisk risk(int node) {
+        return t.brain.health().of(node);
+    }
+
+    private long running(JobSpec spec) {
+        long id = t.submit(spec);
+        t.startAll(id);
+        return id;
+    }
+
+    private static JobSpec gang(int workers) {
+        return JobSpec.named("gang").withWorkers(workers).withWorker(WorkerRequest.gpus(8));
+    }
+
+    private List<Integer> nodesOf(long job) {
+        return t.job(job).attempts().getLast().workers().stream()
+                .map(one -> one.allocation().nodeId())
+                .toList();
+    }
+
+    private long count(Class<? extends Command> kind) {
+        return t.journal.stream().filter(kind::isInstance).count();
+    }
+
+    @Test
+    void aFaultRaisesTheRiskOfItsNodeAndGpuAndThenDecays() {
+        fails(3);
+
+        assertThat(risk(3).risk()).isCloseTo(0.104, within(0.001));
+        assertThat(risk(3).ofGpu(2, 8)).isGreaterThan(0.09);
+        assertThat(risk(3).ofGpu(0, 8)).isLessThan(0.001);
+        assertThat(risk(4).atRisk()).isFalse();
+        t.pass(3 * DAY);
+        assertThat(risk(3).risk()).isBetween(0.02, 0.04);
+    }
+
+    @Test
+    void aBurstIsOneIncidentAndThreeIncidentsMakeARepeatOffenderAlsoForTheNextLeader() {
+        for (int day = 0; day < 3; day++) {
+            assertThat(risk(0).repeatOffender()).isFalse();
+            t.pass(HOUR);
+            fails(0);
+            fails(0);
+        }
+        NodeRisk before = risk(0);
+
+        t = new Theatre(StateRestorer.restore(t.state().image()), t.now);
+
+        assertThat(risk(0)).isEqualTo(before);
+        assertThat(risk(0).history().total()).isEqualTo(3);
+        assertThat(risk(0).repeatOffender()).isTrue();
+    }
+
+    @Test
+    void testsSlowGpusAndOlderFeatureLevelsLeaveNoHistory() {
+        fails(0, FaultKind.GPU_ERROR, true);
+        fails(1, FaultKind.GPU_SLOW, false);
+        mode("off");
+        fails(2);
+        assertThat(t.state().faultHistories().isEmpty()).isTrue();
+
+        t = new Theatre();
+        fails(t.joinReal("old", 8, 0));
+        assertThat(t.state().faultHistories().isEmpty()).isTrue();
+    }
+
+    @Test
+    void aModeThatNobodyChoseIsNotInTheDigestAndAnyOtherNeedsItsFeatureLevel() {
+        assertThat(PolicySpec.DEFAULT.withHealth("off"))
+                .hasToString(
+                        "PolicySpec[order=priority, place=best-fit, backfill=none, preemption=off, defragment=off, elastic=false,"
+                                + " strict=false, ageingPerHour=100, reserveAfterMillis=600000, usageHalfLifeMillis=604800000]");
+        assertThat(FeatureLevel.of(List.of(new Command.SetPolicy(0, PolicySpec.DEFAULT, ""))))
+                .isEqualTo(FeatureLevel.FIRST);
+        assertThat(
+                        FeatureLevel.of(
+                                List.of(
+                                        new Command.SetPolicy(
+                                                0, PolicySpec.DEFAULT.withHealth("act"), ""))))
+                .isEqualTo(FeatureLevel.SERVICES);
+    }
+
+    @Test
+    void warningsAreScoredAndAFindingThatNeverComesTrueLosesItsWeight() {
+        reports(0, Finding.Kind.NVLINK);
+        t.pass(HOUR);
+        fails(0);
+        assertThat(t.brain.health().score().hits()).isEqualTo(1);
+        for (int node = 1; node < 10; node++) {
+            reports(node, Finding.Kind.ANOMALY);
+        }
+        assertThat(risk(1).atRisk()).isTrue();
+
+        t.pass(8 * DAY);
+
+        assertThat(risk(1).atRisk()).isFalse();
+        assertThat(t.brain.health().score().falseAlarms()).isGreaterThanOrEqualTo(9);
+        assertThat(t.brain.health().outcomes())
+                .anyMatch(one ->
+                        "anomaly".equals(one.basis())
+                                && one.forecasts() > 100
+                                && one.failures() == 0);
+    }
+
+    @Test
+    void onlyUnderActALargeGangTakesARiskyNodeLast() {
+        reports(0, Finding.Kind.NVLINK);
+        assertThat(t.state().free().risky()).isEmpty();
+        mode("act");
+        t.pass(10_000);
+
+        assertThat(nodesOf(t.submit(gang(8)))).hasSize(8).doesNotContain(0);
+        assertThat(nodesOf(t.submit(gang(1)))).containsExactly(0);
+        mode("record");
+        assertThat(t.state().free().risky()).isEmpty();
+    }
+
+    @Test
+    void findingsOnEveryNodeDrainNothingAndKeepNoGangWaiting() {
+        mode("act");
+        for (int node = 0; node < 10; node++) {
+            reports(node, Finding.Kind.values());
+        }
+
+        long job =
+                running(gang(10).withCheckpoint(new CheckpointRules(true, true, 10 * HOUR, 1_000)));
+        t.pass(6 * HOUR);
+
+        assertThat(t.stateOf(job)).isEqualTo(JobState.RUNNING);
+        assertThat(t.state().free().risky()).hasSize(1);
+        assertThat(count(Command.DrainNode.class) + count(Command.RequeueJob.class)).isZero();
+    }
+
+    @Test
+    void aJobOnARiskyNodeIsAskedToSaveAtTheIntervalOfItsRisk() {
+        mode("act");
+        long job = running(gang(1).withStop(new StopRules("USR1", 60_000, 0)));
+        reports(nodesOf(job).getFirst(), Finding.Kind.MISSING_READINGS);
+
+        // 0.2 failures in 48 hours and 10 s for a checkpoint: every 68 minutes.
+        t.pass(HOUR);
+        assertThat(count(Command.AskCheckpoint.class)).isZero();
+        t.pass(HOUR);
+        assertThat(count(Command.AskCheckpoint.class)).isEqualTo(1);
+    }
+
+    @Test
+    void aGangIsMovedOnlyWhereThatIsExpectedToPay() {
+        mode("act");
+        long job =
+                running(
+                        gang(8).withCheckpoint(
+                                        new CheckpointRules(true, true, 2 * HOUR, 5 * 60_000)));
+        t.pass(HOUR);
+
+        // A failure costs 65 minutes and a move 5: that pays from a risk of 8 %.
+        reports(0, Finding.Kind.NVLINK);
+        t.pass(HOUR);
+        assertThat(count(Command.RequeueJob.class)).isZero();
+        reports(0, Finding.Kind.MISSING_READINGS);
+        for (int rank = 0; rank < 8; rank++) {
+            t.exit(job, rank, new WorkerExit(0, Cause.REQUEUED, ""));
+        }
+
+        assertThat(count(Command.RequeueJob.class)).isEqualTo(1);
+        assertThat(t.job(job).attempts()).hasSize(2);
+        assertThat(nodesOf(job)).doesNotContain(0);
+    }
+}
