@@ -8,12 +8,15 @@ import io.stoker.api.job.DependenciesRequest;
 import io.stoker.api.job.Efficiency;
 import io.stoker.api.job.Job;
 import io.stoker.api.job.JobDryRun;
+import io.stoker.api.job.JobProfile;
 import io.stoker.api.job.LogLines;
 import io.stoker.api.job.ScaleRequest;
 import io.stoker.api.job.Schedule;
 import io.stoker.api.job.SubmittedWorkflow;
 import io.stoker.api.service.InferenceService;
 import io.stoker.client.wire.ServerClient;
+import java.util.List;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// Jobs, each named by its id, or by a name such as `12_7` for a task of an array.
@@ -74,6 +77,24 @@ public final class Jobs extends Resources<Job> {
 
     public Reply<Efficiency> efficiency(String id) {
         return collection().at(id).at("efficiency").get(Efficiency.class);
+    }
+
+    public Reply<JobProfile> profile(String id) {
+        return collection().at(id).at("profile").get(JobProfile.class);
+    }
+
+    /// Waits for a job's end.
+    ///
+    /// @param progress gets the job after each request, at most twice a second
+    public Job monitor(String id, Consumer<Job> progress) throws InterruptedException {
+        while (true) {
+            Job job = get(id).value();
+            progress.accept(job);
+            if (!List.of("PENDING", "SCHEDULED", "RUNNING").contains(job.status().state())) {
+                return job;
+            }
+            Thread.sleep(500);
+        }
     }
 
     public Items<ClusterEvent> events(String id, Query query) {

@@ -45,6 +45,7 @@ import io.stoker.dist.verb.admin.ReplayVerb;
 import io.stoker.dist.verb.admin.RestoreVerb;
 import io.stoker.dist.verb.admin.UpVerb;
 import io.stoker.dist.verb.health.HealthVerb;
+import io.stoker.dist.verb.profile.ProfileVerb;
 import io.stoker.dist.verb.simulate.ChaosVerb;
 import io.stoker.dist.verb.simulate.CompareVerb;
 import io.stoker.dist.verb.simulate.SimulateVerb;
@@ -86,6 +87,7 @@ public final class Verbs {
                 new DecisionVerb(),
                 new LogsVerb(),
                 new EffVerb(),
+                new ProfileVerb(),
                 new JobAction(JobAction.Kind.CANCEL),
                 new JobAction(JobAction.Kind.HOLD),
                 new JobAction(JobAction.Kind.RELEASE),

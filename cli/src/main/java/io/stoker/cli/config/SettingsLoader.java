@@ -75,6 +75,13 @@ public final class SettingsLoader {
         return new Settings(values);
     }
 
+    /// {@return the settings of one file alone, without flags, variables or other files}
+    public static Settings ofFile(Path file, Session session) {
+        Map<Setting, Settings.Value> found = new EnumMap<>(Setting.class);
+        found.putAll(ConfigFile.read(file));
+        return completed(found, session);
+    }
+
     /// {@return all settings for a process}
     public static Settings load(Arguments arguments, Session session) {
         return load(arguments, session, EnumSet.allOf(Setting.class));
@@ -111,6 +118,10 @@ public final class SettingsLoader {
             environment(setting, session).ifPresent(value -> found.put(setting, value));
             flag(setting, arguments).ifPresent(value -> found.put(setting, value));
         }
+        return completed(found, session);
+    }
+
+    private static Settings completed(Map<Setting, Settings.Value> found, Session session) {
         Map<Setting, String> profile = profile(found);
         for (Setting setting : Setting.values()) {
             Settings.Value builtIn = new Settings.Value(setting.builtIn(), BUILT_IN);

@@ -13,6 +13,7 @@ import io.stoker.gateway.Gateway;
 import io.stoker.model.Command;
 import io.stoker.model.GeneratorSpec;
 import io.stoker.model.PolicySpec;
+import io.stoker.model.WorkerImage;
 import io.stoker.raft.api.JournalConfig;
 import io.stoker.raft.api.JournalException;
 import io.stoker.raft.api.JournalMember;
@@ -196,6 +197,14 @@ public final class ClusterProcess implements AutoCloseable {
     /// {@return completes with the reason when the controller cannot go on}
     public CompletableFuture<Throwable> broken() {
         return shell.broken();
+    }
+
+    /// {@return whether a worker runs or is still stopping}
+    public boolean busy() {
+        return shell.views().jobs().stream()
+                .flatMap(job -> job.attempts().stream())
+                .flatMap(attempt -> attempt.workers().stream())
+                .anyMatch(WorkerImage::holding);
     }
 
     /// {@return how many nodes there are now}

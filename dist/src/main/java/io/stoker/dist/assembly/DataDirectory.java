@@ -53,7 +53,7 @@ public final class DataDirectory {
     }
 
     /// Deletes a directory with all that lies in it; what cannot be deleted stays.
-    static void deleteAll(Path directory) {
+    public static void deleteAll(Path directory) {
         try {
             Files.walkFileTree(directory, new Deletion());
         } catch (IOException stays) {

@@ -160,6 +160,7 @@ final class ApiTour {
                 GET /api/v1/jobs/1/series
                 GET /api/v1/jobs/1/efficiency
                 GET /api/v1/jobs/7/efficiency
+                GET /api/v1/jobs/1/profile
                 POST /api/v1/estimates {'run':'x','cpus':1}
                 POST /api/v1/estimates {'run':'x','gpus':4}
                 POST /api/v1/slurm/squeue {'options':{'format':'%i %t'},'words':[]}

@@ -72,6 +72,7 @@ public final class SimulatedCluster {
     private static final long BUDGET_REQUEST = Long.MAX_VALUE;
 
     private static final long RESERVATION_REQUEST = Long.MAX_VALUE - 1;
+    private static final long CALLER_REQUEST = Long.MAX_VALUE - 9;
 
     /// How often nodes' telemetry is read where the placement looks at it.
     private static final long OBSERVE_MILLIS = 10_000;
@@ -89,6 +90,7 @@ public final class SimulatedCluster {
     private final Serving serving;
     private final ArrayDeque<Input> inbox = new ArrayDeque<>();
     private final ArrayDeque<Effect.Propose> proposals = new ArrayDeque<>();
+    private final ArrayDeque<Outcome> answers = new ArrayDeque<>();
     private final LiveJobs live;
     private final long startAt;
     private final boolean goesOn;
@@ -144,7 +146,7 @@ public final class SimulatedCluster {
         while (!queue.isEmpty()
                 && queue.nextAt() == now
                 && live.registrations() < world.nodes().size() - asleep) {
-            step();
+            takeNext();
         }
         for (PowerBudget budget : world.powerBudgets()) {
             Command put = new Command.PutPowerBudget(now, budget, "experiment");
@@ -233,9 +235,37 @@ public final class SimulatedCluster {
     ///
     /// @return false when the run is over; nothing happened then
     public boolean step() {
-        if (over()) {
-            return false;
+        return !over() && takeNext();
+    }
+
+    /// Lets the next thing happen if it is due by `at`, also when no job is left; otherwise moves
+    /// the clock to `at`, or to the horizon.
+    ///
+    /// @return whether something happened
+    public boolean stepUntil(long at) {
+        drain(); // The caller may have broken a node since the last step.
+
+        if (nextAt() <= at || at > horizonAt()) {
+            return takeNext();
         }
+        now = Math.max(now, at);
+        observer.advance(now);
+        return false;
+    }
+
+    /// {@return the answer to a command of the caller's own}
+    public Outcome ask(Command command) {
+        inbox.add(new Input.Request(CALLER_REQUEST, command));
+        drain();
+        while (answers.isEmpty()) {
+            if (!takeNext()) {
+                throw new IllegalStateException("the simulation has reached its horizon");
+            }
+        }
+        return answers.remove();
+    }
+
+    private boolean takeNext() {
         long at = nextAt();
         if (at > horizonAt()) {
             horizonReached = true;
@@ -464,6 +494,10 @@ public final class SimulatedCluster {
     }
 
     private void answer(Effect.Answer answer) {
+        if (answer.requestId() == CALLER_REQUEST) {
+            answers.add(answer.outcome());
+            return;
+        }
         if (answer.requestId() == BUDGET_REQUEST) {
             if (answer.outcome() instanceof Outcome.Refused refused) {
                 throw new IllegalArgumentException(

@@ -9,6 +9,7 @@ import io.stoker.api.job.DependenciesRequest;
 import io.stoker.api.job.Efficiency;
 import io.stoker.api.job.Job;
 import io.stoker.api.job.JobDryRun;
+import io.stoker.api.job.JobProfile;
 import io.stoker.api.job.JobSubmission;
 import io.stoker.api.job.PriorityRequest;
 import io.stoker.api.job.ScaleRequest;
@@ -144,6 +145,20 @@ public final class JobRoutes implements ResourceApi {
                         .needs(AccessRole.VIEWER)
                         .from(Route.Source.LEADER)
                         .replies(Efficiency.class),
+                Route.get(
+                                "/api/v1/jobs/{id}/profile",
+                                TAG,
+                                "Time by phase, the bottleneck, and what a failure would cost now",
+                                request ->
+                                        Reply.json(
+                                                new ProfileShape(
+                                                                job(request),
+                                                                views,
+                                                                controller.now())
+                                                        .profile()))
+                        .needs(AccessRole.VIEWER)
+                        .from(Route.Source.LEADER)
+                        .replies(JobProfile.class),
                 Route.post("/api/v1/jobs/{id}/cancel", TAG, "Cancels a job", this::cancel)
                         .needs(AccessRole.SUBMITTER)
                         .takes(ReasonRequest.class)

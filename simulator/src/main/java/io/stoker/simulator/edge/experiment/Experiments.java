@@ -105,10 +105,21 @@ public final class Experiments {
                             "place", List.of("topology", "thermal")));
 
     private final TraceFolder traces;
+    private final boolean needsWorkload;
 
     /// @param traces where trace presets lie
     public Experiments(TraceFolder traces) {
+        this(traces, true);
+    }
+
+    private Experiments(TraceFolder traces, boolean needsWorkload) {
         this.traces = traces;
+        this.needsWorkload = needsWorkload;
+    }
+
+    /// {@return a reader that also accepts a file without jobs, for a caller that submits its own}
+    public Experiments withOptionalWorkload() {
+        return new Experiments(traces, false);
     }
 
     /// Reads a file.
@@ -209,7 +220,8 @@ public final class Experiments {
 
     private ArrivalSource workload(
             Section fields, Path folder, List<NodeSpec> nodes, List<String> notices) {
-        if (fields.tree("workload").isEmpty() && fields.tree("services").isPresent()) {
+        if (fields.tree("workload").isEmpty()
+                && (!needsWorkload || fields.tree("services").isPresent())) {
             return NoArrivals.INSTANCE;
         }
         ArrivalSource workload =
