@@ -1,3 +1,7 @@
+import io.stoker.embedded.Cluster;
+import java.nio.file.Path;
+import java.util.Map;
+
 /// Trains a large model on a simulated fleet, and a small one on this machine.
 public final class Basic {
     private Basic() {}

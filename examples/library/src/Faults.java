@@ -1,3 +1,7 @@
+import io.stoker.embedded.Cluster;
+import java.nio.file.Path;
+import java.time.Duration;
+
 /// Fails a node under the same job, without and with fault tolerance.
 public final class Faults {
     private Faults() {}

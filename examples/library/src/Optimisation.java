@@ -1,3 +1,8 @@
+import io.stoker.embedded.Cluster;
+import io.stoker.embedded.JobReport;
+import java.nio.file.Path;
+import java.util.Map;
+
 /// Finds the fewest GPUs that train a model within a day, failures included.
 public final class Optimisation {
     private Optimisation() {}

@@ -28,6 +28,7 @@ export const SCREENS = [
   { name: 'nodes', title: 'Nodes', key: 'n', view: () => html`<nodes-screen></nodes-screen>`, topics: nodes, cli: () => 'stoker nodes', icon: 'M2.5 3h11v4h-11zM2.5 9h11v4h-11zM5 5h.01M5 11h.01' },
   { name: 'gpus', title: 'GPUs', key: 'h', help: 'GPU heatmap', view: () => html`<gpus-screen></gpus-screen>`, topics: () => ['heatmap'], cli: () => 'stoker gpus', icon: 'M4.5 4.5h7v7h-7zM6.5 2v2.5M9.5 2v2.5M6.5 11.5V14M9.5 11.5V14M2 6.5h2.5M2 9.5h2.5M11.5 6.5H14M11.5 9.5H14' },
   { name: 'queues', title: 'Queues', key: 'q', view: () => html`<queues-screen></queues-screen>`, topics: () => [], cli: () => 'stoker queues', icon: 'M2.5 3.5h11M4 8h8M5.5 12.5h5' },
+  { name: 'health', title: 'Health', key: 'e', view: () => html`<health-screen></health-screen>`, topics: () => [], cli: (_, { open }) => `stoker health ${/^\w[\w.-]*$/.test(open ?? '') ? open : ''}`.trim(), icon: 'M1.5 8.5h3l2-5 3 9 2-4h3' },
   { name: 'faults', title: 'Faults', key: 'f', view: () => html`<faults-screen></faults-screen>`, topics: () => [...nodes(), 'faults', 'events'], cli: () => 'stoker fault ls', icon: 'M9 1.5L3 9h4.2L6.5 14.5 13 6.5H8.6z' },
   { name: 'simulator', title: 'Simulator', key: 's', view: () => html`<simulator-screen></simulator-screen>`, topics: () => [...nodes(), 'events'], cli: () => 'stoker sim status', icon: 'M2.5 5h6m3 0h2M2.5 11h2m3 0h6M10 3.5v3M6 9.5v3' },
 ];

@@ -112,11 +112,15 @@ final class LocalBackend implements Backend {
     @Override
     public void startMonitoring(Consumer<String> events) {
         listener = Optional.of(events);
+        if (client.health().value().mode().equals("off")) {
+            client.changePolicy(Map.of("health", "record"));
+        }
     }
 
     @Override
     public void enableFaultTolerance() {
         faultTolerant = true;
+        client.changePolicy(Map.of("health", "act"));
     }
 
     @Override

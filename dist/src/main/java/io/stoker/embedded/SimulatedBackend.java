@@ -89,11 +89,19 @@ final class SimulatedBackend implements Backend, Observer {
     @Override
     public void startMonitoring(Consumer<String> events) {
         listener = events;
+        if (!cluster.state().policy().actsOnHealth()) {
+            setHealth("record");
+        }
     }
 
     @Override
     public void enableFaultTolerance() {
         faultTolerant = true;
+        setHealth("act");
+    }
+
+    private void setHealth(String mode) {
+        ask(new Command.SetPolicy(cluster.now(), cluster.state().policy().withHealth(mode), USER));
     }
 
     @Override

@@ -3,4 +3,3 @@
 package io.stoker.embedded;
 
 import org.jspecify.annotations.NullMarked;
-

@@ -50,6 +50,7 @@ class DashboardBrowserIT {
                     "nodes",
                     "gpus",
                     "queues",
+                    "health",
                     "faults",
                     "simulator");
 

@@ -128,6 +128,7 @@ class DashboardFilesTest {
                         "nodes",
                         "gpus",
                         "queues",
+                        "health",
                         "faults",
                         "simulator")
                 .allSatisfy(name ->

@@ -3,4 +3,3 @@
 package io.stoker.dist.verb.profile;
 
 import org.jspecify.annotations.NullMarked;
-
