@@ -97,6 +97,7 @@ class SchemaConformanceTest {
                     body.has("jobs")
                             ? named("WorkflowFile")
                             : operation(call).at("/requestBody" + JSON);
+            assertThat(schema.isMissingNode()).as("%s names no schema", call.target()).isFalse();
             assertThat(errors(schema, body)).as("%s %s", call.method(), call.target()).isEmpty();
         }
     }
