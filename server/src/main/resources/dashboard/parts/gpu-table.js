@@ -19,8 +19,8 @@ function gpuRow(gpu, withNode) {
     <td><span class="state" data-tone=${state.tone} data-shape="square"><i></i>${state.word}</span></td>
     <td class="num">${gpu.heldMilli ? trim(gpu.heldMilli / 1000, 2) : '–'}</td>
     <td class="num">${percent(t?.utilizationRatio)}</td>
-    <td class="num">${t ? mib(t.memoryUsedBytes / 1_048_576) : '–'} <span class="faint">/ ${mib(gpu.memoryMib)}</span></td>
-    <td class="num">${t ? `${trim(t.temperatureCelsius, 0)} °C` : '–'}</td><td class="num">${watts(t?.powerWatts)}</td>
+    <td class="num">${t?.memoryUsedBytes != null ? mib(t.memoryUsedBytes / 1_048_576) : '–'} <span class="faint">/ ${mib(gpu.memoryMib)}</span></td>
+    <td class="num">${t?.temperatureCelsius != null ? `${trim(t.temperatureCelsius, 0)} °C` : '–'}</td><td class="num">${watts(t?.powerWatts)}</td>
     <td class="num">${t?.xid || '–'}</td>
     <td class="clip">${gpu.jobs.map((j) => html`<a class="job-chip" href=${link('job', j.id)}>${j.id} ${j.name}</a> `)}</td>
     <td>${realmMark(gpu.realm)} ${gpu.virtual && gpu.realm === 'real' ? virtualMark() : ''}</td></tr>`;

@@ -29,7 +29,6 @@ import io.stoker.model.Cause;
 import io.stoker.model.CheckpointReport;
 import io.stoker.model.NodeSpec;
 import io.stoker.model.WorkerExit;
-import io.stoker.model.Workload;
 import io.stoker.protocol.MalformedException;
 import io.stoker.protocol.proto.CheckpointsKept;
 import io.stoker.protocol.proto.FromAgent;
@@ -92,6 +91,7 @@ public final class Agent implements AutoCloseable {
     private final LogLineReads lines;
     private final OldFiles oldFiles;
     private final LeaseShell lease;
+    private final Launches launches;
     private final Link link;
     private final Wire.Speaker speaker;
     private final AgentCore core;
@@ -112,7 +112,12 @@ public final class Agent implements AutoCloseable {
         this.timer =
                 new ScheduledThreadPoolExecutor(
                         2, Thread.ofPlatform().daemon().name("stoker-agent-timer").factory());
-        Gpus gpus = Gpus.open(config.nvmlLibrary(), config.virtualGpus(), config.nodeName());
+        Gpus gpus =
+                Gpus.open(
+                        config.nvmlLibrary(),
+                        config.virtualGpus(),
+                        config.nodeName(),
+                        directory.path().resolve("gpus"));
         this.cgroups =
                 Cgroups.choose(
                         new Cgroups.Places(
@@ -124,7 +129,8 @@ public final class Agent implements AutoCloseable {
         this.vitals =
                 new Vitals(
                         gpus,
-                        config.heartbeatMillis(),
+                        config,
+                        directory.path(),
                         (gpu, message) -> tell(new AgentInput.GpuFailed(gpu, message)));
         WorkerListener listener = new Ears();
         this.directories = Directories.below(directory.path(), config.outputs().folder());
@@ -138,7 +144,8 @@ public final class Agent implements AutoCloseable {
                                 config.rack(),
                                 config.apiUrl(),
                                 spec.gpus(),
-                                OwnEnvironment.get()),
+                                OwnEnvironment.get(),
+                                gpus::indexedLikeCuda),
                         cgroups,
                         config.confinement(),
                         listener,
@@ -180,6 +187,14 @@ public final class Agent implements AutoCloseable {
                         running,
                         this::say);
         this.lease = new LeaseShell(directory.path(), config.address(), this::tell);
+        this.launches =
+                new Launches(
+                        spec.gpus(),
+                        vitals.checks(),
+                        checkpoints,
+                        processes,
+                        inside,
+                        lease::endsAt);
         this.link = new Link(config, callable, new StreamEars());
         this.speaker = new Wire.Speaker(spec, directory.incarnation(), config.version());
         this.core =
@@ -209,6 +224,7 @@ public final class Agent implements AutoCloseable {
                     agent.spec.memoryMib(),
                     agent.isolation.note());
             agent.tell(new AgentInput.Begin());
+            agent.vitals.start();
             agent.thread.start();
             return agent;
         } catch (IOException unusable) {
@@ -349,12 +365,12 @@ public final class Agent implements AutoCloseable {
             case AgentAction.CloseStream close -> link.close(close.reason());
             case AgentAction.Say(var message) -> {
                 if (lease.maySay(message)) {
-                    link.send(Wire.encode(message, speaker, vitals.last(), progress, processes));
+                    link.send(Wire.encode(message, speaker, vitals, progress, processes));
                 }
             }
             case AgentAction.AskWitness ask -> lease.ask(ask);
             case AgentAction.GrantLease grant -> lease.grant(grant);
-            case AgentAction.Launch launch -> launch(launch);
+            case AgentAction.Launch launch -> launches.start(launch.order());
             case AgentAction.Tell tell -> {
                 if (inside.runs(tell.key())) {
                     inside.tell(tell.key(), tell.stage());
@@ -389,29 +405,6 @@ public final class Agent implements AutoCloseable {
                     AgentAction.RememberLimits _,
                     AgentAction.RememberWitnesses _,
                     AgentAction.RememberTerm _ -> {}
-        }
-    }
-
-    private void launch(AgentAction.Launch launch) {
-        var order = launch.order();
-        WorkerKey key = new WorkerKey(order.jobId(), order.epoch(), order.allocation().rank());
-        if (order.spec().workload() instanceof Workload.Builtin builtin) {
-            inside.start(key, order, builtin);
-        } else {
-            checkpoints
-                    .resumed(key.jobId(), key.epoch())
-                    .whenComplete((from, failed) -> {
-                        // Its checkpoint may have taken long, or the agent was frozen meanwhile:
-                        // by now the job may run elsewhere.
-                        if (now() >= lease.endsAt()) {
-                            var late = new IllegalStateException("this node's lease is over");
-                            processes.refuse(key, "it could not be started in time", late);
-                        } else if (failed == null) {
-                            processes.start(key, order, from);
-                        } else {
-                            processes.refuse(key, "its checkpoint could not be put back", failed);
-                        }
-                    });
         }
     }
 
@@ -509,6 +502,7 @@ public final class Agent implements AutoCloseable {
         }
         registered = false;
         link.close("the agent stops");
+        vitals.close();
         inside.close();
         slurm.close();
         processes.close();
@@ -519,7 +513,6 @@ public final class Agent implements AutoCloseable {
         lease.handOver(!running.isEmpty());
         lease.close();
         cgroups.removeParents();
-        vitals.close();
         try {
             journal.close();
             directory.close();
@@ -540,7 +533,7 @@ public final class Agent implements AutoCloseable {
         public void down(WorkerKey key, WorkerExit exit) {
             logs.end(key);
             voices.end(key);
-            tell(new AgentInput.WorkerDown(key, exit));
+            launches.ended(key, () -> tell(new AgentInput.WorkerDown(key, exit)));
         }
     }
 

@@ -2,6 +2,7 @@ package io.stoker.agent;
 
 import io.stoker.agent.core.AgentCore;
 import io.stoker.agent.gpu.GpuProbe;
+import io.stoker.agent.health.HealthConfig;
 import io.stoker.agent.logs.LogSpace;
 import io.stoker.agent.sandbox.Confinement;
 import io.stoker.agent.work.Executor;
@@ -41,6 +42,7 @@ import java.util.TreeMap;
 /// @param outputs where jobs leave what others read, and what is kept of it
 /// @param logs what is kept of what workers print
 /// @param confinement how far workers are kept from harming this node
+/// @param health how this node checks itself
 /// @param credentials opens this node's port to other nodes; absent in a cluster of one machine
 public record AgentConfig(
         String nodeName,
@@ -66,6 +68,7 @@ public record AgentConfig(
         OutputSpace outputs,
         LogSpace logs,
         Confinement confinement,
+        HealthConfig health,
         Optional<Credentials> credentials) {
 
     public AgentConfig {
@@ -109,6 +112,7 @@ public record AgentConfig(
                 OutputSpace.DEFAULT,
                 LogSpace.DEFAULT,
                 Confinement.USUAL,
+                HealthConfig.NONE,
                 Optional.empty());
     }
 
@@ -177,6 +181,10 @@ public record AgentConfig(
         return toBuilder().confinement(value).build();
     }
 
+    public AgentConfig withHealth(HealthConfig value) {
+        return toBuilder().health(value).build();
+    }
+
     public AgentConfig withCredentials(Optional<Credentials> value) {
         return toBuilder().credentials(value).build();
     }
@@ -214,6 +222,7 @@ public record AgentConfig(
         private OutputSpace outputs;
         private LogSpace logs;
         private Confinement confinement;
+        private HealthConfig health;
         private Optional<Credentials> credentials;
 
         private Builder(AgentConfig from) {
@@ -240,6 +249,7 @@ public record AgentConfig(
             outputs = from.outputs;
             logs = from.logs;
             confinement = from.confinement;
+            health = from.health;
             credentials = from.credentials;
         }
 
@@ -338,6 +348,11 @@ public record AgentConfig(
             return this;
         }
 
+        public Builder health(HealthConfig value) {
+            health = value;
+            return this;
+        }
+
         public Builder credentials(Optional<Credentials> value) {
             credentials = value;
             return this;
@@ -381,6 +396,7 @@ public record AgentConfig(
                     outputs,
                     logs,
                     confinement,
+                    health,
                     credentials);
         }
     }

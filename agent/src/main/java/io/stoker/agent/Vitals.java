@@ -2,61 +2,164 @@ package io.stoker.agent;
 
 import io.stoker.agent.gpu.GpuReading;
 import io.stoker.agent.gpu.Gpus;
-import io.stoker.agent.gpu.XidMeaning;
+import io.stoker.agent.health.GpuJudge;
+import io.stoker.agent.health.HealthConfig;
+import io.stoker.agent.health.SiteChecks;
+import io.stoker.agent.health.Uptime;
+import io.stoker.agent.kernel.KernelLog;
+import io.stoker.model.health.Finding;
+import io.stoker.model.health.NodeCheck;
+import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
-/// Measures GPUs and machine, beside the agent's own thread: a driver that hangs must not stop
-/// heartbeats. Soft state: a restart loses the last readings, and measures again.
+/// Measures and judges GPUs and machine, beside the agent's own thread: a driver that hangs must
+/// not stop heartbeats. Soft state: a restart loses the last readings, and measures again.
 final class Vitals implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(Vitals.class);
 
-    /// Hears of GPUs that failed.
-    interface FaultHearer {
-        void failed(int gpu, String message);
-    }
+    /// A heartbeat can be lost, and a limit that refused a drain can make room.
+    private static final int REPEAT_HEARTBEATS = 30;
+
+    /// What a heartbeat says about health.
+    record Health(List<Finding> findings, NodeCheck check) {}
 
     private final Gpus gpus;
     private final Host host = new Host();
-    private final FaultHearer hearer;
-    private final ScheduledExecutorService sampler;
-    private volatile Wire.Vitals last;
+    private final Uptime uptime = new Uptime();
+    private final GpuJudge judge;
+    private final SiteChecks checks;
+    private final Optional<KernelLog> kernelLog;
+    private final long periodMillis;
+    private final long timeoutMillis;
+    private final ScheduledExecutorService sampler =
+            new ScheduledThreadPoolExecutor(
+                    1, Thread.ofPlatform().daemon().name("stoker-vitals").factory());
+    private volatile Wire.Readings last = new Wire.Readings(List.of(), host.usage());
+    private volatile String driverProblem = "";
+    private volatile long askingSince = Long.MAX_VALUE;
+    private List<Object> told = List.of();
+    private int untilRepeat;
 
-    Vitals(Gpus gpus, long periodMillis, FaultHearer hearer) {
+    Vitals(Gpus gpus, AgentConfig config, Path directory, GpuJudge.FaultListener listener) {
+        HealthConfig health = config.health();
         this.gpus = gpus;
-        this.hearer = hearer;
-        this.last = new Wire.Vitals(gpus.read(), host.usage());
-        ScheduledThreadPoolExecutor one =
-                new ScheduledThreadPoolExecutor(
-                        1, Thread.ofPlatform().daemon().name("stoker-vitals").factory());
-        one.scheduleWithFixedDelay(this::sample, periodMillis, periodMillis, TimeUnit.MILLISECONDS);
-        this.sampler = one;
+        this.periodMillis = config.heartbeatMillis();
+        this.timeoutMillis = Math.max(health.timeoutMillis(), HealthConfig.NONE.timeoutMillis());
+        this.judge = new GpuJudge(gpus.specs(), listener);
+        this.checks =
+                new SiteChecks(
+                        health,
+                        config.nodeName(),
+                        uptime,
+                        why -> listener.failed(Finding.NODE, why));
+        // The host's own log says nothing about virtual GPUs.
+        this.kernelLog =
+                health.kernelLog()
+                        .filter(log ->
+                                !(gpus instanceof Gpus.Virtual && log.equals(HealthConfig.KMSG)))
+                        .map(log ->
+                                new KernelLog(
+                                        log,
+                                        directory.resolve("kernel-log.cursor"),
+                                        uptime.millis(),
+                                        (event, incident) ->
+                                                judge.logged(uptime.millis(), event, incident)));
     }
 
-    Wire.Vitals last() {
-        return last;
+    /// Takes the first sample, and goes on in the background.
+    void start() {
+        sample();
+        kernelLog.ifPresent(KernelLog::start);
+        checks.start();
+        sampler.scheduleWithFixedDelay(
+                this::sample, periodMillis, periodMillis, TimeUnit.MILLISECONDS);
+    }
+
+    SiteChecks checks() {
+        return checks;
+    }
+
+    /// {@return the newest readings; unknown ones while the driver hangs}
+    Wire.Readings last() {
+        Wire.Readings newest = last;
+        return hangs()
+                ? new Wire.Readings(
+                        newest.gpus().stream().map(gpu -> GpuReading.absent(gpu.index())).toList(),
+                        newest.host())
+                : newest;
+    }
+
+    Health health() {
+        SiteChecks.Verdict site = checks.verdict();
+        String driver =
+                hangs()
+                        ? "a query has hung for more than " + timeoutMillis / 1_000 + " s"
+                        : driverProblem;
+        String problem = driver.isEmpty() ? site.problem() : "NVIDIA's driver: " + driver;
+        return new Health(
+                judge.findings(),
+                new NodeCheck(
+                        problem,
+                        site.passedAt() >= 0,
+                        site.hooksCleared(),
+                        judge.verdicts(uptime.millis(), site.passedAt())));
+    }
+
+    /// {@return what the next heartbeat should carry} Only the agent's own thread asks.
+    Optional<Health> news() {
+        Health health = health();
+        NodeCheck check = health.check();
+        List<Object> timeless =
+                List.of(
+                        health.findings(),
+                        check.problem(),
+                        check.checked(),
+                        check.hooksCleared(),
+                        check.gpus().stream().map(gpu -> gpu.index() + gpu.problem()).toList());
+        if (timeless.equals(told) && --untilRepeat > 0) {
+            return Optional.empty();
+        }
+        told = timeless;
+        untilRepeat = REPEAT_HEARTBEATS;
+        return Optional.of(health);
+    }
+
+    /// Has the next heartbeat carry everything, for a new leader.
+    void repeat() {
+        untilRepeat = 0;
+    }
+
+    private boolean hangs() {
+        return uptime.millis() - askingSince > timeoutMillis;
     }
 
     private void sample() {
-        Wire.Vitals before = last;
-        List<GpuReading> readings = gpus.read();
-        last = new Wire.Vitals(readings, host.usage());
-        for (Gpus.XidEvent event : gpus.drainXids()) {
-            XidMeaning.failure(event.xid())
-                    .ifPresent(
-                            text -> hearer.failed(event.gpu(), "Xid " + event.xid() + ": " + text));
-        }
-        for (int i = 0; i < readings.size() && i < before.gpus().size(); i++) {
-            long errors = readings.get(i).eccUncorrected() - before.gpus().get(i).eccUncorrected();
-            if (errors > 0) {
-                hearer.failed(i, errors + " uncorrectable memory errors");
+        try {
+            askingSince = uptime.millis();
+            List<GpuReading> readings = gpus.read();
+            askingSince = Long.MAX_VALUE;
+            last = new Wire.Readings(readings, host.usage());
+            if (!gpus.problem().isEmpty() && !gpus.problem().equals(driverProblem)) {
+                LOG.error("NVIDIA's driver: {}", gpus.problem());
             }
+            driverProblem = gpus.problem();
+            judge.sampled(uptime.millis(), readings, gpus.status(), gpus.drainXids());
+        } catch (RuntimeException bug) {
+            // An exception would end all sampling without a word.
+            LOG.error("a sample of the GPUs failed", bug);
         }
     }
 
     @Override
     public void close() {
+        checks.close();
+        kernelLog.ifPresent(KernelLog::close);
         sampler.shutdown();
         try {
             if (sampler.awaitTermination(2, TimeUnit.SECONDS)) {

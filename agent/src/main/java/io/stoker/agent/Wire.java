@@ -20,6 +20,9 @@ import io.stoker.protocol.CheckpointCodec;
 import io.stoker.protocol.MalformedException;
 import io.stoker.protocol.WitnessContact;
 import io.stoker.protocol.WordsCodec;
+import io.stoker.protocol.health.FindingCodec;
+import io.stoker.protocol.health.NodeCheckCodec;
+import io.stoker.protocol.health.TelemetryCodec;
 import io.stoker.protocol.proto.AskToSave;
 import io.stoker.protocol.proto.AssignWitnesses;
 import io.stoker.protocol.proto.CheckpointSeen;
@@ -56,7 +59,7 @@ final class Wire {
     record Speaker(NodeSpec node, String incarnation, String version) {}
 
     /// What rides along with a heartbeat.
-    record Vitals(List<GpuReading> gpus, Host.Usage host) {}
+    record Readings(List<GpuReading> gpus, Host.Usage host) {}
 
     private Wire() {}
 
@@ -72,6 +75,7 @@ final class Wire {
         switch (message) {
             case Message.Hello hello -> {
                 progress.repeat();
+                vitals.repeat();
                 out.setRegister(register(hello, speaker));
             }
             case Message.Heartbeat heartbeat ->
@@ -202,25 +206,32 @@ final class Wire {
     }
 
     private static Heartbeat.Builder heartbeat(Message.Heartbeat heartbeat, Vitals vitals) {
+        Readings readings = vitals.last();
         Heartbeat.Builder out =
                 Heartbeat.newBuilder()
                         .setSequence(heartbeat.sequence())
-                        .setCpuUtilizationRatio(vitals.host().cpuRatio())
-                        .setMemoryUsedBytes(vitals.host().memoryUsedBytes());
-        for (GpuReading gpu : vitals.gpus()) {
-            out.addGpus(
-                    GpuTelemetry.newBuilder()
-                            .setIndex(gpu.index())
-                            .setUtilizationRatio(gpu.utilizationRatio())
-                            .setMemoryUsedBytes(gpu.memoryUsedBytes())
-                            .setTemperatureCelsius(gpu.temperatureCelsius())
-                            .setPowerWatts(gpu.powerWatts())
-                            .setEnergyMillijoules(gpu.energyMillijoules())
-                            .setXid(gpu.xid())
-                            .setEccUncorrected(gpu.eccUncorrected())
-                            .setAvailable(gpu.available()));
-        }
+                        .setCpuUtilizationRatio(readings.host().cpuRatio())
+                        .setMemoryUsedBytes(readings.host().memoryUsedBytes());
+        readings.gpus().forEach(gpu -> out.addGpus(encode(gpu)));
+        vitals.news()
+                .ifPresent(health ->
+                        out.setHealth(FindingCodec.encode(health.findings()))
+                                .setVerdict(NodeCheckCodec.encode(health.check())));
         return out;
+    }
+
+    private static GpuTelemetry encode(GpuReading gpu) {
+        return TelemetryCodec.markUnknown(
+                GpuTelemetry.newBuilder()
+                        .setIndex(gpu.index())
+                        .setUtilizationRatio(gpu.utilizationRatio())
+                        .setMemoryUsedBytes(gpu.memoryUsedBytes())
+                        .setTemperatureCelsius(gpu.temperatureCelsius())
+                        .setPowerWatts(gpu.powerWatts())
+                        .setEnergyMillijoules(gpu.energyMillijoules())
+                        .setXid(gpu.xid())
+                        .setEccUncorrected(gpu.eccUncorrected())
+                        .setAvailable(gpu.available()));
     }
 
     /// {@return what the message means to the core; empty for one the shell answers by itself}

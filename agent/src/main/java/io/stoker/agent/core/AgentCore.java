@@ -385,7 +385,9 @@ public final class AgentCore {
     }
 
     private void gpuFailed(long now, AgentInput.GpuFailed failed) {
-        out.note(Level.ERROR, "GPU " + failed.gpu() + ": " + failed.message());
+        out.note(
+                Level.ERROR,
+                (failed.gpu() < 0 ? "" : "GPU " + failed.gpu() + ": ") + failed.message());
         if (out.reports.mayAddFault(failed.gpu(), failed.message())) {
             long number =
                     out.report(

@@ -35,7 +35,7 @@ public final class GpuProbe {
                                 + " energy %d mJ, Xid %d, uncorrected ECC errors %d%n",
                         i,
                         spec.type(),
-                        gpus.fullNames().get(i),
+                        gpus.fullName(i),
                         spec.uuid(),
                         spec.memoryMib(),
                         reading.memoryUsedBytes() >> 20,
@@ -46,6 +46,7 @@ public final class GpuProbe {
                         reading.xid(),
                         reading.eccUncorrected());
             }
+            gpus.problems().forEach(to::println);
             return specs.size();
         }
     }

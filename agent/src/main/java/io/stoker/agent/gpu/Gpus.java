@@ -2,9 +2,9 @@ package io.stoker.agent.gpu;
 
 import io.stoker.model.GpuRequest;
 import io.stoker.model.GpuSpec;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.stream.IntStream;
 
 /// The GPUs of a node. One thread at a time.
@@ -22,7 +22,26 @@ public interface Gpus extends AutoCloseable {
     /// An error event of the driver.
     ///
     /// @param gpu the GPU's index
-    record XidEvent(int gpu, long xid) {}
+    record XidEvent(int gpu, int xid) {
+        /// In place of an Xid: the driver says that the GPU has become unavailable.
+        public static final int UNAVAILABLE = -1;
+    }
+
+    /// {@return what the driver said about each GPU at the last [#read]; none for virtual GPUs}
+    default List<GpuStatus> status() {
+        return List.of();
+    }
+
+    /// {@return why the driver as a whole cannot be used; empty when it can}
+    default String problem() {
+        return "";
+    }
+
+    /// {@return whether CUDA numbers the GPUs as this node does} It skips a lost one. Any thread
+    /// may ask.
+    default boolean indexedLikeCuda() {
+        return true;
+    }
 
     /// {@return the events that [#read] collected since the last call, oldest first}
     default List<XidEvent> drainXids() {
@@ -32,16 +51,20 @@ public interface Gpus extends AutoCloseable {
     @Override
     void close();
 
-    /// {@return the real GPUs of this node; where it has none, `virtualCount` virtual ones}
+    /// {@return the real GPUs of this node; where it has none, `virtualCount` virtual ones} A
+    /// driver in trouble never gives virtual ones.
     ///
     /// @param library name or path of NVIDIA's management library
     /// @param node the node's name
-    static Gpus open(String library, int virtualCount, String node) {
-        Optional<NvmlGpus> real = NvmlGpus.open(library);
-        if (real.isPresent()) {
-            return real.get();
+    /// @param slots the file that keeps each GPU's index
+    static Gpus open(String library, int virtualCount, String node, Path slots) {
+        NvmlGpus real = new NvmlGpus(library, GpuSlots.read(slots));
+        if (real.absent(virtualCount == 0)) {
+            real.close();
+            return new Virtual(node, virtualCount);
         }
-        return new Virtual(node, virtualCount);
+        GpuSlots.write(slots, real.specs());
+        return real;
     }
 
     /// Slots that no hardware stands behind.

@@ -6,6 +6,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// The MIG slices that somebody has cut out of a GPU. The agent cuts none itself: `nvidia-smi mig`
 /// does, before the agent starts.
@@ -15,6 +17,7 @@ import java.util.OptionalLong;
 /// say where a slice begins, it is put to the first legal place that is free: which slices exist
 /// decides what fits, not where they are.
 final class MigSlices {
+    private static final Logger LOG = LoggerFactory.getLogger(MigSlices.class);
 
     private static final String MARK = " MIG ";
 
@@ -23,7 +26,7 @@ final class MigSlices {
     static List<MigDevice> of(Nvml nvml, Nvml.Device gpu, List<MigProfile> known) {
         List<MigDevice> found = new ArrayList<>();
         int taken = 0;
-        for (int i = 0; i < nvml.mostMigDevices(gpu); i++) {
+        for (int i = 0; i < nvml.maxMigDevices(gpu); i++) {
             Optional<Nvml.Device> slice = nvml.migDevice(gpu, i);
             if (slice.isEmpty()) {
                 continue;
@@ -31,6 +34,9 @@ final class MigSlices {
             Optional<MigProfile> profile = profile(nvml.name(slice.get()).orElse(""), known);
             Optional<String> uuid = nvml.uuid(slice.get());
             if (profile.isEmpty() || uuid.isEmpty()) {
+                LOG.warn(
+                        "the MIG slice '{}' is not offered: its profile is not known for this GPU",
+                        nvml.name(slice.get()).orElse(""));
                 continue;
             }
             OptionalLong told = nvml.migStart(gpu, slice.get());

@@ -11,26 +11,32 @@ import java.lang.foreign.MemoryLayout;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.SymbolLookup;
 import java.lang.invoke.MethodHandle;
-import java.nio.charset.StandardCharsets;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
 
-/// The few functions of NVIDIA's management library (NVML) that an agent needs, called through the
-/// foreign function interface. A function that this driver's library lacks, or that this GPU does
-/// not support, answers with nothing instead of an error. One thread at a time.
+/// The functions of NVIDIA's management library (NVML) that an agent needs, called through the
+/// foreign function interface. A query that fails answers with nothing, and leaves its return code
+/// in [#lastCode]. One thread at a time.
 ///
-/// Source: the public NVML API reference; names, argument order and structure layouts are its.
+/// Source: `nvml.h` of API version 13; names, argument order and structure layouts are its.
 final class Nvml implements AutoCloseable {
-    private static final int SUCCESS = 0;
+    static final long XID_EVENT = 0x8;
+    static final long UNAVAILABLE_EVENT = 0x4000;
+    private static final long RECOVERY_EVENT = 0x8000;
     private static final int NAME_BYTES = 96;
-    private static final int TEMPERATURE_OF_CHIP = 0;
-    private static final int UNCORRECTED = 1;
+    private static final int MAX_PROCESSES = 256;
+    private static final int PROCESS_BYTES = 24;
+    private static final int MEMORY_V2 = 2 << 24 | 40;
+    private static final int TEMPERATURE_V1 = 1 << 24 | 12;
+    private static final int SLOWDOWN_THRESHOLD = 1;
     private static final int SINCE_DRIVER_LOAD = 0;
-    private static final long XID_EVENT = 8;
-
-    /// `nvmlEventData_t`: device, type, data, two instance ids.
-    private static final MemoryLayout EVENT =
-            MemoryLayout.structLayout(ADDRESS, JAVA_LONG, JAVA_LONG, JAVA_INT, JAVA_INT);
+    private static final int FIELD_RECOVERY_ACTION = 230;
+    private static final int FIELD_LINK_RECOVERIES = 215;
 
     /// A GPU, as the library knows it.
     record Device(MemorySegment handle) {}
@@ -38,206 +44,321 @@ final class Nvml implements AutoCloseable {
     /// Memory in bytes.
     record Memory(long total, long used) {}
 
-    /// An Xid that the driver reported.
-    record XidSeen(MemorySegment device, long xid) {}
+    /// Memory rows that were replaced, and whether a replacement has ever failed.
+    record Rows(long remapped, boolean failed) {}
 
-    private final Arena arena = Arena.ofShared();
-    private final Linker linker = Linker.nativeLinker();
+    /// @param data the Xid, in an event of that type
+    record Event(MemorySegment device, long type, long data) {}
+
+    private final Arena arena;
     private final SymbolLookup library;
-    private final MemorySegment out = arena.allocate(128, 8);
-    private final Optional<MethodHandle> name;
-    private final Optional<MethodHandle> uuid;
-    private final Optional<MethodHandle> memory;
-    private final Optional<MethodHandle> utilization;
-    private final Optional<MethodHandle> temperature;
-    private final Optional<MethodHandle> power;
-    private final Optional<MethodHandle> energy;
-    private final Optional<MethodHandle> ecc;
-    private final Optional<MethodHandle> register;
-    private final Optional<MethodHandle> await;
+    private final MemorySegment out;
+    private final Map<String, Optional<MethodHandle>> functions = new HashMap<>();
+    private int lastCode;
+    private int fatalCode;
 
-    private Nvml(String path) {
-        this.library = SymbolLookup.libraryLookup(path, arena);
-        this.name = bind("nvmlDeviceGetName", ADDRESS, ADDRESS, JAVA_INT);
-        this.uuid = bind("nvmlDeviceGetUUID", ADDRESS, ADDRESS, JAVA_INT);
-        this.memory = bind("nvmlDeviceGetMemoryInfo", ADDRESS, ADDRESS);
-        this.utilization = bind("nvmlDeviceGetUtilizationRates", ADDRESS, ADDRESS);
-        this.temperature = bind("nvmlDeviceGetTemperature", ADDRESS, JAVA_INT, ADDRESS);
-        this.power = bind("nvmlDeviceGetPowerUsage", ADDRESS, ADDRESS);
-        this.energy = bind("nvmlDeviceGetTotalEnergyConsumption", ADDRESS, ADDRESS);
-        this.ecc = bind("nvmlDeviceGetTotalEccErrors", ADDRESS, JAVA_INT, JAVA_INT, ADDRESS);
-        this.register = bind("nvmlDeviceRegisterEvents", ADDRESS, JAVA_LONG, ADDRESS);
-        this.await = bind("nvmlEventSetWait_v2", ADDRESS, ADDRESS, JAVA_INT);
+    private Nvml(Arena arena, SymbolLookup library) {
+        this.arena = arena;
+        this.library = library;
+        this.out = arena.allocate(8 + MAX_PROCESSES * PROCESS_BYTES, 8);
     }
 
-    /// {@return the library, started; empty when this machine has none or its driver does not
-    /// answer}
-    static Optional<Nvml> open(String path) {
+    /// {@return the library, started; empty when this machine has none}
+    static Optional<Nvml> open(String path) throws DriverException {
+        Arena arena = Arena.ofShared();
         Nvml nvml;
         try {
-            nvml = new Nvml(path);
+            nvml = new Nvml(arena, SymbolLookup.libraryLookup(path, arena));
         } catch (IllegalArgumentException noSuchLibrary) {
+            arena.close();
             return Optional.empty();
         }
-        if (nvml.bind("nvmlInit_v2").map(init -> nvml.call(init) == SUCCESS).orElse(false)) {
+        if (nvml.ok("nvmlInit_v2")) {
             return Optional.of(nvml);
         }
-        nvml.arena.close();
-        return Optional.empty();
+        boolean otherLibrary = nvml.library.find("nvmlInit_v2").isEmpty();
+        arena.close();
+        if (otherLibrary) {
+            return Optional.empty();
+        }
+        throw new DriverException("nvmlInit", nvml.lastCode);
     }
 
-    /// {@return how many GPUs the driver shows}
-    int count() {
-        return bind("nvmlDeviceGetCount_v2", ADDRESS)
-                .filter(count -> call(count, out) == SUCCESS)
-                .map(ignored -> out.get(JAVA_INT, 0))
-                .orElse(0);
+    int lastCode() {
+        return lastCode;
+    }
+
+    /// {@return the newest fatal return code since the last call of this method; 0 for none}
+    int takeFatalCode() {
+        int code = fatalCode;
+        fatalCode = ReturnCodes.SUCCESS;
+        return code;
+    }
+
+    /// {@return how many GPUs the driver shows, those that it has lost included}
+    int count() throws DriverException {
+        return (int)
+                int32("nvmlDeviceGetCount_v2", out)
+                        .orElseThrow(() -> new DriverException("nvmlDeviceGetCount", lastCode));
     }
 
     Optional<Device> device(int index) {
-        return bind("nvmlDeviceGetHandleByIndex_v2", JAVA_INT, ADDRESS)
-                .filter(find -> call(find, index, out) == SUCCESS)
-                .map(ignored -> new Device(out.get(ADDRESS, 0)));
+        return pointer("nvmlDeviceGetHandleByIndex_v2", index, out).map(Device::new);
     }
 
     Optional<String> name(Device device) {
-        return name.filter(f -> call(f, device.handle(), out, NAME_BYTES) == SUCCESS)
-                .map(ignored -> out.getString(0, StandardCharsets.UTF_8));
+        return text("nvmlDeviceGetName", device);
     }
 
     Optional<String> uuid(Device device) {
-        return uuid.filter(f -> call(f, device.handle(), out, NAME_BYTES) == SUCCESS)
-                .map(ignored -> out.getString(0, StandardCharsets.UTF_8));
+        return text("nvmlDeviceGetUUID", device);
     }
 
-    /// `nvmlMemory_t` is total, free, used.
+    /// {@return the address as the kernel log writes it: `0000:9b:00`}
+    Optional<String> pci(Device device) {
+        return ok("nvmlDeviceGetPciInfo_v3", device.handle(), out)
+                ? Optional.of(
+                        "%04x:%02x:%02x"
+                                .formatted(
+                                        out.get(JAVA_INT, 16),
+                                        out.get(JAVA_INT, 20),
+                                        out.get(JAVA_INT, 24)))
+                : Optional.empty();
+    }
+
+    /// Version 2 leaves what the driver reserves out of the used memory.
     Optional<Memory> memory(Device device) {
-        return memory.filter(f -> call(f, device.handle(), out) == SUCCESS)
-                .map(ignored -> new Memory(out.get(JAVA_LONG, 0), out.get(JAVA_LONG, 16)));
+        out.set(JAVA_INT, 0, MEMORY_V2);
+        if (ok("nvmlDeviceGetMemoryInfo_v2", device.handle(), out)) {
+            return Optional.of(new Memory(out.get(JAVA_LONG, 8), out.get(JAVA_LONG, 32)));
+        }
+        return ok("nvmlDeviceGetMemoryInfo", device.handle(), out)
+                ? Optional.of(new Memory(out.get(JAVA_LONG, 0), out.get(JAVA_LONG, 16)))
+                : Optional.empty();
     }
 
     /// {@return percent of the last sample period in which a kernel ran}
     OptionalLong utilizationPercent(Device device) {
-        return number(utilization.filter(f -> call(f, device.handle(), out) == SUCCESS));
+        return int32("nvmlDeviceGetUtilizationRates", device.handle(), out);
     }
 
     OptionalLong temperatureCelsius(Device device) {
-        return number(
-                temperature.filter(
-                        f -> call(f, device.handle(), TEMPERATURE_OF_CHIP, out) == SUCCESS));
+        out.set(JAVA_INT, 0, TEMPERATURE_V1);
+        out.set(JAVA_INT, 4, 0);
+        return ok("nvmlDeviceGetTemperatureV", device.handle(), out)
+                ? OptionalLong.of(out.get(JAVA_INT, 8))
+                : int32("nvmlDeviceGetTemperature", device.handle(), 0, out);
+    }
+
+    OptionalLong slowdownCelsius(Device device) {
+        return int32("nvmlDeviceGetTemperatureThreshold", device.handle(), SLOWDOWN_THRESHOLD, out);
     }
 
     OptionalLong powerMilliwatts(Device device) {
-        return number(power.filter(f -> call(f, device.handle(), out) == SUCCESS));
+        return int32("nvmlDeviceGetPowerUsage", device.handle(), out);
     }
 
     OptionalLong energyMillijoules(Device device) {
-        return energy.filter(f -> call(f, device.handle(), out) == SUCCESS).isPresent()
-                ? OptionalLong.of(out.get(JAVA_LONG, 0))
-                : OptionalLong.empty();
+        return int64("nvmlDeviceGetTotalEnergyConsumption", device.handle(), out);
     }
 
-    OptionalLong eccUncorrected(Device device) {
-        return ecc.filter(f ->
-                        call(f, device.handle(), UNCORRECTED, SINCE_DRIVER_LOAD, out) == SUCCESS)
-                        .isPresent()
-                ? OptionalLong.of(out.get(JAVA_LONG, 0))
-                : OptionalLong.empty();
+    OptionalLong eccErrors(Device device, boolean uncorrected) {
+        return int64(
+                "nvmlDeviceGetTotalEccErrors",
+                device.handle(),
+                uncorrected ? 1 : 0,
+                SINCE_DRIVER_LOAD,
+                out);
     }
 
-    /// {@return whether the GPU is in MIG mode}
+    Optional<Rows> rows(Device device) {
+        return ok(
+                        "nvmlDeviceGetRemappedRows",
+                        device.handle(),
+                        out,
+                        out.asSlice(4),
+                        out.asSlice(8),
+                        out.asSlice(12))
+                ? Optional.of(
+                        new Rows(
+                                (long) out.get(JAVA_INT, 0) + out.get(JAVA_INT, 4),
+                                out.get(JAVA_INT, 12) != 0))
+                : Optional.empty();
+    }
+
+    /// {@return the bits of `nvmlClocksEventReasons`}
+    OptionalLong clockReasons(Device device) {
+        OptionalLong reasons =
+                int64("nvmlDeviceGetCurrentClocksEventReasons", device.handle(), out);
+        return reasons.isPresent()
+                ? reasons
+                : int64("nvmlDeviceGetCurrentClocksThrottleReasons", device.handle(), out);
+    }
+
+    /// {@return 1 when the link is active, 0 when it is not}
+    OptionalLong linkState(Device device, int link) {
+        return int32("nvmlDeviceGetNvLinkState", device.handle(), link, out);
+    }
+
+    /// {@return replays and recoveries of a link; fifth-generation links count only recoveries}
+    OptionalLong linkErrors(Device device, int link) {
+        OptionalLong replays =
+                int64("nvmlDeviceGetNvLinkErrorCounter", device.handle(), link, 0, out);
+        if (replays.isEmpty()) {
+            return ReturnCodes.unsupported(lastCode)
+                    ? field(device, FIELD_LINK_RECOVERIES, link)
+                    : replays;
+        }
+        OptionalLong recoveries =
+                int64("nvmlDeviceGetNvLinkErrorCounter", device.handle(), link, 1, out);
+        return recoveries.isEmpty()
+                ? recoveries
+                : OptionalLong.of(replays.getAsLong() + recoveries.getAsLong());
+    }
+
+    /// {@return a `nvmlDeviceGpuRecoveryAction_t`}
+    OptionalLong recoveryAction(Device device) {
+        return field(device, FIELD_RECOVERY_ACTION, 0);
+    }
+
+    /// {@return the ids of the processes that compute on the GPU}
+    List<Long> processes(Device device) {
+        out.set(JAVA_INT, 0, MAX_PROCESSES);
+        int count =
+                ok("nvmlDeviceGetComputeRunningProcesses_v3", device.handle(), out, out.asSlice(8))
+                        ? Math.clamp(out.get(JAVA_INT, 0), 0, MAX_PROCESSES)
+                        : 0;
+        return LongStream.range(0, count)
+                .mapToObj(i -> Integer.toUnsignedLong(out.get(JAVA_INT, 8 + i * PROCESS_BYTES)))
+                .toList();
+    }
+
     boolean migMode(Device device) {
-        return bind("nvmlDeviceGetMigMode", ADDRESS, ADDRESS, ADDRESS)
-                .filter(f -> call(f, device.handle(), out, out.asSlice(8)) == SUCCESS)
-                .filter(ignored -> out.get(JAVA_INT, 0) == 1)
-                .isPresent();
+        return int32("nvmlDeviceGetMigMode", device.handle(), out, out.asSlice(8)).orElse(0) == 1;
     }
 
-    /// {@return how many MIG slices the GPU can have at most}
-    int mostMigDevices(Device device) {
-        return (int)
-                number(
-                                bind("nvmlDeviceGetMaxMigDeviceCount", ADDRESS, ADDRESS)
-                                        .filter(f -> call(f, device.handle(), out) == SUCCESS))
-                        .orElse(0);
+    int maxMigDevices(Device device) {
+        return (int) int32("nvmlDeviceGetMaxMigDeviceCount", device.handle(), out).orElse(0);
     }
 
     /// {@return a MIG slice of the GPU, as a device of its own}
     Optional<Device> migDevice(Device device, int index) {
-        return bind("nvmlDeviceGetMigDeviceHandleByIndex", ADDRESS, JAVA_INT, ADDRESS)
-                .filter(f -> call(f, device.handle(), index, out) == SUCCESS)
-                .map(ignored -> new Device(out.get(ADDRESS, 0)));
+        return pointer("nvmlDeviceGetMigDeviceHandleByIndex", device.handle(), index, out)
+                .map(Device::new);
     }
 
     /// {@return the first memory slice of a MIG slice; empty where the driver does not say, as to
     /// users without privileges}
     OptionalLong migStart(Device device, Device slice) {
-        OptionalLong id =
-                number(
-                        bind("nvmlDeviceGetGpuInstanceId", ADDRESS, ADDRESS)
-                                .filter(f -> call(f, slice.handle(), out) == SUCCESS));
+        OptionalLong id = int32("nvmlDeviceGetGpuInstanceId", slice.handle(), out);
         if (id.isEmpty()) {
             return id;
         }
-        Optional<MemorySegment> instance =
-                bind("nvmlDeviceGetGpuInstanceById", ADDRESS, JAVA_INT, ADDRESS)
-                        .filter(f -> call(f, device.handle(), (int) id.getAsLong(), out) == SUCCESS)
-                        .map(ignored -> out.get(ADDRESS, 0));
         // `nvmlGpuInstanceInfo_t` is device, id, profile id, start, size.
-        return instance.isPresent()
-                        && bind("nvmlGpuInstanceGetInfo", ADDRESS, ADDRESS)
-                                .filter(f -> call(f, instance.get(), out) == SUCCESS)
-                                .isPresent()
+        return pointer("nvmlDeviceGetGpuInstanceById", device.handle(), (int) id.getAsLong(), out)
+                        .filter(instance -> ok("nvmlGpuInstanceGetInfo", instance, out))
+                        .isPresent()
                 ? OptionalLong.of(out.get(JAVA_INT, 16))
                 : OptionalLong.empty();
     }
 
-    /// {@return a set of events, for [#register] and [#nextXid]}
     Optional<MemorySegment> eventSet() {
-        return bind("nvmlEventSetCreate", ADDRESS)
-                .filter(create -> call(create, out) == SUCCESS)
-                .map(ignored -> out.get(ADDRESS, 0));
+        return pointer("nvmlEventSetCreate", out);
     }
 
-    /// {@return whether the device's Xids will come through the set}
+    /// A driver refuses all types when it does not know one, so the second try asks for Xids alone.
     boolean register(Device device, MemorySegment set) {
-        return register.filter(f -> call(f, device.handle(), XID_EVENT, set) == SUCCESS)
-                .isPresent();
+        return ok(
+                        "nvmlDeviceRegisterEvents",
+                        device.handle(),
+                        XID_EVENT | UNAVAILABLE_EVENT | RECOVERY_EVENT,
+                        set)
+                || ok("nvmlDeviceRegisterEvents", device.handle(), XID_EVENT, set);
     }
 
-    /// {@return the next Xid that waits in the set}
-    Optional<XidSeen> nextXid(MemorySegment set) {
-        try (Arena call = Arena.ofConfined()) {
-            MemorySegment event = call.allocate(EVENT);
-            return await.filter(f -> call(f, set, event, 0) == SUCCESS)
-                    .filter(ignored -> event.get(JAVA_LONG, 8) == XID_EVENT)
-                    .map(ignored -> new XidSeen(event.get(ADDRESS, 0), event.get(JAVA_LONG, 16)));
-        }
+    /// `nvmlEventData_t` begins with device, type, data.
+    Optional<Event> nextEvent(MemorySegment set) {
+        return ok("nvmlEventSetWait_v2", set, out, 0)
+                ? Optional.of(
+                        new Event(
+                                out.get(ADDRESS, 0), out.get(JAVA_LONG, 8), out.get(JAVA_LONG, 16)))
+                : Optional.empty();
     }
 
     @Override
     public void close() {
-        bind("nvmlShutdown").ifPresent(this::call);
+        ok("nvmlShutdown");
         arena.close();
     }
 
-    private OptionalLong number(Optional<MethodHandle> answered) {
-        return answered.isPresent()
+    /// `nvmlFieldValue_t` is id, scope, two times, type, a return code of its own, and the value.
+    private OptionalLong field(Device device, int id, int scope) {
+        out.asSlice(0, 40).fill((byte) 0);
+        out.set(JAVA_INT, 0, id);
+        out.set(JAVA_INT, 4, scope);
+        if (!ok("nvmlDeviceGetFieldValues", device.handle(), 1, out)
+                || !note(out.get(JAVA_INT, 28))) {
+            return OptionalLong.empty();
+        }
+        int type = out.get(JAVA_INT, 24);
+        return OptionalLong.of(
+                type >= 2 && type <= 4 ? out.get(JAVA_LONG, 32) : out.get(JAVA_INT, 32));
+    }
+
+    private Optional<String> text(String function, Device device) {
+        return ok(function, device.handle(), out, NAME_BYTES)
+                ? Optional.of(out.getString(0))
+                : Optional.empty();
+    }
+
+    private Optional<MemorySegment> pointer(String function, Object... arguments) {
+        return ok(function, arguments) ? Optional.of(out.get(ADDRESS, 0)) : Optional.empty();
+    }
+
+    private OptionalLong int32(String function, Object... arguments) {
+        return ok(function, arguments)
                 ? OptionalLong.of(Integer.toUnsignedLong(out.get(JAVA_INT, 0)))
                 : OptionalLong.empty();
     }
 
-    private Optional<MethodHandle> bind(String function, MemoryLayout... arguments) {
-        return library.find(function)
-                .map(address ->
-                        linker.downcallHandle(address, FunctionDescriptor.of(JAVA_INT, arguments)));
+    private OptionalLong int64(String function, Object... arguments) {
+        return ok(function, arguments)
+                ? OptionalLong.of(out.get(JAVA_LONG, 0))
+                : OptionalLong.empty();
     }
 
-    private int call(MethodHandle function, Object... arguments) {
+    private boolean ok(String function, Object... arguments) {
+        Optional<MethodHandle> bound =
+                functions.computeIfAbsent(function, name -> bind(name, arguments));
         try {
-            return (int) function.invokeWithArguments(arguments);
+            return note(
+                    bound.isPresent()
+                            ? (int) bound.get().invokeWithArguments(arguments)
+                            : ReturnCodes.FUNCTION_NOT_FOUND);
         } catch (Throwable unexpected) {
             throw new IllegalStateException("NVML threw", unexpected);
         }
+    }
+
+    private boolean note(int code) {
+        lastCode = code;
+        fatalCode = ReturnCodes.fatal(code) ? code : fatalCode;
+        return code == ReturnCodes.SUCCESS;
+    }
+
+    private Optional<MethodHandle> bind(String function, Object... arguments) {
+        MemoryLayout[] layouts =
+                Stream.of(arguments)
+                        .map(one ->
+                                switch (one) {
+                                    case Integer _ -> JAVA_INT;
+                                    case Long _ -> JAVA_LONG;
+                                    default -> ADDRESS;
+                                })
+                        .toArray(MemoryLayout[]::new);
+        return library.find(function)
+                .map(address ->
+                        Linker.nativeLinker()
+                                .downcallHandle(address, FunctionDescriptor.of(JAVA_INT, layouts)));
     }
 }

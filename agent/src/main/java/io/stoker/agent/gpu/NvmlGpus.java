@@ -3,72 +3,133 @@ package io.stoker.agent.gpu;
 import io.stoker.model.GpuRequest;
 import io.stoker.model.GpuSpec;
 import io.stoker.model.Isolation;
-import io.stoker.model.MigDevice;
 import io.stoker.model.MigProfile;
 import io.stoker.spec.document.GpuNames;
 import java.lang.foreign.MemorySegment;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.IntStream;
 
-/// Real GPUs, through NVIDIA's management library.
+/// Real GPUs, through NVIDIA's management library. Their description is fixed at the start; a
+/// driver or a GPU that does not answer then is looked for again.
 public final class NvmlGpus implements Gpus {
-    private static final int MOST_EVENTS_AT_ONCE = 64;
+    private static final int MAX_EVENTS_AT_ONCE = 1_024;
+    private static final int RETRY_EVERY = 30;
 
-    private final Nvml nvml;
-    private final List<Nvml.Device> devices;
+    private final String library;
     private final List<GpuSpec> specs;
-    private final Optional<MemorySegment> events;
-    private final long[] xids;
+    private final Map<String, NvmlGpu> gpus = new HashMap<>();
     private final Set<XidEvent> undrained = new LinkedHashSet<>();
+    private Optional<Nvml> nvml = Optional.empty();
+    private Optional<MemorySegment> events = Optional.empty();
+    private boolean installed = true;
+    private boolean likeNoGpu;
+    private String problem = "";
+    private String missing = "";
+    private boolean inOrder;
+    private volatile boolean byIndex;
+    private int readings;
 
-    private NvmlGpus(Nvml nvml, List<Nvml.Device> devices) {
-        this.nvml = nvml;
-        this.devices = devices;
-        List<GpuSpec> found = new ArrayList<>();
-        for (int i = 0; i < devices.size(); i++) {
-            found.add(spec(nvml, devices.get(i), i));
-        }
-        this.specs = List.copyOf(found);
-        this.events = nvml.eventSet();
-        this.xids = new long[devices.size()];
-        events.ifPresent(set -> devices.forEach(device -> nvml.register(device, set)));
+    /// @param known the node's GPUs when its agent last started
+    NvmlGpus(String library, List<GpuSpec> known) {
+        this.library = library;
+        List<Optional<GpuSpec>> found = connect();
+        this.specs = GpuSlots.assign(known, found);
+        this.inOrder = found.equals(specs.stream().map(Optional::of).toList());
+        this.byIndex = inOrder;
     }
 
-    /// {@return the machine's GPUs; empty when it has no library, no driver or no GPU}
+    /// {@return the machine's GPUs, or its driver's [#problem]; empty without library or GPU}
     public static Optional<NvmlGpus> open(String library) {
-        Optional<Nvml> nvml = Nvml.open(library);
-        if (nvml.isEmpty()) {
+        NvmlGpus gpus = new NvmlGpus(library, List.of());
+        if (gpus.absent(false)) {
+            gpus.close();
             return Optional.empty();
         }
-        List<Nvml.Device> devices = new ArrayList<>();
-        int count = Math.min(nvml.get().count(), GpuRequest.MAX_PER_NODE);
-        for (int i = 0; i < count; i++) {
-            nvml.get().device(i).ifPresent(devices::add);
-        }
-        if (devices.size() != count || count == 0) {
-            nvml.get().close();
-            return Optional.empty();
-        }
-        return Optional.of(new NvmlGpus(nvml.get(), devices));
+        return Optional.of(gpus);
     }
 
-    private static GpuSpec spec(Nvml nvml, Nvml.Device device, int index) {
+    /// {@return whether this machine has no GPU, as far as anybody can tell}
+    ///
+    /// @param expected whether its owner says so
+    boolean absent(boolean expected) {
+        return specs.isEmpty() && (!installed || problem.isEmpty() || (expected && likeNoGpu));
+    }
+
+    /// {@return the GPUs in the driver's order}
+    private List<Optional<GpuSpec>> connect() {
+        List<Optional<GpuSpec>> found = new ArrayList<>();
+        try {
+            nvml = nvml.isPresent() ? nvml : Nvml.open(library);
+            installed = nvml.isPresent();
+            if (!installed) {
+                problem = library + " cannot be loaded; install the driver again";
+                return found;
+            }
+            Nvml driver = nvml.get();
+            int count = Math.min(driver.count(), GpuRequest.MAX_PER_NODE);
+            problem = "";
+            missing =
+                    "the driver no longer lists it; if it was removed on purpose, delete the file `gpus` in the agent's directory and restart the agent";
+            events = events.or(driver::eventSet);
+            for (int i = 0; i < count; i++) {
+                found.add(attach(driver, i));
+            }
+        } catch (DriverException trouble) {
+            problem = String.valueOf(trouble.getMessage());
+            likeNoGpu = trouble.likeNoGpu();
+        }
+        return found;
+    }
+
+    private Optional<GpuSpec> attach(Nvml driver, int index) {
+        Optional<Nvml.Device> device = driver.device(index);
+        Optional<String> uuid = device.flatMap(driver::uuid);
+        if (device.isEmpty() || (uuid.isEmpty() && !ReturnCodes.unsupported(driver.lastCode()))) {
+            missing = ReturnCodes.describe(driver.lastCode());
+            return Optional.empty();
+        }
+        GpuSpec spec = spec(driver, device.get(), uuid.orElse("gpu-" + index));
+        if (ReturnCodes.fatal(driver.lastCode())) {
+            missing = ReturnCodes.describe(driver.lastCode());
+            return Optional.empty();
+        }
+        if (!gpus.containsKey(spec.uuid())) {
+            gpus.put(spec.uuid(), new NvmlGpu(driver, device.get()));
+            events.ifPresent(set -> driver.register(device.get(), set));
+        }
+        return Optional.of(spec);
+    }
+
+    private static GpuSpec spec(Nvml nvml, Nvml.Device device, String uuid) {
         String type = GpuNames.shortName(nvml.name(device).orElse("GPU"));
-        String uuid = nvml.uuid(device).orElse("gpu-" + index);
         long memoryMib = nvml.memory(device).map(memory -> memory.total() >> 20).orElse(0L);
         if (!nvml.migMode(device)) {
             return new GpuSpec(uuid, type, memoryMib, false);
         }
-        List<MigDevice> slices = MigSlices.of(nvml, device, MigProfile.of(type, memoryMib));
-        return new GpuSpec(uuid, type, memoryMib, false, Isolation.HARDWARE, slices);
+        return new GpuSpec(
+                uuid,
+                type,
+                memoryMib,
+                false,
+                Isolation.HARDWARE,
+                MigSlices.of(nvml, device, MigProfile.of(type, memoryMib)));
     }
 
-    /// {@return the names the driver gives, in index order}
-    List<String> fullNames() {
-        return devices.stream().map(device -> nvml.name(device).orElse("GPU")).toList();
+    private Optional<NvmlGpu> gpu(int index) {
+        return Optional.ofNullable(gpus.get(specs.get(index).uuid()));
+    }
+
+    /// {@return the name that the driver gives}
+    String fullName(int index) {
+        return gpu(index)
+                .flatMap(gpu -> nvml.flatMap(driver -> driver.name(gpu.device)))
+                .orElse("GPU");
     }
 
     @Override
@@ -78,23 +139,52 @@ public final class NvmlGpus implements Gpus {
 
     @Override
     public List<GpuReading> read() {
-        collectXids();
-        List<GpuReading> readings = new ArrayList<>(devices.size());
-        for (int i = 0; i < devices.size(); i++) {
-            Nvml.Device device = devices.get(i);
-            readings.add(
-                    new GpuReading(
-                            i,
-                            true,
-                            nvml.utilizationPercent(device).orElse(0) / 100.0,
-                            nvml.memory(device).map(Nvml.Memory::used).orElse(0L),
-                            nvml.temperatureCelsius(device).orElse(0),
-                            nvml.powerMilliwatts(device).orElse(0) / 1_000.0,
-                            nvml.energyMillijoules(device).orElse(0),
-                            xids[i],
-                            nvml.eccUncorrected(device).orElse(0)));
+        boolean incomplete =
+                !problem.isEmpty()
+                        || IntStream.range(0, specs.size()).anyMatch(i -> gpu(i).isEmpty());
+        if (incomplete && ++readings % RETRY_EVERY == 0) {
+            inOrder = connect().equals(specs.stream().map(Optional::of).toList());
         }
-        return readings;
+        collectEvents();
+        List<GpuReading> read =
+                IntStream.range(0, specs.size())
+                        .mapToObj(i -> gpu(i).map(gpu -> gpu.read(i)).orElse(GpuReading.absent(i)))
+                        .toList();
+        byIndex = inOrder && status().stream().allMatch(one -> one.problem().isEmpty());
+        return read;
+    }
+
+    @Override
+    public List<GpuStatus> status() {
+        return IntStream.range(0, specs.size())
+                .mapToObj(i ->
+                        gpu(i).map(NvmlGpu::status)
+                                .orElse(GpuStatus.of("", problem.isEmpty() ? missing : "")))
+                .toList();
+    }
+
+    @Override
+    public String problem() {
+        return problem.isEmpty() && specs.isEmpty()
+                ? "it answers now; restart the agent, so that it offers the GPUs"
+                : problem;
+    }
+
+    /// {@return what is wrong with the driver and with each GPU, one line each}
+    public List<String> problems() {
+        List<String> lines = new ArrayList<>(problem.isEmpty() ? List.of() : List.of(problem));
+        List<GpuStatus> status = status();
+        for (int i = 0; i < status.size(); i++) {
+            if (!status.get(i).problem().isEmpty()) {
+                lines.add("GPU " + i + ": " + status.get(i).problem());
+            }
+        }
+        return lines;
+    }
+
+    @Override
+    public boolean indexedLikeCuda() {
+        return byIndex;
     }
 
     /// Repeats of one Xid on one GPU since the last call are one event.
@@ -105,16 +195,23 @@ public final class NvmlGpus implements Gpus {
         return drained;
     }
 
-    private void collectXids() {
-        for (int n = 0; n < MOST_EVENTS_AT_ONCE && events.isPresent(); n++) {
-            Optional<Nvml.XidSeen> seen = nvml.nextXid(events.get());
-            if (seen.isEmpty()) {
+    /// A wait that fails names no GPU; the queries that follow find the lost one.
+    private void collectEvents() {
+        for (int n = 0; n < MAX_EVENTS_AT_ONCE; n++) {
+            Optional<Nvml.Event> next = nvml.flatMap(driver -> events.flatMap(driver::nextEvent));
+            if (next.isEmpty()) {
                 return;
             }
-            for (int i = 0; i < xids.length; i++) {
-                if (devices.get(i).handle().address() == seen.get().device().address()) {
-                    xids[i] = seen.get().xid();
-                    undrained.add(new XidEvent(i, xids[i]));
+            Nvml.Event event = next.get();
+            for (int i = 0; i < specs.size(); i++) {
+                Optional<NvmlGpu> gpu =
+                        gpu(i).filter(one ->
+                                one.device.handle().address() == event.device().address());
+                gpu.ifPresent(one -> one.heard(event));
+                if (gpu.isPresent() && event.type() == Nvml.XID_EVENT) {
+                    undrained.add(new XidEvent(i, (int) event.data()));
+                } else if (gpu.isPresent() && event.type() == Nvml.UNAVAILABLE_EVENT) {
+                    undrained.add(new XidEvent(i, XidEvent.UNAVAILABLE));
                 }
             }
         }
@@ -122,6 +219,6 @@ public final class NvmlGpus implements Gpus {
 
     @Override
     public void close() {
-        nvml.close();
+        nvml.ifPresent(Nvml::close);
     }
 }

@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
 
 /// The variables a worker finds: who it is (`STOKER_*`), where its gang is (the names torch reads),
 /// `PET_*` for `torchrun`, and its GPUs. Of the agent's own environment only what programs need to
@@ -38,6 +39,7 @@ import java.util.TreeMap;
 /// @param apiUrl where the controller's API is, empty when unknown
 /// @param gpus this node's GPUs, by index
 /// @param inherited the agent's own environment
+/// @param indexedLikeCuda false once a GPU is lost or has moved: GPUs are then named by UUID
 public record WorkerEnvironment(
         String nodeName,
         String address,
@@ -45,7 +47,20 @@ public record WorkerEnvironment(
         String rack,
         String apiUrl,
         List<GpuSpec> gpus,
-        Map<String, String> inherited) {
+        Map<String, String> inherited,
+        BooleanSupplier indexedLikeCuda) {
+
+    /// For a node whose GPUs CUDA numbers as the node does.
+    public WorkerEnvironment(
+            String nodeName,
+            String address,
+            String block,
+            String rack,
+            String apiUrl,
+            List<GpuSpec> gpus,
+            Map<String, String> inherited) {
+        this(nodeName, address, block, rack, apiUrl, gpus, inherited, () -> true);
+    }
 
     public WorkerEnvironment {
         gpus = List.copyOf(gpus);
@@ -303,7 +318,9 @@ public record WorkerEnvironment(
                 }
             }
         }
-        return Integer.toString(index);
+        return index >= gpus.size() || indexedLikeCuda.getAsBoolean()
+                ? Integer.toString(index)
+                : gpus.get(index).uuid();
     }
 
     /// A share of a GPU that keeps its workers' memory apart: CUDA MPS holds the worker to its

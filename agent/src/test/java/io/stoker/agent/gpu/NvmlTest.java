@@ -1,179 +1,232 @@
 package io.stoker.agent.gpu;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.stoker.model.GpuSpec;
 import io.stoker.model.MigDevice;
+import io.stoker.model.health.GpuSample.Counters;
 import io.stoker.spec.document.GpuNames;
 import java.io.ByteArrayOutputStream;
-import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Stream;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// The calls into NVIDIA's library, against one that this test compiles.
+/// The calls into NVIDIA's library, against a stand-in.
 class NvmlTest {
     @TempDir Path directory;
+    private StandIn driver;
 
-    private static final String STUB =
-            """
-            #include <string.h>
-            typedef void* device;
-            typedef struct { unsigned long long total, free, used; } memory;
-            typedef struct { unsigned int gpu, memory; } rates;
-            typedef struct { device gpu; unsigned long long type, data; unsigned int gi, ci; } event;
-            static int gpus[2];
-            static int waiting = 1;
-            static unsigned long long registered;
-            int nvmlInit_v2(void) { return INIT; }
-            int nvmlShutdown(void) { return 0; }
-            int nvmlDeviceGetCount_v2(unsigned int* n) { *n = 2; return 0; }
-            int nvmlDeviceGetHandleByIndex_v2(unsigned int i, device* d) { *d = &gpus[i]; return 0; }
-            static int at(device d) { return (int*) d - gpus; }
-            #ifdef MIG
-            static int slices[3];
-            int sliceAt(device d) {
-              int i = (int*) d - slices; return i >= 0 && i < 3 ? i : -1; }
-            #endif
-            int nvmlDeviceGetName(device d, char* s, unsigned int n) {
-            #ifdef MIG
-              int slice = sliceAt(d);
-              if (slice >= 0) {
-                strncpy(s, slice == 2 ? "NVIDIA H200 MIG 1c.3g.71gb"
-                    : slice == 1 ? "NVIDIA H200 MIG 1g.18gb" : "NVIDIA H200 MIG 3g.71gb", n);
-                return 0; }
-            #endif
-              strncpy(s, at(d) ? "NVIDIA GeForce RTX 4090" : "NVIDIA H200", n); return 0; }
-            int nvmlDeviceGetUUID(device d, char* s, unsigned int n) {
-            #ifdef MIG
-              int slice = sliceAt(d);
-              if (slice >= 0) { strncpy(s, slice ? "MIG-1" : "MIG-0", n); return 0; }
-            #endif
-              strncpy(s, at(d) ? "GPU-b" : "GPU-a", n); return 0; }
-            int nvmlDeviceGetMemoryInfo(device d, memory* m) {
-              m->total = (140ULL - at(d)) << 30; m->free = 1; m->used = 5ULL << 30; return 0; }
-            int nvmlDeviceGetUtilizationRates(device d, rates* r) { r->gpu = 75; r->memory = 9; return 0; }
-            int nvmlDeviceGetTemperature(device d, int sensor, unsigned int* t) {
-              *t = sensor == 0 ? 61 : 0; return 0; }
-            int nvmlDeviceGetPowerUsage(device d, unsigned int* p) { *p = 345678; return 0; }
-            int nvmlDeviceGetTotalEnergyConsumption(device d, unsigned long long* e) {
-              *e = 5000000000000ULL; return at(d) ? 3 : 0; }
-            int nvmlDeviceGetTotalEccErrors(device d, int kind, int counter, unsigned long long* n) {
-              *n = kind == 1 && counter == 0 ? 2 : 99; return at(d) ? 3 : 0; }
-            #ifdef MIG
-            typedef struct { device gpu; unsigned int id, profile, start, size; } instance;
-            int nvmlDeviceGetMigMode(device d, unsigned int* now, unsigned int* next) {
-              *now = *next = at(d) ? 0 : 1; return at(d) ? 3 : 0; }
-            int nvmlDeviceGetMaxMigDeviceCount(device d, unsigned int* n) { *n = 7; return 0; }
-            int nvmlDeviceGetMigDeviceHandleByIndex(device d, unsigned int i, device* s) {
-              if (i > 2) return 6;
-              *s = &slices[i]; return 0; }
-            int nvmlDeviceGetGpuInstanceId(device s, unsigned int* id) {
-              *id = (int*) s - slices; return 0; }
-            int nvmlDeviceGetGpuInstanceById(device d, unsigned int id, void** g) {
-              *g = &slices[id]; return id == 1 ? 4 : 0; }
-            int nvmlGpuInstanceGetInfo(void* g, instance* i) {
-              i->start = 4; i->size = 4; return 0; }
-            #endif
-            int nvmlEventSetCreate(void** set) { *set = &waiting; return 0; }
-            int nvmlDeviceRegisterEvents(device d, unsigned long long kinds, void* set) {
-              registered |= kinds; return 0; }
-            int nvmlEventSetWait_v2(void* set, event* e, unsigned int millis) {
-              if (!waiting || registered != 8) return 10;
-              waiting = 0; e->gpu = &gpus[1]; e->type = 8; e->data = 79; return 0; }
-            """;
-
-    private String stub(int init, String... more) throws IOException, InterruptedException {
-        boolean compiler =
-                Stream.of("/usr/bin/gcc", "/usr/local/bin/gcc")
-                        .anyMatch(gcc -> Files.exists(Path.of(gcc)));
-        assumeTrue(compiler, "there is no gcc to compile the stub with");
-        Path source = directory.resolve("stub.c");
-        Path library = directory.resolve("libnvidia-ml.so.1");
-        Files.writeString(source, STUB);
-        List<String> command =
-                new ArrayList<>(List.of("gcc", "-shared", "-fPIC", "-DINIT=" + init));
-        command.addAll(List.of(more));
-        command.addAll(List.of("-o", library.toString(), source.toString()));
-        Process gcc = new ProcessBuilder(command).inheritIO().start();
-        assertThat(gcc.waitFor()).isZero();
-        return library.toString();
+    @BeforeEach
+    void compile() throws Exception {
+        driver = new StandIn(directory);
     }
 
-    @Test
-    void describesEachGpu() throws Exception {
-        try (Gpus gpus = Gpus.open(stub(0), 8, "node-1")) {
-            assertThat(gpus.specs())
-                    .containsExactly(
-                            new GpuSpec("GPU-a", "H200", 140 << 10, false),
-                            new GpuSpec("GPU-b", "RTX4090", 139 << 10, false));
+    private List<GpuSpec> specs() {
+        try (Gpus gpus = driver.open()) {
+            return gpus.specs();
         }
     }
 
-    @Test
-    void findsTheMigSlicesThatAreCut() throws Exception {
-        try (Gpus gpus = Gpus.open(stub(0, "-DMIG"), 0, "node-1")) {
-            GpuSpec first = gpus.specs().getFirst();
-
-            assertThat(first.mig()).isTrue();
-            // The driver says where the first begins; the second goes to the first free place; the
-            // third is a part of a slice.
-            assertThat(first.slices())
-                    .containsExactly(
-                            new MigDevice("MIG-0", "3g.71gb", 4),
-                            new MigDevice("MIG-1", "1g.18gb", 0));
-            assertThat(gpus.specs().get(1).mig()).isFalse();
-        }
+    private static List<String> problems(Gpus gpus, int readings) {
+        IntStream.range(0, readings).forEach(_ -> gpus.read());
+        return gpus.status().stream().map(GpuStatus::problem).toList();
     }
 
     @Test
-    void measuresEachGpuAndLeavesOutWhatItDoesNotOffer() throws Exception {
-        try (Gpus gpus = Gpus.open(stub(0), 0, "node-1")) {
-            List<GpuReading> readings = gpus.read();
+    void describesEachGpuAndItsMigSlices() {
+        driver.say(
+                "name 1 0 NVIDIA GeForce RTX 4090",
+                "mig 0 0 1",
+                "slices 0 0 3",
+                "name 100 0 NVIDIA H200 MIG 3g.71gb",
+                "start 100 0 4",
+                "name 101 0 NVIDIA H200 MIG 1g.18gb",
+                "start 101 4 0",
+                "name 102 0 NVIDIA H200 MIG 1c.3g.71gb");
+        List<GpuSpec> specs = specs();
+        // The driver says where the first begins; the second goes to the first free place; the
+        // third is a part of a slice.
+        assertThat(specs.getFirst().slices())
+                .containsExactly(
+                        new MigDevice("MIG-100", "3g.71gb", 4),
+                        new MigDevice("MIG-101", "1g.18gb", 0));
+        assertThat(specs.get(1)).isEqualTo(new GpuSpec("GPU-1", "RTX4090", 140 << 10, false));
+        assertThat(GpuSlots.read(directory.resolve("gpus"))).isEqualTo(specs);
+    }
 
-            assertThat(readings)
+    @Test
+    void measuresEachGpuWithTheNewestCallsThatItsDriverHas() {
+        driver.say(
+                "uncorrected 0 0 2",
+                "memory2 1 13 0",
+                "celsiusV 1 13 0",
+                "busy 1 3 0",
+                "energy 1 3 0",
+                "uncorrected 1 999 0",
+                "event 1 8 79",
+                "corrected 0 0 7",
+                "rows 0 0 2",
+                "replays 0 0 5",
+                "links 0 0 3",
+                "process 0 0 42",
+                "replays 1 3 0",
+                "linkRecoveries 1 0 1",
+                "rows 1 3 0",
+                "clocks 1 13 0",
+                "oldClocks 1 0 64");
+        try (Gpus gpus = driver.open()) {
+            assertThat(gpus.read())
                     .containsExactly(
                             new GpuReading(
                                     0, true, 0.75, 5L << 30, 61, 345.678, 5_000_000_000_000L, 0, 2),
-                            new GpuReading(1, true, 0.75, 5L << 30, 61, 345.678, 0, 79, 0));
-            assertThat(gpus.read().get(1).xid()).isEqualTo(79);
+                            new GpuReading(1, true, Double.NaN, 6L << 30, 60, 345.678, -1, 79, -1));
+            assertThat(gpus.status())
+                    .containsExactly(
+                            new GpuStatus(
+                                    "0000:9a:00",
+                                    "",
+                                    false,
+                                    89,
+                                    new Counters(7, 2, 5, 3, 0, false),
+                                    List.of(42L, 42L)),
+                            new GpuStatus(
+                                    "0000:9b:00",
+                                    "",
+                                    false,
+                                    89,
+                                    new Counters(0, Double.NaN, 4, 4, 0, true),
+                                    List.of()));
         }
     }
 
     @Test
-    void takesAMissingLibraryAsNoGpus() {
-        try (Gpus gpus = Gpus.open(directory.resolve("absent.so").toString(), 3, "node-1")) {
+    void noReturnCodeReadsAsZeroAndOnlyFatalOnesAreAProblemAtOnce() {
+        try (Gpus gpus = driver.open()) {
+            for (int code :
+                    IntStream.concat(IntStream.rangeClosed(1, 30), IntStream.of(999)).toArray()) {
+                driver.say("all 1 " + code + " 0");
+                assertThat(gpus.read().get(1))
+                        .isEqualTo(
+                                new GpuReading(
+                                        1,
+                                        true,
+                                        Double.NaN,
+                                        -1,
+                                        Double.NaN,
+                                        Double.NaN,
+                                        -1,
+                                        0,
+                                        -1));
+                assertThat(problems(gpus, 0).get(1).isEmpty())
+                        .as("code %d", code)
+                        .isEqualTo(!List.of(8, 11, 15, 16).contains(code));
+                assertThat(problems(gpus, 4).get(1).isEmpty())
+                        .as("code %d, lasting", code)
+                        .isEqualTo(List.of(3, 4, 13).contains(code));
+                driver.say("all 1 0 0");
+                assertThat(problems(gpus, 1)).containsExactly("", "");
+            }
+        }
+    }
+
+    @Test
+    void obeysTheDriversVerdictAndAFailedRemapping() {
+        driver.say("recovery 0 0 4", "rows 1 0 -1");
+        try (Gpus gpus = driver.open()) {
+            assertThat(problems(gpus, 1))
+                    .containsExactly(
+                            "the driver asks for a drain and a reset of the GPU",
+                            "a memory row could not be remapped; replace the GPU");
+            driver.say("recovery 0 999 0", "rows 1 999 0");
+            assertThat(problems(gpus, 11)).doesNotContain("");
+        }
+    }
+
+    @Test
+    void aGpuThatIsLostAtTheStartKeepsItsPlace() {
+        driver.say("count -1 0 3", "handle 1 15 0");
+        try (Gpus gpus = driver.open()) {
+            assertThat(gpus.specs())
+                    .extracting(GpuSpec::uuid)
+                    .containsExactly("GPU-0", "unknown-1", "GPU-2");
+            assertThat(problems(gpus, 1))
+                    .containsExactly("", "the GPU is lost (NVML error 15)", "");
+            assertThat(gpus.indexedLikeCuda()).isFalse();
+        }
+    }
+
+    @Test
+    void gpusKeepTheirIndexWhenOneVanishesMovesOrIsReplaced() {
+        driver.say("count -1 0 3");
+        List<GpuSpec> first = specs();
+        driver.say("count -1 0 2", "handle 0 0 2", "celsiusV 2 0 70");
+        try (Gpus gpus = driver.open()) {
+            assertThat(gpus.specs()).isEqualTo(first);
+            assertThat(gpus.read().get(2).temperatureCelsius()).isEqualTo(70);
+            assertThat(problems(gpus, 0).getFirst()).startsWith("the driver no longer lists it");
+        }
+        driver.say("count -1 0 3", "handle 2 0 9");
+        assertThat(specs()).extracting(GpuSpec::uuid).containsExactly("GPU-9", "GPU-1", "GPU-2");
+    }
+
+    @Test
+    void aDriverInTroubleGivesNoVirtualGpusAndIsTriedAgain() throws Exception {
+        driver.say("init -1 9 0");
+        try (Gpus gpus = driver.open();
+                Gpus cpuNode = Gpus.open(driver.library(), 0, "n", directory.resolve("other"))) {
+            assertThat(gpus.specs()).isEmpty();
+            assertThat(gpus.problem()).contains("the kernel module is not loaded");
+            assertThat(cpuNode.problem()).isEmpty();
+        }
+        driver.say("init -1 0 0");
+        List<GpuSpec> first = specs();
+        driver.say("init -1 18 0");
+        try (Gpus gpus = driver.open()) {
+            assertThat(gpus.specs()).isEqualTo(first);
+            assertThat(gpus.problem()).contains("differ in version");
+            driver.say("init -1 0 0");
+            assertThat(problems(gpus, 30)).containsExactly("", "");
+            assertThat(gpus.problem()).isEmpty();
+            assertThat(gpus.indexedLikeCuda()).isTrue();
+        }
+        Files.delete(Path.of(driver.library()));
+        assertThat(specs()).isEqualTo(first);
+    }
+
+    @Test
+    void takesAMissingLibraryOrOneOfAnotherKindAsNoGpus() {
+        try (Gpus gpus =
+                Gpus.open(
+                        directory.resolve("absent.so").toString(),
+                        3,
+                        "node-1",
+                        directory.resolve("gpus"))) {
             assertThat(gpus.specs()).hasSize(3).allMatch(GpuSpec::virtual);
             assertThat(gpus.read()).noneMatch(GpuReading::available);
         }
-    }
-
-    @Test
-    void takesADriverThatDoesNotAnswerAsNoGpus() throws Exception {
-        assertThat(NvmlGpus.open(stub(9))).isEmpty();
-    }
-
-    @Test
-    void takesALibraryOfAnotherKindAsNoGpus() {
         assertThat(NvmlGpus.open("libc.so.6")).isEmpty();
     }
 
     @Test
-    void printsWhatItSees() throws Exception {
+    void printsWhatItSees() {
+        driver.say("event 1 8 79", "recovery 1 0 2");
         ByteArrayOutputStream out = new ByteArrayOutputStream();
-
-        int count = GpuProbe.print(stub(0), new PrintStream(out, true, StandardCharsets.UTF_8));
-
+        int count =
+                GpuProbe.print(
+                        driver.library(), new PrintStream(out, true, StandardCharsets.UTF_8));
         assertThat(count).isEqualTo(2);
         assertThat(out.toString(StandardCharsets.UTF_8))
-                .contains("GPU 0: H200 (NVIDIA H200) GPU-a, 143360 MiB", "61 C, 345.7 W", "Xid 79");
+                .contains(
+                        "GPU 0: H200 (NVIDIA H200) GPU-0, 143360 MiB",
+                        "61 C, 345.7 W",
+                        "Xid 79",
+                        "GPU 1: the driver asks for a reboot");
     }
 
     @Test
@@ -184,6 +237,8 @@ class NvmlTest {
         assertThat(GpuNames.shortName("NVIDIA A100-SXM4-" + gigabytes)).isEqualTo("A100");
         assertThat(GpuNames.shortName("Tesla V100-SXM2-16G" + "B")).isEqualTo("V100");
         assertThat(GpuNames.shortName("NVIDIA RTX A6000")).isEqualTo("RTXA6000");
+        assertThat(GpuNames.shortName("NVIDIA RTX PRO 6000 Blackwell Server Edition"))
+                .isEqualTo("RTXPRO6000");
         assertThat(GpuNames.shortName("")).isEqualTo("GPU");
     }
 }

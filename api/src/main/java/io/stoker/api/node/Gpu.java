@@ -33,11 +33,12 @@ public record Gpu(
 
     public record Telemetry(
             boolean simulated,
-            double utilizationRatio,
-            long memoryUsedBytes,
-            double temperatureCelsius,
-            double powerWatts,
-            double energyJoules,
+            @Doc("null when the driver does not give it; likewise the others")
+                    @Nullable Double utilizationRatio,
+            @Nullable Long memoryUsedBytes,
+            @Nullable Double temperatureCelsius,
+            @Nullable Double powerWatts,
+            @Nullable Double energyJoules,
             long xid,
-            long eccUncorrected) {}
+            @Nullable Long eccUncorrected) {}
 }

@@ -171,6 +171,24 @@ public enum Setting {
             "",
             Kind.TEXT,
             "GPUs that NVLink joins, such as 0-3,4-7; default all of this node's"),
+    KERNEL_LOG(
+            "kernelLog",
+            "/dev/kmsg",
+            Kind.TEXT,
+            "where the GPU driver's errors are read, or off; /dev/kmsg only on a node with real GPUs"),
+    HEALTH_CHECK(
+            "healthCheck",
+            "",
+            Kind.TEXT,
+            "shell command that checks this node; while it fails, the node is drained"),
+    PROLOG("prolog", "", Kind.TEXT, "shell command before each worker; a failure drains the node"),
+    EPILOG("epilog", "", Kind.TEXT, "shell command after each worker; a failure drains the node"),
+    HEALTH_INTERVAL("healthInterval", "5m", Kind.SPAN, "time between two health checks"),
+    HEALTH_TIMEOUT(
+            "healthTimeout",
+            "1m",
+            Kind.SPAN,
+            "time limit of a health check, a prolog or an epilog"),
     INSECURE_LOOPBACK(
             "insecureLoopback",
             "false",

@@ -17,7 +17,7 @@ public final class Limits {
     public static final long KEY_KEPT_MILLIS = 86_400_000;
 
     /// Share of nodes, in thousandths, that automation may keep out of service through quarantined
-    /// GPUs without a person (invariant I10). At least one node may always be.
+    /// GPUs, and likewise through drains, without a person (invariant I10).
     public static final int QUARANTINE_SHARE_MILLI = 300;
 
     private Limits() {}

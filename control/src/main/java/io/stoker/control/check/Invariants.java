@@ -1,8 +1,8 @@
 package io.stoker.control.check;
 
-import io.stoker.control.bounds.Limits;
 import io.stoker.control.decide.ClaimDecisions;
 import io.stoker.control.decide.DependencyDecisions;
+import io.stoker.control.repair.Quarantine;
 import io.stoker.control.state.Attempt;
 import io.stoker.control.state.ClusterState;
 import io.stoker.control.state.Job;
@@ -362,13 +362,17 @@ public final class Invariants {
                         .filter(id -> state.node(id) != null)
                         .count();
         require(
-                automatic
-                        <= Math.max(
-                                1,
-                                (long) state.nextNodeId() * Limits.QUARANTINE_SHARE_MILLI / 1_000),
+                automatic <= Quarantine.maxQuarantined(state.nextNodeId(), state.featureLevel()),
                 "I10",
                 "%d of the %d nodes ever seen are quarantined by automation",
                 automatic,
+                state.nextNodeId());
+        long drained = Quarantine.drained(state);
+        require(
+                drained <= Quarantine.maxDrained(state.nextNodeId()),
+                "I10",
+                "%d of the %d nodes ever seen are drained by automation",
+                drained,
                 state.nextNodeId());
     }
 

@@ -1,7 +1,8 @@
 package io.stoker.control.decide;
 
-import io.stoker.control.bounds.Limits;
 import io.stoker.control.node.Registration;
+import io.stoker.control.repair.Quarantine;
+import io.stoker.control.repair.Repairs;
 import io.stoker.control.state.Attempt;
 import io.stoker.control.state.ClusterState;
 import io.stoker.control.state.Job;
@@ -215,17 +216,36 @@ final class NodeDecisions {
         if (node == null) {
             return Decision.refused(new Rejection.UnknownNode("number " + c.nodeId()));
         }
-        if (node.drained()) {
+        boolean repairs = state.featureLevel() >= FeatureLevel.SERVICES;
+        boolean automatic = repairs && c.by().equals(Quarantine.ACTOR);
+        // Whoever needs more to end a drain takes it over from automation.
+        boolean takesOver =
+                repairs
+                        && Quarantine.automatic(node)
+                        && (!automatic || Repairs.needsPerson(c.reason()));
+        if (node.drained() && !takesOver) {
             return Decision.nothing("node %s is drained already".formatted(node.spec().name()));
         }
-        return Decision.done(
-                List.of(new Event.NodeDrained(node.id(), c.by(), c.reason())), node.id());
+        if (automatic && !node.drained() && !Quarantine.mayDrain(state)) {
+            return Decision.nothing("automation has drained its share of the nodes");
+        }
+        String reason =
+                repairs && !automatic && c.reason().startsWith(Quarantine.AUTOMATIC)
+                        ? c.by() + ": " + c.reason()
+                        : c.reason();
+        return Decision.done(List.of(new Event.NodeDrained(node.id(), c.by(), reason)), node.id());
     }
 
     static Decision undrain(ClusterState state, Command.UndrainNode c) {
         Node node = state.node(c.nodeId());
         if (node == null) {
             return Decision.refused(new Rejection.UnknownNode("number " + c.nodeId()));
+        }
+        if (state.featureLevel() >= FeatureLevel.SERVICES
+                && c.by().equals(Quarantine.ACTOR)
+                && (!Quarantine.automatic(node) || Repairs.needsPerson(node.drainReason()))) {
+            return Decision.nothing(
+                    "node %s is not automation's to return".formatted(node.spec().name()));
         }
         if (state.decommissions().containsKey(node.spec().name())) {
             return cancelDecommission(state, node.spec().name(), c.by());
@@ -305,7 +325,8 @@ final class NodeDecisions {
                             .formatted(node.spec().gpus().size() - 1, report.gpu()));
         }
         boolean deadGpu = report.kind() == FaultKind.GPU_ERROR && report.gpu() >= 0;
-        boolean quarantined = deadGpu && (report.injected() || mayQuarantine(state, node));
+        boolean quarantined =
+                deadGpu && (report.injected() || Quarantine.mayQuarantine(state, node));
         var events = new ArrayList<Event>();
         Optional<FaultImage> repeated = repeated(state, node, report, quarantined);
         if (repeated.isEmpty()) {
@@ -327,23 +348,6 @@ final class NodeDecisions {
                 .filter(open -> open.nodeId() == node.id() && open.report().equals(report))
                 .filter(open -> open.quarantined() || !quarantined)
                 .findFirst();
-    }
-
-    /// Invariant I10: automation keeps at most a share of the nodes out of service.
-    private static boolean mayQuarantine(ClusterState state, Node node) {
-        // An injected fault is somebody's test, not automation: it neither counts nor opens the
-        // door
-        // for a real one on its node.
-        Set<Integer> quarantined = new LinkedHashSet<>();
-        for (FaultImage fault : state.openFaults().values()) {
-            if (fault.quarantined() && !fault.report().injected()) {
-                quarantined.add(fault.nodeId());
-            }
-        }
-        int nodes = state.nodes().size();
-        return quarantined.contains(node.id())
-                || quarantined.size() + 1
-                        <= Math.max(1, (long) nodes * Limits.QUARANTINE_SHARE_MILLI / 1_000);
     }
 
     // The workers still live: their attempt ends now, what they hold is free when they are gone.

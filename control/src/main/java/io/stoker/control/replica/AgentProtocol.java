@@ -4,15 +4,19 @@ import io.stoker.control.Input;
 import io.stoker.control.Outcome;
 import io.stoker.control.loop.Strays;
 import io.stoker.control.node.Registration;
+import io.stoker.control.repair.Repairs;
 import io.stoker.control.state.ClusterState;
 import io.stoker.model.Command;
+import io.stoker.model.FaultKind;
 import io.stoker.model.FaultReport;
+import io.stoker.model.FeatureLevel;
 import io.stoker.model.NodeImage;
 import io.stoker.model.NodeLease;
 import io.stoker.model.NodeSpec;
 import io.stoker.model.NodeState;
 import io.stoker.model.Order;
 import io.stoker.model.RunningWorker;
+import io.stoker.model.health.NodeCheck;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -196,8 +200,33 @@ public final class AgentProtocol {
 
     public void fault(long number, FaultReport fault) {
         int id = nodeId;
-        if (id != NOT_REGISTERED) {
+        if (id == NOT_REGISTERED) {
+            return;
+        }
+        if (fault.gpu() >= 0 || fault.injected() || fault.kind() != FaultKind.GPU_ERROR) {
             report(number, at -> new Command.ReportFault(at, id, fault));
+            return;
+        }
+        // An error that no single GPU is to blame for, such as a failed prolog.
+        controller.read(state -> {
+            boolean drains = state.featureLevel() >= FeatureLevel.SERVICES;
+            report(
+                    number,
+                    at ->
+                            drains
+                                    ? Repairs.drain(at, id, fault.message())
+                                    : new Command.ReportFault(at, id, fault));
+        });
+    }
+
+    /// Takes the agent's verdict on this stream's node. The agent repeats it, so nothing is
+    /// retried.
+    public void checked(long now, NodeCheck check) {
+        int id = nodeId;
+        if (controller.node(id).filter(node -> Repairs.mayNeed(node, check)).isPresent()) {
+            controller.read(state ->
+                    Repairs.of(state, now, id, check)
+                            .forEach(command -> controller.propose(_ -> command, (_, _) -> {})));
         }
     }
 

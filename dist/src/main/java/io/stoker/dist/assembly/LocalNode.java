@@ -2,6 +2,7 @@ package io.stoker.dist.assembly;
 
 import io.stoker.agent.Agent;
 import io.stoker.agent.AgentConfig;
+import io.stoker.agent.health.HealthConfig;
 import io.stoker.cli.config.Setting;
 import io.stoker.cli.config.Settings;
 import io.stoker.cli.core.CliFailure;
@@ -68,9 +69,33 @@ final class LocalNode implements AutoCloseable {
                                 settings.text(Setting.NODE_BLOCK), settings.text(Setting.NODE_RACK))
                         .withRow(settings.text(Setting.NODE_ROW))
                         .withIslands(settings.text(Setting.NODE_ISLANDS))
+                        .withHealth(health(settings))
                         .withApi(api)
                         .withVersion(Version.NUMBER);
         return new LocalNode(Agent.start(config, controllers), controllers, stopsWorkers);
+    }
+
+    private static HealthConfig health(Settings settings) {
+        Optional<Path> log =
+                Optional.of(settings.text(Setting.KERNEL_LOG))
+                        .filter(name -> !name.isEmpty() && !name.equals("off"))
+                        .map(name -> Path.of(name).toAbsolutePath());
+        if (log.filter(
+                        file ->
+                                !file.equals(HealthConfig.KMSG)
+                                        && Files.exists(file)
+                                        && !Files.isRegularFile(file))
+                .isPresent()) {
+            throw CliFailure.usage(
+                    "kernelLog: expected /dev/kmsg, a regular file or off, found " + log.get());
+        }
+        return new HealthConfig(
+                log,
+                settings.text(Setting.HEALTH_CHECK),
+                settings.text(Setting.PROLOG),
+                settings.text(Setting.EPILOG),
+                settings.millis(Setting.HEALTH_INTERVAL),
+                settings.millis(Setting.HEALTH_TIMEOUT));
     }
 
     private static AgentConfig withExecutors(String name, Path data) {

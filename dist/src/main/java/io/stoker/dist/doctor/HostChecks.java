@@ -180,13 +180,20 @@ public final class HostChecks {
         Optional<NvmlGpus> found = NvmlGpus.open("libnvidia-ml.so.1");
         if (found.isPresent()) {
             try (NvmlGpus gpus = found.get()) {
+                gpus.read();
+                if (!gpus.problems().isEmpty()) {
+                    return Check.broken(
+                            "gpus",
+                            String.join("; ", gpus.problems()),
+                            "see what nvidia-smi and `stoker health scan` say; a reset or a reboot may help");
+                }
                 List<String> types = gpus.specs().stream().map(GpuSpec::type).toList();
                 return Check.ok("gpus", "NVIDIA's driver answers and has " + types);
             }
         }
         return Check.note(
                 "gpus",
-                "no NVIDIA driver (libnvidia-ml.so.1 does not load or answer)",
+                "no NVIDIA driver (libnvidia-ml.so.1 does not load, or shows no GPU)",
                 "install the driver, or go on with virtual GPU slots: --gpus N");
     }
 

@@ -18,6 +18,7 @@ import io.stoker.protocol.CheckpointCodec;
 import io.stoker.protocol.MalformedException;
 import io.stoker.protocol.Seal;
 import io.stoker.protocol.WordsCodec;
+import io.stoker.protocol.health.NodeCheckCodec;
 import io.stoker.protocol.proto.AcceptWitnesses;
 import io.stoker.protocol.proto.Bundle;
 import io.stoker.protocol.proto.CheckpointPlaces;
@@ -323,6 +324,11 @@ final class AgentSession implements StreamObserver<FromAgent> {
         peer.ifPresent(this::tellRevocations);
         shell.viewStore().heard(id, shell.now());
         news.hear(id, message);
+        if (message.hasVerdict()) {
+            protocol.checked(
+                    shell.now(),
+                    NodeCheckCodec.decode(message.getVerdict(), node.get().spec().gpus().size()));
+        }
         HeartbeatSeen.Builder seen = HeartbeatSeen.newBuilder().setSequence(message.getSequence());
         return Optional.of(
                 switch (endpoint.duty(node.get(), message)) {

@@ -7,6 +7,7 @@ import io.stoker.model.RunningWorker;
 import io.stoker.model.WorkerSize;
 import io.stoker.model.health.Finding;
 import io.stoker.protocol.health.FindingCodec;
+import io.stoker.protocol.health.TelemetryCodec;
 import io.stoker.protocol.proto.Heartbeat;
 import io.stoker.protocol.proto.WorkerProgress;
 import io.stoker.server.shell.LiveShell;
@@ -36,6 +37,7 @@ final class NodeNews {
             shell.telemetry(
                     id,
                     message.getGpusList().stream()
+                            .map(TelemetryCodec::restoreUnknown)
                             .map(gpu ->
                                     new GpuReading(
                                             gpu.getIndex(),
@@ -124,7 +126,11 @@ final class NodeNews {
                         .orElse(0);
         List<GpuReading> gpus =
                 shell.views().telemetry(nodeId).stream()
-                        .filter(gpu -> gpu.available() && (gpuMask >>> gpu.index() & 1) == 1)
+                        .filter(gpu ->
+                                gpu.available()
+                                        && gpu.utilizationRatio() >= 0
+                                        && gpu.memoryUsedBytes() >= 0
+                                        && (gpuMask >>> gpu.index() & 1) == 1)
                         .toList();
         return new WorkerUse.Look(
                 shell.now(),

@@ -53,7 +53,9 @@ final class GpuTelemetry {
                     GaugeSnapshot.builder().name(field.name()).help(field.help());
             for (NodeImage node : views.nodes()) {
                 for (GpuReading reading : views.telemetry(node.id())) {
-                    if (reading.available() && reading.index() < node.spec().gpus().size()) {
+                    if (reading.available()
+                            && field.value().applyAsDouble(reading) >= 0
+                            && reading.index() < node.spec().gpus().size()) {
                         snapshot.dataPoint(
                                 GaugeDataPointSnapshot.builder()
                                         .labels(labels(node, reading))

@@ -146,7 +146,9 @@ final class NodeGauges {
         grow(present, now);
         readings.forEach((kind, sum) -> {
             memoryUsed.labelValues(kind.type(), kind.pool()).set(sum.memoryBytes);
-            busy.labelValues(kind.type(), kind.pool()).set(sum.utilization / sum.count);
+            if (sum.count > 0) {
+                busy.labelValues(kind.type(), kind.pool()).set(sum.utilization / sum.count);
+            }
         });
     }
 
@@ -160,9 +162,14 @@ final class NodeGauges {
                             node.spec().gpus().get(reading.index()).type(),
                             word(node.spec().realm()));
             Readings sum = readings.computeIfAbsent(kind, ignored -> new Readings());
-            sum.count++;
-            sum.utilization += reading.utilizationRatio();
-            sum.memoryBytes += reading.memoryUsedBytes();
+            if (reading.utilizationRatio() >= 0) {
+                sum.count++;
+                sum.utilization += reading.utilizationRatio();
+            }
+            sum.memoryBytes += Math.max(0, reading.memoryUsedBytes());
+            if (reading.energyMillijoules() < 0) {
+                continue;
+            }
             String key = node.id() + "/" + reading.index();
             Long before = energySeen.put(key, reading.energyMillijoules());
             if (before != null && reading.energyMillijoules() > before) {

@@ -21,14 +21,16 @@ final class Conditions {
         double usedBytes = 0;
         double bytes = 0;
         for (Views.GpuReading reading : readings) {
-            if (reading.available() && reading.index() < node.gpus().size()) {
+            if (reading.available()
+                    && reading.temperatureCelsius() >= 0
+                    && reading.index() < node.gpus().size()) {
                 var gpu = node.gpus().get(reading.index());
                 told++;
                 celsius = Math.max(celsius, reading.temperatureCelsius());
-                busy += reading.utilizationRatio();
-                watts += reading.powerWatts();
+                busy += reading.utilizationRatio() >= 0 ? reading.utilizationRatio() : 0;
+                watts += reading.powerWatts() >= 0 ? reading.powerWatts() : 0;
                 peakWatts += GpuPower.of(gpu.type()).peakWatts();
-                usedBytes += reading.memoryUsedBytes();
+                usedBytes += Math.max(0, reading.memoryUsedBytes());
                 bytes += gpu.memoryMib() * 1_048_576.0;
             }
         }

@@ -251,7 +251,7 @@ public interface Views {
         void onEvent(Recorded recorded);
     }
 
-    /// One GPU's newest telemetry.
+    /// One GPU's newest telemetry. A value that the driver did not give is `NaN` or -1.
     ///
     /// @param available false for a virtual GPU: the numbers mean nothing
     /// @param simulated whether a simulation made the numbers

@@ -100,6 +100,9 @@ public final class GpuNames {
 
     /// A series without digits, such as `RTX`, has its number in the next word.
     private static int modelWords(List<String> words) {
+        if (words.size() > 2 && words.get(1).equals("PRO")) {
+            return 3;
+        }
         return words.size() > 1 && words.getFirst().chars().noneMatch(Character::isDigit) ? 2 : 1;
     }
 }

@@ -112,7 +112,9 @@ public final class NodeLists {
 
     private static String memory(Gpu gpu) {
         String used =
-                gpu.telemetry() == null ? "" : size(gpu.telemetry().memoryUsedBytes() >> 20) + "/";
+                gpu.telemetry() == null || gpu.telemetry().memoryUsedBytes() == null
+                        ? ""
+                        : size(gpu.telemetry().memoryUsedBytes() >> 20) + "/";
         return used + size(gpu.memoryMib());
     }
 

@@ -30,18 +30,28 @@ public final class HealthVerb extends NamedVerb {
                 "health",
                 Group.NODES,
                 "Show health and the risk of failure, of the cluster or of one node.",
-                List.of("stoker health", "stoker health n01", "stoker health --racks"));
+                List.of(
+                        "stoker health",
+                        "stoker health n01",
+                        "stoker health --racks",
+                        "stoker health scan kern.log -o json"));
     }
 
     @Override
     public void declare(CommandSpec spec) {
-        Options.words(spec, "NODE", "Name or number of a node; without it, the cluster.");
+        Options.words(
+                spec,
+                "NODE",
+                "Name or number of a node; without it, the cluster. Or scan FILE: the GPU incidents in a kernel log (- for standard input).");
         Options.flag(spec, "List the racks.", "--racks");
         Options.outputAndServer(spec);
     }
 
     @Override
     public int run(Arguments arguments, Session session) {
+        if (KernelLogScan.asked(arguments)) {
+            return KernelLogScan.run(arguments, session);
+        }
         StokerClient client = Servers.client(arguments, session);
         OutputFormat format = Listing.format(arguments);
         boolean text = format == OutputFormat.TABLE || format == OutputFormat.WIDE;

@@ -18,6 +18,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /// Nodes and GPUs as JSON. One instance serves one reply.
 public final class NodeShape {
@@ -200,39 +201,50 @@ public final class NodeShape {
     private static Gpu.Telemetry telemetry(GpuReading values) {
         return new Gpu.Telemetry(
                 values.simulated(),
-                values.utilizationRatio(),
-                values.memoryUsedBytes(),
-                values.temperatureCelsius(),
-                values.powerWatts(),
-                values.energyMillijoules() / 1000.0,
+                known(values.utilizationRatio()),
+                values.memoryUsedBytes() < 0 ? null : values.memoryUsedBytes(),
+                known(values.temperatureCelsius()),
+                known(values.powerWatts()),
+                known(values.energyMillijoules() / 1000.0),
                 values.xid(),
-                values.eccUncorrected());
+                values.eccUncorrected() < 0 ? null : values.eccUncorrected());
+    }
+
+    private static @Nullable Double known(double value) {
+        return value >= 0 ? value : null;
     }
 
     /// Sums telemetry of many GPUs.
     public static final class Readings {
         private int count;
         private int simulated;
+        private int busyCount;
         private double utilization;
-        private double watts;
-        private double hottest;
+        private double watts = -1;
+        private double hottest = -1;
 
         public void add(List<GpuReading> readings) {
             for (GpuReading reading : readings) {
                 if (reading.available()) {
                     count++;
                     simulated += reading.simulated() ? 1 : 0;
-                    utilization += reading.utilizationRatio();
-                    watts += reading.powerWatts();
-                    hottest = Math.max(hottest, reading.temperatureCelsius());
+                    if (reading.utilizationRatio() >= 0) {
+                        busyCount++;
+                        utilization += reading.utilizationRatio();
+                    }
+                    if (reading.powerWatts() >= 0) {
+                        watts = Math.max(0, watts) + reading.powerWatts();
+                    }
+                    if (reading.temperatureCelsius() > hottest) {
+                        hottest = reading.temperatureCelsius();
+                    }
                 }
             }
         }
 
         public Cluster.Telemetry total() {
-            return count == 0
-                    ? new Cluster.Telemetry(0, 0, null, null, null)
-                    : new Cluster.Telemetry(count, simulated, utilization / count, hottest, watts);
+            return new Cluster.Telemetry(
+                    count, simulated, known(utilization / busyCount), known(hottest), known(watts));
         }
     }
 }

@@ -88,7 +88,9 @@ final class Heatmap {
             levels[i] = NodeShape.heldMilli(node, i) / 1000.0;
         }
         for (GpuReading reading : views.telemetry(node.id())) {
-            if (reading.available() && reading.index() < levels.length) {
+            if (reading.available()
+                    && reading.utilizationRatio() >= 0
+                    && reading.index() < levels.length) {
                 levels[reading.index()] = reading.utilizationRatio();
             }
         }

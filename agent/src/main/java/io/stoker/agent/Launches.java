@@ -1,0 +1,96 @@
+package io.stoker.agent;
+
+import io.stoker.agent.checkpoints.CheckpointKeeper;
+import io.stoker.agent.core.WorkerKey;
+import io.stoker.agent.health.SiteChecks;
+import io.stoker.agent.process.LeaseGuard;
+import io.stoker.agent.process.ProcessWorkers;
+import io.stoker.agent.work.InsideWorkers;
+import io.stoker.model.GpuSpec;
+import io.stoker.model.Order;
+import io.stoker.model.Workload;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.LongSupplier;
+import java.util.stream.IntStream;
+
+/// What happens before a worker starts and after it has ended: the site's prolog, the restoring of
+/// its checkpoint, and the site's epilog.
+final class Launches {
+    private final List<GpuSpec> gpus;
+    private final SiteChecks checks;
+    private final CheckpointKeeper checkpoints;
+    private final ProcessWorkers processes;
+    private final InsideWorkers inside;
+    private final LongSupplier leaseEndsAt;
+    private final Map<WorkerKey, List<String>> uuids = new ConcurrentHashMap<>();
+
+    Launches(
+            List<GpuSpec> gpus,
+            SiteChecks checks,
+            CheckpointKeeper checkpoints,
+            ProcessWorkers processes,
+            InsideWorkers inside,
+            LongSupplier leaseEndsAt) {
+        this.gpus = gpus;
+        this.checks = checks;
+        this.checkpoints = checkpoints;
+        this.processes = processes;
+        this.inside = inside;
+        this.leaseEndsAt = leaseEndsAt;
+    }
+
+    void start(Order.StartWorker order) {
+        WorkerKey key = new WorkerKey(order.jobId(), order.epoch(), order.allocation().rank());
+        List<String> own =
+                IntStream.range(0, gpus.size())
+                        .filter(i -> (order.allocation().gpuMask() >>> i & 1) == 1)
+                        .mapToObj(i -> gpus.get(i).uuid())
+                        .toList();
+        uuids.put(key, own);
+
+        checks.prolog(key, own)
+                .thenAccept(failure -> {
+                    if (failure.isPresent()) {
+                        refuse(key, "this node could not prepare it", failure.get());
+                    } else if (order.spec().workload() instanceof Workload.Builtin builtin) {
+                        inside.start(key, order, builtin);
+                    } else {
+                        restoreAndStart(key, order);
+                    }
+                })
+                .exceptionally(failed -> {
+                    processes.refuse(key, "this node could not start it", failed);
+                    return null;
+                });
+    }
+
+    private void restoreAndStart(WorkerKey key, Order.StartWorker order) {
+        checkpoints
+                .resumed(key.jobId(), key.epoch())
+                .whenComplete((from, failed) -> {
+                    // Preparing may have taken long, or the agent was frozen: by now the job may
+                    // run elsewhere.
+                    if (LeaseGuard.now() >= leaseEndsAt.getAsLong()) {
+                        refuse(key, "it could not be started in time", "this node's lease is over");
+                    } else if (failed == null) {
+                        processes.start(key, order, from);
+                    } else {
+                        processes.refuse(key, "its checkpoint could not be put back", failed);
+                    }
+                });
+    }
+
+    private void refuse(WorkerKey key, String what, String why) {
+        processes.refuse(key, what, new IllegalStateException(why));
+    }
+
+    /// Runs the epilog. The worker holds its GPUs until `report` runs.
+    void ended(WorkerKey key, Runnable report) {
+
+        checks.epilog(key, Objects.requireNonNullElse(uuids.remove(key), List.of()))
+                .thenRun(report);
+    }
+}

@@ -1,0 +1,128 @@
+// A stand-in for NVIDIA's management library. Any call can give any value and any return code.
+//
+// It reads the file STATE at each call. A line is `KEY GPU CODE VALUE`; the last one that fits wins,
+// the key `all` fits every call on a device, and GPU -1 fits every GPU. A line `event GPU TYPE DATA`
+// is delivered once. Compile with -include nvml.h -DHEADER to check it against NVIDIA's types.
+#include <stdio.h>
+#include <string.h>
+
+#ifndef HEADER
+typedef int nvmlReturn_t, nvmlTemperatureSensors_t, nvmlTemperatureThresholds_t, nvmlEnableState_t;
+typedef int nvmlMemoryErrorType_t, nvmlEccCounterType_t, nvmlNvLinkErrorCounter_t;
+typedef void *nvmlDevice_t, *nvmlEventSet_t, *nvmlGpuInstance_t;
+typedef struct { unsigned long long total, free, used; } nvmlMemory_t;
+typedef struct { unsigned version; unsigned long long total, reserved, free, used; } nvmlMemory_v2_t;
+typedef struct { unsigned version; int sensorType, temperature; } nvmlTemperature_t;
+typedef struct { unsigned gpu, memory; } nvmlUtilization_t;
+typedef struct { char old[16]; unsigned domain, bus, device, id, subsystem; char busId[32]; } nvmlPciInfo_t;
+typedef struct { unsigned pid; unsigned long long memory; unsigned gi, ci; } nvmlProcessInfo_t;
+typedef struct { nvmlDevice_t device; unsigned long long eventType, eventData; unsigned gi, ci; } nvmlEventData_t;
+typedef struct { nvmlDevice_t device; unsigned id, profile; struct { unsigned start, size; } placement; } nvmlGpuInstanceInfo_t;
+typedef struct {
+  unsigned fieldId, scopeId; long long time, latency; int valueType, nvmlReturn;
+  union { unsigned uiVal; unsigned long long ullVal; } value;
+} nvmlFieldValue_t;
+#endif
+
+enum { SLICES = 100 };  // MIG slice N of GPU 0 is device SLICES + N
+static char devices[256];
+static long long value;
+static char text[96];
+static unsigned long long registered[256];
+static int delivered;
+
+static int at(nvmlDevice_t device) { return (char *) device - devices; }
+
+static int ask(const char *wanted, int gpu, long long usual) {
+  char line[256], key[64], rest[96];
+  int code = 0, forGpu, given;
+  value = usual;
+  text[0] = 0;
+  FILE *state = fopen(STATE, "r");
+  while (fgets(line, sizeof line, state)) {
+    if (sscanf(line, "%63s %d %d %95[^\n]", key, &forGpu, &given, rest) != 4 || (forGpu != gpu && forGpu != -1)) continue;
+    if (!strcmp(key, wanted)) { code = given; sscanf(rest, "%lld", &value); strcpy(text, rest); }
+    if (!strcmp(key, "all") && gpu >= 0) code = given;
+  }
+  fclose(state);
+  return code;
+}
+
+#define ANSWER(key, gpu, usual, ...) { int code = ask(key, gpu, usual); if (!code) { __VA_ARGS__; } return code; }
+#define QUERY(key, usual, ...) ANSWER(key, at(d), usual, __VA_ARGS__)
+
+nvmlReturn_t nvmlInit_v2(void) ANSWER("init", -1, 0)
+nvmlReturn_t nvmlShutdown(void) { return 0; }
+nvmlReturn_t nvmlDeviceGetCount_v2(unsigned *n) ANSWER("count", -1, 2, *n = value)
+nvmlReturn_t nvmlDeviceGetHandleByIndex_v2(unsigned i, nvmlDevice_t *d) ANSWER("handle", i, i, *d = (nvmlDevice_t) (devices + value))
+nvmlReturn_t nvmlDeviceGetName(nvmlDevice_t d, char *s, unsigned n) QUERY("name", 0, snprintf(s, n, "%s", *text ? text : "NVIDIA H200"))
+nvmlReturn_t nvmlDeviceGetUUID(nvmlDevice_t d, char *s, unsigned n) QUERY("uuid", at(d), snprintf(s, n, "%s-%lld", at(d) < SLICES ? "GPU" : "MIG", value))
+nvmlReturn_t nvmlDeviceGetPciInfo_v3(nvmlDevice_t d, nvmlPciInfo_t *p) QUERY("pci", 0x9a + at(d), p->domain = p->device = 0, p->bus = value)
+nvmlReturn_t nvmlDeviceGetMemoryInfo(nvmlDevice_t d, nvmlMemory_t *m) QUERY("memory", 140 << 10, m->total = value << 20, m->used = 6ULL << 30)
+nvmlReturn_t nvmlDeviceGetMemoryInfo_v2(nvmlDevice_t d, nvmlMemory_v2_t *m) {
+  if (m->version != (2 << 24 | sizeof *m)) return 25;
+  QUERY("memory2", 140 << 10, m->total = value << 20, m->reserved = 1ULL << 30, m->used = 5ULL << 30)
+}
+nvmlReturn_t nvmlDeviceGetUtilizationRates(nvmlDevice_t d, nvmlUtilization_t *u) QUERY("busy", 75, u->gpu = value)
+nvmlReturn_t nvmlDeviceGetTemperature(nvmlDevice_t d, nvmlTemperatureSensors_t sensor, unsigned *t) QUERY("celsius", 60, *t = value)
+nvmlReturn_t nvmlDeviceGetTemperatureV(nvmlDevice_t d, nvmlTemperature_t *t) {
+  if (t->version != (1 << 24 | sizeof *t) || t->sensorType) return 25;
+  QUERY("celsiusV", 61, t->temperature = value)
+}
+nvmlReturn_t nvmlDeviceGetTemperatureThreshold(nvmlDevice_t d, nvmlTemperatureThresholds_t kind, unsigned *t) QUERY("limit", kind == 1 ? 89 : 0, *t = value)
+nvmlReturn_t nvmlDeviceGetPowerUsage(nvmlDevice_t d, unsigned *p) QUERY("power", 345678, *p = value)
+nvmlReturn_t nvmlDeviceGetTotalEnergyConsumption(nvmlDevice_t d, unsigned long long *e) QUERY("energy", 5000000000000, *e = value)
+nvmlReturn_t nvmlDeviceGetTotalEccErrors(nvmlDevice_t d, nvmlMemoryErrorType_t kind, nvmlEccCounterType_t since, unsigned long long *n)
+    QUERY(kind ? "uncorrected" : "corrected", since ? 99 : 0, *n = value)
+nvmlReturn_t nvmlDeviceGetRemappedRows(nvmlDevice_t d, unsigned *corrected, unsigned *uncorrected, unsigned *pending, unsigned *failed)
+    QUERY("rows", 0, *corrected = *pending = 0, *uncorrected = value < 0 ? 0 : value, *failed = value < 0)
+nvmlReturn_t nvmlDeviceGetCurrentClocksEventReasons(nvmlDevice_t d, unsigned long long *bits) QUERY("clocks", 4, *bits = value)
+nvmlReturn_t nvmlDeviceGetCurrentClocksThrottleReasons(nvmlDevice_t d, unsigned long long *bits) QUERY("oldClocks", 4, *bits = value)
+nvmlReturn_t nvmlDeviceGetNvLinkState(nvmlDevice_t d, unsigned link, nvmlEnableState_t *up) {
+  if (link >= 4) return 2;
+  QUERY("links", 4, *up = link < value)
+}
+nvmlReturn_t nvmlDeviceGetNvLinkErrorCounter(nvmlDevice_t d, unsigned link, nvmlNvLinkErrorCounter_t kind, unsigned long long *n)
+    QUERY("replays", 0, *n = kind || link ? 0 : value)
+nvmlReturn_t nvmlDeviceGetFieldValues(nvmlDevice_t d, int count, nvmlFieldValue_t *f) {
+  f->nvmlReturn = ask(f->fieldId == 230 ? "recovery" : f->fieldId == 215 ? "linkRecoveries" : "field", at(d), 0);
+  f->valueType = f->fieldId == 230 ? 1 : 3;
+  f->value.ullVal = value;
+  return 0;
+}
+nvmlReturn_t nvmlDeviceGetComputeRunningProcesses_v3(nvmlDevice_t d, unsigned *n, nvmlProcessInfo_t *p)
+    QUERY("process", 0, *n = value ? 2 : 0, p[0].pid = value, p[1].pid = value)
+
+nvmlReturn_t nvmlDeviceGetMigMode(nvmlDevice_t d, unsigned *now, unsigned *next) QUERY("mig", 0, *now = *next = value)
+nvmlReturn_t nvmlDeviceGetMaxMigDeviceCount(nvmlDevice_t d, unsigned *n) QUERY("maxSlices", 7, *n = value)
+nvmlReturn_t nvmlDeviceGetMigDeviceHandleByIndex(nvmlDevice_t d, unsigned i, nvmlDevice_t *slice) {
+  ask("slices", at(d), 0);
+  *slice = (nvmlDevice_t) (devices + SLICES + i);
+  return i < value ? 0 : 6;
+}
+nvmlReturn_t nvmlDeviceGetGpuInstanceId(nvmlDevice_t d, unsigned *id) QUERY("instance", at(d), *id = value)
+nvmlReturn_t nvmlDeviceGetGpuInstanceById(nvmlDevice_t d, unsigned id, nvmlGpuInstance_t *g) ANSWER("start", id, 0, *g = (nvmlGpuInstance_t) (devices + id))
+nvmlReturn_t nvmlGpuInstanceGetInfo(nvmlGpuInstance_t g, nvmlGpuInstanceInfo_t *i) ANSWER("start", at((nvmlDevice_t) g), 0, i->placement.start = value)
+
+nvmlReturn_t nvmlEventSetCreate(nvmlEventSet_t *set) ANSWER("eventSet", -1, 0, *set = (nvmlEventSet_t) devices)
+nvmlReturn_t nvmlDeviceRegisterEvents(nvmlDevice_t d, unsigned long long types, nvmlEventSet_t set) {
+  int code = ask("eventTypes", at(d), 0xffff);
+  if (code || types & ~value) return code ? code : 3;
+  registered[at(d)] |= types;
+  return 0;
+}
+nvmlReturn_t nvmlEventSetWait_v2(nvmlEventSet_t set, nvmlEventData_t *e, unsigned millis) {
+  int code = ask("wait", -1, 0), seen = 0, gpu;
+  if (code) return code;
+  char line[256];
+  FILE *state = fopen(STATE, "r");
+  for (code = 10; code && fgets(line, sizeof line, state);) {
+    if (sscanf(line, "event %d %llu %llu", &gpu, &e->eventType, &e->eventData) == 3 && seen++ == delivered) {
+      delivered++;
+      e->device = (nvmlDevice_t) (devices + gpu);
+      code = registered[gpu] & e->eventType ? 0 : 10;
+    }
+  }
+  fclose(state);
+  return code;
+}

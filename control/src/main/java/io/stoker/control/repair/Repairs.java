@@ -1,0 +1,120 @@
+package io.stoker.control.repair;
+
+import io.stoker.control.state.ClusterState;
+import io.stoker.control.state.Node;
+import io.stoker.model.Command;
+import io.stoker.model.FaultImage;
+import io.stoker.model.FaultKind;
+import io.stoker.model.FaultReport;
+import io.stoker.model.FeatureLevel;
+import io.stoker.model.NodeImage;
+import io.stoker.model.health.NodeCheck;
+import java.util.ArrayList;
+import java.util.List;
+
+/// The commands that bring a node's drain and quarantines in line with its agent's verdict.
+public final class Repairs {
+
+    /// A GPU that fails after it was returned so often within [#RETURNS_MILLIS] waits for a person.
+    static final int MAX_RETURNS = 2;
+
+    private static final long RETURNS_MILLIS = 7 * 86_400_000L;
+
+    private Repairs() {}
+
+    /// {@return false for a sound node in service, which is the usual case}
+    public static boolean mayNeed(NodeImage node, NodeCheck check) {
+        return node.drained()
+                || node.faultyGpus() != 0
+                || !check.problem().isEmpty()
+                || check.gpus().stream().anyMatch(gpu -> !gpu.problem().isEmpty());
+    }
+
+    /// {@return what to propose; nothing that the limits would refuse}
+    public static List<Command> of(ClusterState state, long now, int nodeId, NodeCheck check) {
+        Node node = state.node(nodeId);
+        List<Command> commands = new ArrayList<>();
+        if (node == null) {
+            return commands;
+        }
+        boolean repairs = state.featureLevel() >= FeatureLevel.SERVICES;
+        boolean sound = check.problem().isEmpty() && check.checked();
+        if (repairs
+                && !check.problem().isEmpty()
+                && !node.drained()
+                && Quarantine.mayDrain(state)) {
+            commands.add(drain(now, nodeId, check.problem()));
+        } else if (repairs
+                && sound
+                && Quarantine.automatic(node)
+                && ended(node.drainReason(), check)) {
+            commands.add(new Command.UndrainNode(now, nodeId, Quarantine.ACTOR));
+        }
+        List<FaultImage> open =
+                state.openFaults().values().stream().filter(fault -> real(fault, nodeId)).toList();
+        for (NodeCheck.Gpu gpu : check.gpus()) {
+            List<FaultImage> own =
+                    open.stream().filter(fault -> fault.report().gpu() == gpu.index()).toList();
+            if (!gpu.problem().isEmpty()) {
+                if (own.stream().noneMatch(FaultImage::quarantined)
+                        && Quarantine.mayQuarantine(state, node)) {
+                    commands.add(
+                            new Command.ReportFault(
+                                    now,
+                                    nodeId,
+                                    new FaultReport(
+                                            FaultKind.GPU_ERROR,
+                                            gpu.index(),
+                                            false,
+                                            gpu.problem())));
+                }
+            } else if (repairs
+                    && sound
+                    && !own.isEmpty()
+                    && own.stream().allMatch(fault -> fault.openedAt() < now - gpu.resetMillisAgo())
+                    && returns(state, now, nodeId, gpu.index()) < MAX_RETURNS) {
+                own.forEach(fault ->
+                        commands.add(new Command.ClearFault(now, fault.id(), Quarantine.ACTOR)));
+            }
+        }
+        return commands;
+    }
+
+    /// {@return the command by which automation drains a node}
+    public static Command drain(long at, int nodeId, String problem) {
+        return new Command.DrainNode(at, nodeId, Quarantine.ACTOR, Quarantine.AUTOMATIC + problem);
+    }
+
+    /// {@return whether only a person may end a drain with this reason}
+    public static boolean needsPerson(String reason) {
+        return reason.startsWith(Quarantine.AUTOMATIC + NodeCheck.KERNEL_LOG);
+    }
+
+    private static boolean ended(String reason, NodeCheck check) {
+        boolean hook =
+                reason.startsWith(Quarantine.AUTOMATIC + NodeCheck.PROLOG)
+                        || reason.startsWith(Quarantine.AUTOMATIC + NodeCheck.EPILOG);
+        return hook ? check.hooksCleared() : !needsPerson(reason);
+    }
+
+    private static boolean real(FaultImage fault, int nodeId) {
+        return fault.nodeId() == nodeId
+                && fault.report().kind() == FaultKind.GPU_ERROR
+                && !fault.report().injected();
+    }
+
+    /// Faults that were open at the same time are one outage.
+    private static int returns(ClusterState state, long now, int nodeId, int gpu) {
+        int returns = 0;
+        long closedAt = 0;
+        for (FaultImage fault : state.faults().values()) {
+            if (real(fault, nodeId)
+                    && fault.report().gpu() == gpu
+                    && fault.closedAt() > Math.max(0, now - RETURNS_MILLIS)) {
+                returns += fault.openedAt() >= closedAt ? 1 : 0;
+                closedAt = Math.max(closedAt, fault.closedAt());
+            }
+        }
+        return returns;
+    }
+}

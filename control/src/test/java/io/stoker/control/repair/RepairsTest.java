@@ -1,0 +1,110 @@
+package io.stoker.control.repair;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.stoker.control.Theatre;
+import io.stoker.model.Command;
+import io.stoker.model.FaultKind;
+import io.stoker.model.FaultReport;
+import io.stoker.model.FeatureLevel;
+import io.stoker.model.NodeImage;
+import io.stoker.model.health.NodeCheck;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+class RepairsTest {
+    private static final NodeCheck FAILING =
+            new NodeCheck("health check failed", false, false, List.of());
+    private static final NodeCheck PASSING = new NodeCheck("", true, false, List.of());
+    private static final NodeCheck LOST = gpu("lost", 0);
+    private final Theatre t = new Theatre();
+
+    private static NodeCheck gpu(String problem, long resetMillisAgo) {
+        return new NodeCheck(
+                "", true, false, List.of(new NodeCheck.Gpu(0, problem, resetMillisAgo)));
+    }
+
+    private void cluster(int nodes, int level) {
+        t.ask(new Command.RaiseFeatureLevel(t.now, level));
+        IntStream.range(0, nodes).forEach(i -> t.joinReal("n" + i, 2, 0));
+    }
+
+    private NodeImage told(int node, NodeCheck check) {
+        t.pass(1_000);
+        Repairs.of(t.state(), t.now, node, check).forEach(t::ask);
+        return t.state().nodeImage(node).orElseThrow();
+    }
+
+    @Test
+    void aCheckThatFailsEverywhereDrainsOnlyAShareAndFreedRoomIsUsed() {
+        cluster(10, FeatureLevel.SERVICES);
+        IntStream.range(0, 10)
+                .forEach(node -> t.ask(Repairs.drain(t.now, node, "health check failed")));
+        assertThat(Quarantine.drained(t.state())).isEqualTo(3);
+        assertThat(Repairs.of(t.state(), t.now, 9, FAILING)).isEmpty();
+        assertThat(told(0, new NodeCheck("", false, false, List.of())).drained()).isTrue();
+        assertThat(told(0, PASSING).drained()).isFalse();
+        assertThat(told(9, FAILING).drainReason()).isEqualTo("automatic: health check failed");
+    }
+
+    @Test
+    void automationNeverEndsAPersonsDrain() {
+        cluster(1, FeatureLevel.SERVICES);
+        told(0, FAILING);
+        t.ask(new Command.DrainNode(t.now, 0, "ada", "automatic: new cables"));
+        t.ask(new Command.UndrainNode(t.now, 0, Quarantine.ACTOR));
+        assertThat(told(0, PASSING).drainReason()).isEqualTo("ada: automatic: new cables");
+    }
+
+    @Test
+    void aHooksDrainEndsWithALaterCheckAndTheKernelLogsWithAPerson() {
+        cluster(1, FeatureLevel.SERVICES);
+        NodeCheck cleared = new NodeCheck("", true, true, List.of());
+        t.ask(Repairs.drain(t.now, 0, "prolog failed"));
+        assertThat(told(0, PASSING).drained()).isTrue();
+        assertThat(told(0, cleared).drained()).isFalse();
+        told(0, FAILING);
+        t.ask(Repairs.drain(t.now, 0, "kernel log: SXid 24007"));
+        assertThat(told(0, cleared).drained()).isTrue();
+    }
+
+    @Test
+    void aSmallClusterTakesASecondBrokenGpuOutButNoThird() {
+        cluster(4, FeatureLevel.SERVICES);
+        assertThat(IntStream.range(0, 4).mapToLong(node -> told(node, LOST).faultyGpus()))
+                .containsExactly(1L, 1L, 0L, 0L);
+    }
+
+    @Test
+    void anOlderFeatureLevelDecidesAsBefore() {
+        cluster(4, FeatureLevel.ISSUER_USERS);
+        assertThat(IntStream.range(0, 2).mapToLong(node -> told(node, LOST).faultyGpus()))
+                .containsExactly(1L, 0L);
+        assertThat(told(0, gpu("", 0)).faultyGpus()).isOne();
+        assertThat(told(3, FAILING).drained()).isFalse();
+    }
+
+    @Test
+    void aGpuReturnsAfterAResetButNotAgainAndAgain() {
+        cluster(1, FeatureLevel.SERVICES);
+        for (int outage = 0; outage <= Repairs.MAX_RETURNS; outage++) {
+            told(0, LOST);
+            t.ask(
+                    new Command.ReportFault(
+                            t.now, 0, new FaultReport(FaultKind.GPU_ERROR, 0, false, "Xid 79")));
+            assertThat(told(0, gpu("", 1_500)).faultyGpus()).as("reset before the fault").isOne();
+            assertThat(told(0, gpu("", 500)).faultyGpus())
+                    .isEqualTo(outage < Repairs.MAX_RETURNS ? 0 : 1);
+        }
+    }
+
+    @Test
+    void anInjectedFaultStays() {
+        cluster(1, FeatureLevel.SERVICES);
+        t.ask(
+                new Command.ReportFault(
+                        t.now, 0, new FaultReport(FaultKind.GPU_ERROR, 0, true, "test")));
+        assertThat(told(0, gpu("", 0)).faultyGpus()).isOne();
+    }
+}

@@ -1,0 +1,120 @@
+package io.stoker.dist.verb.health;
+
+import io.stoker.agent.kernel.Incident;
+import io.stoker.agent.kernel.Incidents;
+import io.stoker.cli.core.Arguments;
+import io.stoker.cli.core.CliFailure;
+import io.stoker.cli.core.ExitCode;
+import io.stoker.cli.core.OutputFormat;
+import io.stoker.cli.core.Session;
+import io.stoker.cli.output.Listing;
+import io.stoker.cli.output.Listing.Column;
+import io.stoker.spec.json.Json;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+
+/// `stoker health scan FILE`: the incidents in a saved kernel log. It needs no cluster.
+final class KernelLogScan {
+    private static final int MAX_INCIDENTS = 10_000;
+
+    private final List<Incident> incidents = new ArrayList<>();
+    private long leftOut;
+
+    private KernelLogScan() {}
+
+    /// {@return whether the words after `health` ask for a scan}
+    static boolean asked(Arguments arguments) {
+        return arguments.positionals().indexOf("scan") == 0;
+    }
+
+    static int run(Arguments arguments, Session session) {
+        if (arguments.positionals().size() != 2) {
+            throw CliFailure.usage(
+                    "scan: expected one file, such as the output of dmesg, or - for standard input");
+        }
+        OutputFormat format = Listing.format(arguments);
+        KernelLogScan scan = new KernelLogScan();
+        scan.read(arguments.positionals().get(1), session);
+        List<Json> items = scan.incidents.stream().map(KernelLogScan::json).toList();
+        if (items.isEmpty() && (format == OutputFormat.TABLE || format == OutputFormat.WIDE)) {
+            session.out().println("No GPU incident in this log.");
+        } else {
+            listing()
+                    .print(
+                            session,
+                            format,
+                            new Json.Obj(Map.of("items", new Json.Arr(items))),
+                            items);
+        }
+        if (scan.leftOut > 0) {
+            session.say(
+                    "%d incidents after the first %d are left out"
+                            .formatted(scan.leftOut, MAX_INCIDENTS));
+        }
+        return ExitCode.OK;
+    }
+
+    private void read(String name, Session session) {
+        Path file = session.path(name);
+        if (!name.equals("-") && !Files.isRegularFile(file)) {
+            throw CliFailure.usage(
+                    "scan: %s is not a regular file; for this machine's log, run: dmesg | stoker health scan -"
+                            .formatted(name));
+        }
+        try (InputStream log = name.equals("-") ? session.in() : Files.newInputStream(file)) {
+            Incidents.scan(
+                    log,
+                    incident -> {
+                        if (incidents.size() < MAX_INCIDENTS) {
+                            incidents.add(incident);
+                        } else {
+                            leftOut++;
+                        }
+                    });
+        } catch (IOException unreadable) {
+            throw CliFailure.usage("scan: %s cannot be read: %s".formatted(name, unreadable));
+        }
+    }
+
+    private static Listing<Json> listing() {
+        return new Listing<>(
+                "incident",
+                item -> item.at("pci").text(),
+                List.of(
+                        text("TIME", "time"),
+                        text("PCI", "pci"),
+                        text("ACTION", "action"),
+                        Column.right("LINES", item -> item.at("lines").whole()),
+                        text("ERROR", "summary"),
+                        text("UUID", "uuid").onlyWide()));
+    }
+
+    private static Column<Json> text(String title, String member) {
+        return Column.left(title, item -> item.at(member).text());
+    }
+
+    private static Json json(Incident incident) {
+        Map<String, Json> members = new LinkedHashMap<>();
+        members.put("kind", word(incident.first().kind()));
+        members.put("code", Json.of(incident.first().code()));
+        members.put("pci", Json.of(incident.first().pci()));
+        members.put("action", word(incident.action()));
+        members.put("summary", Json.of(incident.first().summary()));
+        members.put("uuid", Json.of(incident.uuid()));
+        members.put("time", Json.of(incident.first().time()));
+        members.put("lines", Json.of(incident.lines()));
+        members.put("related", new Json.Arr(incident.related().stream().map(Json::of).toList()));
+        return new Json.Obj(members);
+    }
+
+    private static Json word(Enum<?> value) {
+        return Json.of(value.name().toLowerCase(Locale.ROOT));
+    }
+}
