@@ -25,7 +25,7 @@ public final class FeatureLevel {
     /// Users of an OpenID Connect issuer are known by issuer and subject ([IssuerUser]).
     public static final int ISSUER_USERS = 4;
 
-    /// Services, node pools and failure risk.
+    /// Services, node pools, failure risk, automatic drains, and the MIG profiles of further GPUs.
     public static final int SERVICES = 5;
 
     /// The newest level that this version understands.
@@ -45,9 +45,16 @@ public final class FeatureLevel {
     // No default and no family: a new command must not compile until it has a level.
     private static int of(Command command) {
         return switch (command) {
-            case Command.SubmitJob _,
-                    Command.SubmitWorkflow _,
-                    Command.CancelJob _,
+            case Command.SubmitJob c -> of(c.spec());
+            case Command.SubmitWorkflow c ->
+                    c.workflow().steps().stream()
+                            .mapToInt(step -> of(step.job()))
+                            .max()
+                            .orElse(FIRST);
+            case Command.PutSchedule c -> of(c.schedule().job());
+            case Command.RegisterNode c ->
+                    c.spec().gpus().stream().anyMatch(FeatureLevel::recentMig) ? SERVICES : FIRST;
+            case Command.CancelJob _,
                     Command.HoldJob _,
                     Command.ReleaseJob _,
                     Command.RequeueJob _,
@@ -66,7 +73,6 @@ public final class FeatureLevel {
                     Command.GiveUpCheckpoint _,
                     Command.EndHungAttempt _,
                     Command.ReportStraggler _,
-                    Command.RegisterNode _,
                     Command.SuspectNode _,
                     Command.ClearSuspicion _,
                     Command.LoseNode _,
@@ -78,7 +84,6 @@ public final class FeatureLevel {
                     Command.PutQueue _,
                     Command.DeleteQueue _,
                     Command.SetGenerator _,
-                    Command.PutSchedule _,
                     Command.DeleteSchedule _,
                     Command.RunSchedule _,
                     Command.PutPowerBudget _,
@@ -112,5 +117,21 @@ public final class FeatureLevel {
                     ServiceCommand.UpdateReplicas _ ->
                     SERVICES;
         };
+    }
+
+    private static int of(JobSpec job) {
+        boolean recent = MigProfile.recent(job.worker().gpus().mig());
+        for (Role role : job.roles()) {
+            recent |= MigProfile.recent(role.worker().gpus().mig());
+        }
+        return recent ? SERVICES : FIRST;
+    }
+
+    private static boolean recentMig(GpuSpec gpu) {
+        return gpu.slices().stream().anyMatch(slice -> MigProfile.recent(slice.profile()))
+                || (gpu.mig()
+                        && gpu.virtual()
+                        && MigProfile.of(gpu.type(), gpu.memoryMib()).stream()
+                                .allMatch(profile -> MigProfile.recent(profile.name())));
     }
 }

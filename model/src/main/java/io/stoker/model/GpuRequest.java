@@ -91,7 +91,7 @@ public record GpuRequest(
             if (!valid.contains(profile)) {
                 throw new IllegalArgumentException(
                         valid.isEmpty()
-                                ? "gpus.mig: %s has no MIG, found %s; expected a type of A100, H100 or H200"
+                                ? "gpus.mig: %s has no MIG, found %s; expected a type such as A100, H100, H200 or B200"
                                         .formatted(type, mig)
                                 : "gpus.mig: %s has no %s; expected one of %s"
                                         .formatted(

@@ -40,7 +40,9 @@ final class MigSlices {
                 continue;
             }
             OptionalLong told = nvml.migStart(gpu, slice.get());
-            Optional<Integer> start = start(profile.get(), told, taken);
+            // The driver counts in quarters on a GPU that has no smaller slice.
+            int unit = known.stream().mapToInt(MigProfile::memorySlices).min().orElse(1);
+            Optional<Integer> start = start(profile.get(), told, unit, taken);
             if (start.isPresent()) {
                 taken |= profile.get().mask(start.get());
                 found.add(new MigDevice(uuid.get(), profile.get().name(), start.get()));
@@ -55,9 +57,10 @@ final class MigSlices {
         return known.stream().filter(one -> one.name().equals(shape)).findFirst();
     }
 
-    private static Optional<Integer> start(MigProfile profile, OptionalLong told, int taken) {
+    private static Optional<Integer> start(
+            MigProfile profile, OptionalLong told, int unit, int taken) {
         for (int start : profile.starts()) {
-            boolean here = told.isEmpty() || told.getAsLong() == start;
+            boolean here = told.isEmpty() || told.getAsLong() * unit == start;
             if (here && (profile.mask(start) & taken) == 0) {
                 return Optional.of(start);
             }

@@ -61,6 +61,23 @@ class NvmlTest {
     }
 
     @Test
+    void findsTheMigSlicesOfNewerAndOfSmallerGpus() {
+        driver.say("count -1 0 1", "mig 0 0 1", "slices 0 0 1", "start 100 0 2");
+        driver.say("name 0 0 NVIDIA B200", "name 100 0 NVIDIA B200 MIG 1g.23gb");
+        assertThat(specs().getFirst().slices())
+                .containsExactly(new MigDevice("MIG-100", "1g.23gb", 2));
+        driver.say("name 0 0 NVIDIA A30", "name 100 0 NVIDIA A30 MIG 2g.12gb");
+        assertThat(specs().getFirst().slices())
+                .containsExactly(new MigDevice("MIG-100", "2g.12gb", 4));
+        driver.say(
+                "name 0 0 NVIDIA H100 NVL",
+                "memory2 0 0 95830",
+                "name 100 0 NVIDIA H100 NVL MIG 2g.24gb");
+        assertThat(specs().getFirst().slices())
+                .containsExactly(new MigDevice("MIG-100", "2g.24gb", 2));
+    }
+
+    @Test
     void measuresEachGpuWithTheNewestCallsThatItsDriverHas() {
         driver.say(
                 "uncorrected 0 0 2",

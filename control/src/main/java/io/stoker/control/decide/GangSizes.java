@@ -144,7 +144,12 @@ public final class GangSizes {
                         : gpus.fractional()
                                 ? "0." + String.format(Locale.ROOT, "%03d", gpus.milliEach())
                                 : "" + gpus.count();
-        String type = gpus.types().isEmpty() ? "" : " of type " + String.join("|", gpus.types());
+        String type =
+                (gpus.types().isEmpty() ? "" : " of type " + String.join("|", gpus.types()))
+                        + (gpus.memoryMib() == 0
+                                ? ""
+                                : " with at least %d MiB of GPU memory"
+                                        .formatted(gpus.memoryMib()));
         String near = together.map(level -> "all in one " + level.word() + ", ").orElse("");
         String apart =
                 gpus.fractional() && !gpus.wantsMig() && gpus.isolation() != Isolation.NONE
