@@ -15,6 +15,7 @@ import io.stoker.bench.scheduling.GangBenchmark;
 import io.stoker.bench.scheduling.PlacementBenchmark;
 import io.stoker.bench.scheduling.PreemptBenchmark;
 import io.stoker.bench.scheduling.QueueBenchmark;
+import io.stoker.bench.scheduling.ReassignBenchmark;
 import io.stoker.bench.scheduling.ReplaceBenchmark;
 import io.stoker.bench.simulation.DeathsBenchmark;
 import io.stoker.bench.simulation.EstimateBenchmark;
@@ -43,6 +44,7 @@ final class Benchmarks {
                     new PreemptBenchmark(),
                     new DefragmentBenchmark(),
                     new ReplaceBenchmark(),
+                    new ReassignBenchmark(),
                     new FairBenchmark(),
                     new SubmitBenchmark(),
                     new ArrayBenchmark(),

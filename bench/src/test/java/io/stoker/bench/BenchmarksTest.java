@@ -72,6 +72,15 @@ class BenchmarksTest {
     }
 
     @Test
+    void reassignMovesOnlyTheLostRank() throws Exception {
+        BenchResult result = small("reassign", "nodes=66", "free=2", "lost=1", "rounds=1");
+
+        assertThat(result.rows().getFirst())
+                .containsEntry("ranks", 8)
+                .containsEntry("movedRanks", 1L);
+    }
+
+    @Test
     void simulateKnowsTheBareEngine() throws Exception {
         BenchResult result = small("simulate", "model=mmc", "nodes=1,4", "jobs=2000");
 

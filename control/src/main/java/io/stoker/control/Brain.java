@@ -31,6 +31,7 @@ import io.stoker.control.state.ClusterState;
 import io.stoker.model.Command;
 import io.stoker.model.Event;
 import io.stoker.model.Order;
+import io.stoker.model.RecoverJob;
 import io.stoker.model.RunningWorker;
 import io.stoker.scheduler.CycleReport;
 import java.util.List;
@@ -247,7 +248,7 @@ public final class Brain {
         }
         if (leading) {
             switch (c.command()) {
-                case Command.CommitPlan _ ->
+                case Command.CommitPlan _, RecoverJob _ ->
                         scheduling.planCommitted(now, decision.rejection().isPresent(), out);
                 case Command.RegisterNode r -> {
                     if (decision.rejection().isEmpty()) {

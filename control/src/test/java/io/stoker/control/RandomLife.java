@@ -276,6 +276,9 @@ public final class RandomLife {
 
     private PolicySpec policy() {
         return PolicySpec.DEFAULT
+                .withRecovery(
+                        List.of("off", "auto", "spare", "auto", "restart")
+                                .get(t.journal.size() % 5))
                 .withOrder(any(Policies.orderNames()))
                 .withUsageHalfLifeMillis(draws.below(3) * 10_000)
                 .withPlace(any(Policies.placementNames()))

@@ -21,6 +21,7 @@ public sealed interface Command
                 Command.ClusterCommand,
                 IssuerUserCommand,
                 RightSizeCommand,
+                RecoverJob,
                 DecommissionCommand,
                 PoolCommand,
                 ServiceCommand {

@@ -1,5 +1,6 @@
 package io.stoker.model;
 
+import io.stoker.model.recovery.Recovery;
 import java.util.List;
 import java.util.Optional;
 
@@ -159,6 +160,9 @@ public sealed interface Event
     /// A job's next attempt has workers of another size.
     record JobRightSized(long jobId, WorkerSize before, WorkerSize size, String reason)
             implements JobEvent {}
+
+    /// The leader chose how a job goes on after the failure of the attempt with this epoch.
+    record RecoveryChosen(long jobId, long epoch, Recovery recovery) implements JobEvent {}
 
     /// What a job waits for changed: a condition was fulfilled and struck off, the delay after
     /// another job's start began to run, or somebody asked for it.

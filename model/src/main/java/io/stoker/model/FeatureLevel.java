@@ -96,13 +96,15 @@ public final class FeatureLevel {
                     Command.DeleteReservation _,
                     Command.TurnReservation _ ->
                     FIRST;
-            case Command.SetPolicy c -> c.policy().health().isEmpty() ? FIRST : SERVICES;
+            case Command.SetPolicy c ->
+                    c.policy().health().isEmpty() && !c.policy().recovers() ? FIRST : SERVICES;
             case Command.SetWitnesses _, Command.AnnounceStop _, Command.LoseWorkers _ -> WITNESSES;
             case IssuerUserCommand.LinkIssuerUser _, IssuerUserCommand.UnlinkIssuerUser _ ->
                     ISSUER_USERS;
             case ServiceCommand.PutService _,
                     DecommissionCommand.DecommissionNode _,
                     DecommissionCommand.CancelDecommission _,
+                    RecoverJob _,
                     RightSizeCommand.RightSizeJob _,
                     RightSizeCommand.RightSizeService _,
                     PoolCommand.PutPool _,

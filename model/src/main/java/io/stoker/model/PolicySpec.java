@@ -22,6 +22,7 @@ import java.util.List;
 ///   `multifactor`; 0 for counting only what is held now
 /// @param health what becomes of nodes' failure risk: `off`, `record` or `act`; empty when nobody
 ///   chose, which a live cluster takes for `record` and a simulation for `off`
+/// @param recovery how jobs go on after a node or GPU failed: one of [#RECOVERY_MODES]
 public record PolicySpec(
         String order,
         String place,
@@ -33,7 +34,12 @@ public record PolicySpec(
         int ageingPerHour,
         long reserveAfterMillis,
         long usageHalfLifeMillis,
-        String health) {
+        String health,
+        String recovery) {
+    /// The choices for [#recovery()]: `off`, the cheapest strategy, or a fixed one.
+    public static final List<String> RECOVERY_MODES =
+            List.of("off", "auto", "spare", "shrink", "restart", "wait");
+
     /// The choices for [#health()].
     public static final List<String> HEALTH_MODES = List.of("off", "record", "act");
 
@@ -73,7 +79,7 @@ public record PolicySpec(
         }
     }
 
-    /// Policies that leave the health mode unset.
+    /// Policies that leave the health mode unset and recovery off.
     public PolicySpec(
             String order,
             String place,
@@ -96,7 +102,8 @@ public record PolicySpec(
                 ageingPerHour,
                 reserveAfterMillis,
                 usageHalfLifeMillis,
-                "");
+                "",
+                "off");
     }
 
     /// {@return the health mode in effect: `off`, `record` or `act`}
@@ -114,6 +121,11 @@ public record PolicySpec(
         return health.equals("act");
     }
 
+    /// {@return whether the leader chooses how a job goes on after a failure}
+    public boolean recovers() {
+        return !recovery.equals("off");
+    }
+
     /// State digests are made from this text, so a mode that nobody asked for stays out of it.
     @Override
     public String toString() {
@@ -129,6 +141,7 @@ public record PolicySpec(
                         + reserveAfterMillis
                         + ", usageHalfLifeMillis="
                         + usageHalfLifeMillis)
+                + (recovers() ? ", recovery=" + recovery : "")
                 + (health.isEmpty() || !recordsHealth() ? "]" : ", health=" + health + "]");
     }
 
@@ -181,6 +194,10 @@ public record PolicySpec(
         return toBuilder().health(value).build();
     }
 
+    public PolicySpec withRecovery(String value) {
+        return toBuilder().recovery(value).build();
+    }
+
     /// Collects the parts of a [PolicySpec]. Mutable, for one thread.
     public static final class Builder {
         private String order;
@@ -194,6 +211,7 @@ public record PolicySpec(
         private long reserveAfterMillis;
         private long usageHalfLifeMillis;
         private String health;
+        private String recovery;
 
         private Builder(PolicySpec from) {
             order = from.order;
@@ -207,6 +225,7 @@ public record PolicySpec(
             reserveAfterMillis = from.reserveAfterMillis;
             usageHalfLifeMillis = from.usageHalfLifeMillis;
             health = from.health;
+            recovery = from.recovery;
         }
 
         public Builder order(String value) {
@@ -264,6 +283,11 @@ public record PolicySpec(
             return this;
         }
 
+        public Builder recovery(String value) {
+            recovery = value;
+            return this;
+        }
+
         /// {@return the finished value}
         ///
         /// @throws IllegalArgumentException when a part is out of range or two contradict
@@ -279,7 +303,8 @@ public record PolicySpec(
                     ageingPerHour,
                     reserveAfterMillis,
                     usageHalfLifeMillis,
-                    health);
+                    health,
+                    recovery);
         }
     }
 }

@@ -9,6 +9,7 @@ import io.stoker.model.FeatureLevel;
 import io.stoker.model.IssuerUserCommand;
 import io.stoker.model.NodeSpec;
 import io.stoker.model.PoolCommand;
+import io.stoker.model.RecoverJob;
 import io.stoker.model.RightSizeCommand;
 import io.stoker.model.RunningWorker;
 import io.stoker.model.ServiceCommand;
@@ -283,6 +284,7 @@ public final class CommandCodec {
             case Command.DeletePowerBudget c -> record.setDeletePowerBudget(PowerCodec.encode(c));
             case IssuerUserCommand c -> IssuerUserCodec.encode(c, record);
             case DecommissionCommand c -> DecommissionCodec.encode(c, record);
+            case RecoverJob c -> record.setRecoverJob(PlanCodec.encode(c));
             case RightSizeCommand c -> RightSizeCodec.encode(c, record);
             case PoolCommand c -> record.setPool(PoolCodec.encode(c));
             case ServiceCommand c -> record.setService(ServiceCodec.encode(c));
@@ -379,6 +381,7 @@ public final class CommandCodec {
                 case CREATE_TOKEN, REVOKE_TOKEN, SET_SIGNING_KEY -> AccessCodec.command(record);
                 case LINK_ISSUER_USER, UNLINK_ISSUER_USER -> IssuerUserCodec.decode(record);
                 case DECOMMISSION_NODE, CANCEL_DECOMMISSION -> DecommissionCodec.decode(record);
+                case RECOVER_JOB -> PlanCodec.decode(record.getAt(), record.getRecoverJob());
                 case RIGHT_SIZE_JOB, RIGHT_SIZE_SERVICE -> RightSizeCodec.decode(record);
                 case POOL -> PoolCodec.decode(record.getAt(), record.getPool());
                 case SERVICE -> ServiceCodec.decode(record.getAt(), record.getService());

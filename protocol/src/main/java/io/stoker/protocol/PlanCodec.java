@@ -4,7 +4,10 @@ import io.stoker.model.Allocation;
 import io.stoker.model.Eviction;
 import io.stoker.model.GangPlacement;
 import io.stoker.model.Plan;
+import io.stoker.model.RecoverJob;
 import io.stoker.model.Resize;
+import io.stoker.model.recovery.Recovery;
+import io.stoker.protocol.proto.CommandRecord;
 import io.stoker.protocol.proto.EvictionRecord;
 import io.stoker.protocol.proto.EvictionWhyRecord;
 import io.stoker.protocol.proto.GangRecord;
@@ -117,5 +120,41 @@ final class PlanCodec {
             case EVICTION_WHY_MIGRATION -> Eviction.Why.MIGRATION;
             case UNRECOGNIZED -> throw WordsCodec.unknown("eviction.why", why);
         };
+    }
+
+    static CommandRecord.RecoverJob encode(RecoverJob command) {
+        var record =
+                CommandRecord.RecoverJob.newBuilder()
+                        .setGang(encode(new GangPlacement(command.jobId(), command.workers())))
+                        .setEpoch(command.epoch())
+                        .setChosen(command.recovery().chosen().ordinal());
+        for (Recovery.Option option : command.recovery().options()) {
+            record.addOptionsBuilder()
+                    .setStrategy(option.strategy().ordinal())
+                    .setLostGpuSeconds(option.lostGpuSeconds());
+        }
+        return record.build();
+    }
+
+    static RecoverJob decode(long at, CommandRecord.RecoverJob record) throws MalformedException {
+        var options = new ArrayList<Recovery.Option>();
+        for (var option : record.getOptionsList()) {
+            options.add(
+                    new Recovery.Option(
+                            strategy(option.getStrategy()), option.getLostGpuSeconds()));
+        }
+        return new RecoverJob(
+                at,
+                record.getGang().getJobId(),
+                record.getEpoch(),
+                new Recovery(strategy(record.getChosen()), options),
+                allocations(record.getGang().getWorkersList()));
+    }
+
+    private static Recovery.Strategy strategy(int number) throws MalformedException {
+        if (number < 0 || number >= Recovery.Strategy.values().length) {
+            throw WordsCodec.unknown("recovery strategy", number);
+        }
+        return Recovery.Strategy.values()[number];
     }
 }

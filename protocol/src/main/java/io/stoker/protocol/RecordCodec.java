@@ -140,6 +140,9 @@ final class RecordCodec {
                         .setElastic(policy.elastic())
                         .setHealth(policy.health());
         // What an older version would have meant is not written, so its bytes stay the same.
+        if (policy.recovers()) {
+            record.setRecovery(policy.recovery());
+        }
         if (!policy.backfill().equals(PolicySpec.DEFAULT.backfill())) {
             record.setBackfill(policy.backfill());
         }
@@ -174,7 +177,8 @@ final class RecordCodec {
                 record.getAgeingPerHour(),
                 record.getReserveAfterMillis(),
                 halfLife(record.getUsageHalfLifeMillis()),
-                record.getHealth());
+                record.getHealth(),
+                record.getRecovery().isEmpty() ? "off" : record.getRecovery());
     }
 
     private static long halfLife(long written) {

@@ -1,5 +1,6 @@
 package io.stoker.protocol;
 
+import io.stoker.model.Allocation;
 import io.stoker.model.Command;
 import io.stoker.model.Decommission;
 import io.stoker.model.DecommissionCommand;
@@ -10,10 +11,12 @@ import io.stoker.model.PoolCommand;
 import io.stoker.model.PoolSpec;
 import io.stoker.model.PoolStatus;
 import io.stoker.model.Realm;
+import io.stoker.model.RecoverJob;
 import io.stoker.model.Resource;
 import io.stoker.model.RightSizeCommand;
 import io.stoker.model.WorkerSize;
 import io.stoker.model.health.NodeFaults;
+import io.stoker.model.recovery.Recovery;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -77,6 +80,18 @@ final class PoolExamples {
                 "RightSizeService",
                 new RightSizeCommand.RightSizeService(
                         at, "chat", 2, new WorkerSize(1, 2, 3), "out of memory"));
+        all.put(
+                "RecoverJob",
+                new RecoverJob(
+                        at,
+                        7,
+                        8,
+                        new Recovery(
+                                Recovery.Strategy.SHRINK,
+                                List.of(
+                                        new Recovery.Option(Recovery.Strategy.SHRINK, 90),
+                                        new Recovery.Option(Recovery.Strategy.WAIT, 900))),
+                        List.of(new Allocation(0, 3, 1, 1_000, 0, 0))));
         return all;
     }
 }

@@ -146,7 +146,8 @@ abstract class RandomCluster extends RandomJobs {
                 positive(),
                 positiveLong(),
                 1 + (positiveLong() >>> 1),
-                text(0, 9));
+                text(0, 9),
+                text(1, 9));
     }
 
     GeneratorSpec generator() {

@@ -97,7 +97,7 @@ final class RandomCommands extends RandomCluster {
                     new IssuerUserCommand.LinkIssuerUser(
                             at, new IssuerUser("ada", "https://a", "" + number()));
             case 53 -> List.copyOf(ServiceExamples.commands(at).values()).get(draws.below(7));
-            case 54 -> List.copyOf(PoolExamples.commands(at).values()).get(draws.below(8));
+            case 54 -> List.copyOf(PoolExamples.commands(at).values()).get(draws.below(9));
             case 52 -> new IssuerUserCommand.UnlinkIssuerUser(at, text(1, 9), text(0, 9));
             default -> new Command.SetGenerator(at, generator(), text(0, 9));
         };

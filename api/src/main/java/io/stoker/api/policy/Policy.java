@@ -18,7 +18,8 @@ public record Policy(String apiVersion, String kind, Spec spec, Choices choices)
             int ageingPerHour,
             double reserveAfterSeconds,
             double usageHalfLifeSeconds,
-            @Values({"off", "record", "act"}) String health) {}
+            @Values({"off", "record", "act"}) String health,
+            @Values({"off", "auto", "spare", "shrink", "restart", "wait"}) String recovery) {}
 
     public record Choices(
             List<String> order,
@@ -26,5 +27,6 @@ public record Policy(String apiVersion, String kind, Spec spec, Choices choices)
             List<String> backfill,
             List<String> preemption,
             List<String> defragment,
-            List<String> health) {}
+            List<String> health,
+            List<String> recovery) {}
 }

@@ -20,4 +20,5 @@ public record PolicyChange(
         @Nullable Double reserveAfterSeconds,
         @Nullable Double usageHalfLifeSeconds,
         @Values({"off", "record", "act"}) @Nullable String health,
+        @Values({"off", "auto", "spare", "shrink", "restart", "wait"}) @Nullable String recovery,
         @Doc("the same keys, one level down") @Nullable Map<String, Object> spec) {}

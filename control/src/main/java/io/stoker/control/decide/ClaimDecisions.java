@@ -75,6 +75,11 @@ public final class ClaimDecisions {
 
     /// Decides one group. The plan was made from an older state, so everything is checked again.
     static Decision admit(ClusterState state, Group group) {
+        return admit(state, group, false);
+    }
+
+    /// @param draining whether the job's last workers may still be stopping
+    static Decision admit(ClusterState state, Group group, boolean draining) {
         Set<Attempt> victims = new LinkedHashSet<>();
         var events = new ArrayList<Event>();
         for (Eviction eviction : group.evictions()) {
@@ -94,7 +99,7 @@ public final class ClaimDecisions {
         for (GangPlacement claim : group.claims()) {
             leads |= claim.jobId() == group.jobId();
             Job job = ArrayDecisions.find(state, claim.jobId());
-            if (job == null || ArrayDecisions.throttled(job) || !mayClaim(job, victims)) {
+            if (job == null || ArrayDecisions.throttled(job) || !mayClaim(job, victims, draining)) {
                 return stale(claim.jobId(), "it does not wait for a place");
             }
             if (state.scheduling()
@@ -159,9 +164,12 @@ public final class ClaimDecisions {
         events.add(new Event.JobRequeued(job.id(), cause, job.retries(), 0, -1));
     }
 
-    private static boolean mayClaim(Job job, Set<Attempt> victims) {
+    private static boolean mayClaim(Job job, Set<Attempt> victims, boolean draining) {
         Attempt live = job.liveAttempt();
-        return !job.claimed() && (live == null ? job.eligible() : victims.contains(live));
+        return !job.claimed()
+                && (live == null
+                        ? job.eligible() || draining && job.mayWait()
+                        : victims.contains(live));
     }
 
     /// {@return whether a place that a gang takes now leaves enough for the places that are kept}

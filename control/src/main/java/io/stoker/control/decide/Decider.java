@@ -8,6 +8,7 @@ import io.stoker.model.Event;
 import io.stoker.model.IssuerUserCommand;
 import io.stoker.model.PolicySpec;
 import io.stoker.model.PoolCommand;
+import io.stoker.model.RecoverJob;
 import io.stoker.model.Rejection;
 import io.stoker.model.RightSizeCommand;
 import io.stoker.model.ServiceCommand;
@@ -76,6 +77,7 @@ public final class Decider {
             case DecommissionCommand.DecommissionNode c -> NodeDecisions.decommission(state, c);
             case DecommissionCommand.CancelDecommission c ->
                     NodeDecisions.cancelDecommission(state, c.node(), c.by());
+            case RecoverJob c -> SpareDecisions.recover(state, c);
             case RightSizeCommand.RightSizeJob c -> ScaleDecisions.rightSize(state, c);
             case RightSizeCommand.RightSizeService c -> ServiceDecisions.rightSize(state, c);
             case PoolCommand c ->
@@ -128,6 +130,10 @@ public final class Decider {
         if (!PolicySpec.HEALTH_MODES.contains(c.policy().healthMode())) {
             return Decision.refused(
                     unknownPolicy("health", c.policy().health(), PolicySpec.HEALTH_MODES));
+        }
+        if (!PolicySpec.RECOVERY_MODES.contains(c.policy().recovery())) {
+            return Decision.refused(
+                    unknownPolicy("recovery", c.policy().recovery(), PolicySpec.RECOVERY_MODES));
         }
         return Decision.done(new Event.PolicyChanged(c.policy(), c.by()));
     }

@@ -6,6 +6,9 @@ import io.stoker.control.state.Job;
 import io.stoker.control.state.Worker;
 import io.stoker.model.Allocation;
 import io.stoker.model.Event;
+import io.stoker.model.GangPlacement;
+import io.stoker.model.RecoverJob;
+import io.stoker.model.Rejection;
 import io.stoker.model.WorkerState;
 import io.stoker.scheduler.reservation.Claims;
 import java.util.ArrayList;
@@ -67,6 +70,34 @@ final class SpareDecisions {
         if (next != null) {
             events.add(new Event.GangClaimed(job.id(), next));
         }
+    }
+
+    /// Keeps the place that the leader chose for a job after a failure. The choice was made from an
+    /// older state, so the place is checked like any claim.
+    static Decision recover(ClusterState state, RecoverJob c) {
+        Job job = state.jobs().get(c.jobId());
+        if (job == null
+                || !job.mayWait()
+                || job.attempts().isEmpty()
+                || job.attempts().getLast().epoch() != c.epoch()
+                || state.queuePaused(job.spec().queue())) {
+            return Decision.refused(new Rejection.StaleEpoch(c.jobId(), c.epoch()));
+        }
+        var events = new ArrayList<Event>();
+        events.add(new Event.RecoveryChosen(job.id(), c.epoch(), c.recovery()));
+        if (!c.workers().isEmpty()) {
+            var place = new GangPlacement(job.id(), c.workers());
+            Decision claim =
+                    ClaimDecisions.admit(
+                            state,
+                            new ClaimDecisions.Group(job.id(), List.of(place), List.of()),
+                            true);
+            if (claim.rejection().isPresent()) {
+                return claim;
+            }
+            events.addAll(claim.events());
+        }
+        return Decision.done(events, job.id());
     }
 
     /// {@return what becomes of a kept place that can not be taken any more; empty when it is given

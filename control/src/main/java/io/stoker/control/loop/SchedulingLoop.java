@@ -1,14 +1,17 @@
 package io.stoker.control.loop;
 
+import io.stoker.control.recovery.Interruptions;
 import io.stoker.control.state.ClusterState;
 import io.stoker.control.state.Job;
 import io.stoker.model.Command;
 import io.stoker.model.Event;
 import io.stoker.model.Plan;
+import io.stoker.model.RecoverJob;
 import io.stoker.scheduler.CyclePlan;
 import io.stoker.scheduler.Planner;
 import io.stoker.scheduler.Stillness;
 import io.stoker.scheduler.reservation.PromisedPlaces;
+import java.util.List;
 import java.util.OptionalLong;
 
 /// Plans when something changed that may let a job start. While a plan is on its way through the
@@ -24,6 +27,7 @@ public final class SchedulingLoop implements Loop {
     private static final long REPLAN_MILLIS = 50;
 
     private final Timings config;
+    private final Interruptions interruptions = new Interruptions();
     private boolean dirty;
     private int plansInFlight;
     private long pausedUntil;
@@ -57,6 +61,7 @@ public final class SchedulingLoop implements Loop {
     @Override
     public void lead(long now, ClusterState state, Actions actions) {
         plansInFlight = 0;
+        interruptions.clear();
         markDirty(now, actions);
         firstTickAt = now + config.planTickMillis();
         lastTickAt = now;
@@ -70,6 +75,9 @@ public final class SchedulingLoop implements Loop {
     }
 
     private void observe(long at, Event event, ClusterState state, Actions actions) {
+        if (state.policy().recovers() && interruptions.observe(event, state)) {
+            markDirty(at, actions);
+        }
         if (!dirty
                 && (waits(state) || leftWaiting || mayGrow(state))
                 && (callsForACycle(event) || startsElastic(event, state))) {
@@ -176,7 +184,7 @@ public final class SchedulingLoop implements Loop {
         }
         if (now < pausedUntil) {
             actions.wakeAt(pausedUntil);
-        } else if (dirty && plansInFlight == 0) {
+        } else if (dirty && plansInFlight == 0 && !recover(now, state, actions)) {
             dirty = false;
             CyclePlan cycle = plan(now, state);
             Plan plan = PlanSize.cut(cycle.plan(), PlanSize.MOST_PLACES);
@@ -209,6 +217,25 @@ public final class SchedulingLoop implements Loop {
         }
         actions.wakeAt(pauseOverAt);
         askForTick(now, state, actions);
+    }
+
+    /// Jobs that a failure interrupted choose before the queue does, whose cycle follows their
+    /// commands.
+    ///
+    /// @return whether anything was proposed
+    private boolean recover(long now, ClusterState state, Actions actions) {
+        if (interruptions.isEmpty()) {
+            return false;
+        }
+        List<RecoverJob> commands;
+        try {
+            commands = interruptions.recover(now, state);
+        } catch (RuntimeException bug) {
+            throw new PlanningFailure(bug);
+        }
+        plansInFlight += commands.size();
+        commands.forEach(actions::propose);
+        return !commands.isEmpty();
     }
 
     private CyclePlan plan(long now, ClusterState state) {

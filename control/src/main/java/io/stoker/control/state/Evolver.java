@@ -146,7 +146,7 @@ public final class Evolver {
                 job.checkpoints = job.checkpoints.withAsked(Optional.of(e.asked()));
             }
             case Event.CheckpointMissed e -> CheckpointEvolver.missed(job(state, e.jobId()), at, e);
-            case Event.StragglerFound _ -> {} // The job's history shows it.
+            case Event.StragglerFound _, Event.RecoveryChosen _ -> {} // The job's history shows it.
             case Event.JobRequeued e -> requeued(state, at, e);
             case Event.NodeJoined e -> joined(state, at, e);
             case Event.NodeReturned e -> returned(state, at, e);

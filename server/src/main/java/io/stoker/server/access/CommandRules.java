@@ -9,6 +9,7 @@ import io.stoker.model.JobImage;
 import io.stoker.model.JobSpec;
 import io.stoker.model.PoolCommand;
 import io.stoker.model.QueueSpec;
+import io.stoker.model.RecoverJob;
 import io.stoker.model.ReplicaTemplate;
 import io.stoker.model.RightSizeCommand;
 import io.stoker.model.ScheduleImage;
@@ -93,6 +94,7 @@ final class CommandRules {
             case IssuerUserCommand.LinkIssuerUser _,
                     ServiceCommand.SetDesiredReplicas _,
                     RightSizeCommand _,
+                    RecoverJob _,
                     PoolCommand.UpdatePool _,
                     PoolCommand.ReportPoolCall _,
                     ServiceCommand.RecordLoad _,

@@ -30,6 +30,7 @@ final class PolicyKeys {
             case "preemption" -> policy.preemption(value);
             case "defragment" -> policy.defragment(value);
             case "health" -> policy.health(value);
+            case "recovery" -> policy.recovery(value);
             case "elastic" -> policy.elastic(truth(key, value));
             case "strict" -> policy.strict(truth(key, value));
             case "ageingPerHour" ->
@@ -42,7 +43,7 @@ final class PolicyKeys {
             default ->
                     throw new IllegalArgumentException(
                             ("--set: there is no policy \"%s\"; there is order, place, backfill, preemption, defragment,"
-                                            + " health, elastic, strict, ageingPerHour, reserveAfterSeconds, usageHalfLifeSeconds")
+                                            + " health, recovery, elastic, strict, ageingPerHour, reserveAfterSeconds, usageHalfLifeSeconds")
                                     .formatted(key));
         }
     }

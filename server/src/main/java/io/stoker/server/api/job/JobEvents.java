@@ -11,12 +11,15 @@ import io.stoker.model.JobState;
 import io.stoker.model.Promise;
 import io.stoker.model.SaveReason;
 import io.stoker.model.WorkerExit;
+import io.stoker.model.recovery.Recovery;
 import io.stoker.server.api.resource.EventText;
 import io.stoker.server.api.resource.Names;
 import io.stoker.server.http.Json;
 import io.stoker.server.view.Views;
 import java.time.Instant;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.StringJoiner;
 
 /// The events of jobs, as sentences and fields.
 final class JobEvents {
@@ -51,6 +54,7 @@ final class JobEvents {
             case Event.JobRightSized e ->
                     EventText.of(
                             "%s changes %s: %s", job, e.size().changesFrom(e.before()), e.reason());
+            case Event.RecoveryChosen e -> recovery(job, e);
             case Event.JobScaled e -> scaled(job, e);
             case Event.DependenciesChanged e -> dependencies(job, e);
             case Event.GangClaimed e -> claimed(job, e.workers());
@@ -88,6 +92,22 @@ final class JobEvents {
             case Event.JobFinished e -> finished(job, e);
             case Event.JobForgotten e -> of("job %d left the memory of finished jobs", e.jobId());
         };
+    }
+
+    private static EventText recovery(String job, Event.RecoveryChosen e) {
+        var costs = new LinkedHashMap<String, Long>();
+        var words = new StringJoiner(", ");
+        for (Recovery.Option option : e.recovery().options()) {
+            costs.put(option.strategy().word(), option.lostGpuSeconds());
+            words.add(option.strategy().word() + " " + option.lostGpuSeconds());
+        }
+        String chosen = e.recovery().chosen().word();
+        return of(
+                        "recovery of %s: %s; expected lost GPU-seconds: %s",
+                        job, chosen, words.toString())
+                .with("epoch", e.epoch())
+                .with("strategy", chosen)
+                .with("lostGpuSeconds", costs);
     }
 
     private static EventText submitted(Event.JobSubmitted e) {

@@ -69,14 +69,16 @@ public final class PolicyRoutes implements ResourceApi {
                         now.ageingPerHour(),
                         now.reserveAfterMillis() / 1000.0,
                         now.usageHalfLifeMillis() / 1000.0,
-                        now.healthMode()),
+                        now.healthMode(),
+                        now.recovery()),
                 new Policy.Choices(
                         Policies.orderNames(),
                         Policies.placementNames(),
                         Policies.backfillNames(),
                         Policies.preemptionNames(),
                         Policies.defragmentNames(),
-                        PolicySpec.HEALTH_MODES));
+                        PolicySpec.HEALTH_MODES,
+                        PolicySpec.RECOVERY_MODES));
     }
 
     private Reply changePolicy(Request request) {
@@ -84,6 +86,9 @@ public final class PolicyRoutes implements ResourceApi {
         PolicySpec wanted = Bodies.fields(request, fields -> changed(before, fields));
         if (!wanted.health().equals(before.health())) {
             asking.requireFeatureLevel(FeatureLevel.SERVICES, "health modes");
+        }
+        if (wanted.recovers()) {
+            asking.requireFeatureLevel(FeatureLevel.SERVICES, "recovery strategies");
         }
         if (!wanted.equals(before)) {
             asking.ask(at -> new Command.SetPolicy(at, wanted, Callers.by(request)));
@@ -104,6 +109,7 @@ public final class PolicyRoutes implements ResourceApi {
                                 fields.text("health")
                                         .filter(mode -> !mode.equals(before.healthMode()))
                                         .orElse(before.health()))
+                        .withRecovery(fields.text("recovery").orElse(before.recovery()))
                         .withElastic(fields.truth("elastic").orElse(before.elastic()))
                         .withStrict(fields.truth("strict").orElse(before.strict()))
                         .withAgeingPerHour(

@@ -79,6 +79,7 @@ public final class Experiments {
                     "preemption",
                     "defragment",
                     "health",
+                    "recovery",
                     "checkpoint",
                     "restart",
                     "elastic",
@@ -272,6 +273,7 @@ public final class Experiments {
                 .withPreemption(preemption(fields))
                 .withDefragment(defragment(fields))
                 .withHealth(health(fields))
+                .withRecovery(recovery(fields))
                 .withElastic(flag(fields, "elastic", normal.elastic()))
                 .withStrict(flag(fields, "strict", normal.strict()))
                 .withAgeingPerHour(
@@ -317,6 +319,11 @@ public final class Experiments {
     private static String health(Section fields) {
         boolean off = fields.text("health").flatMap(Quantities::truth).equals(Optional.of(false));
         return off ? "" : fields.oneOf("health", PolicySpec.HEALTH_MODES).orElse("");
+    }
+
+    private static String recovery(Section fields) {
+        boolean off = fields.text("recovery").flatMap(Quantities::truth).equals(Optional.of(false));
+        return off ? "off" : fields.oneOf("recovery", PolicySpec.RECOVERY_MODES).orElse("off");
     }
 
     private static boolean flag(Section fields, String key, boolean otherwise) {

@@ -26,6 +26,7 @@ record RepackKeys(Overhead overhead, int slowdownMilli) {
                     "preemption",
                     "defragment",
                     "health",
+                    "recovery",
                     "checkpoint",
                     "restart",
                     "failures",

@@ -1,0 +1,134 @@
+package io.stoker.control.recovery;
+
+import io.stoker.control.state.ClusterState;
+import io.stoker.control.state.Job;
+import io.stoker.control.state.Worker;
+import io.stoker.model.Allocation;
+import io.stoker.model.Cause;
+import io.stoker.model.Event;
+import io.stoker.model.JobKind;
+import io.stoker.model.RecoverJob;
+import io.stoker.model.health.NodeFaults;
+import io.stoker.scheduler.job.PendingJob;
+import io.stoker.scheduler.recovery.Interrupted;
+import io.stoker.scheduler.recovery.Reassignment;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/// The jobs that a failure has interrupted since the last scheduling cycle. A new leader forgets
+/// them, and they start from their queues.
+public final class Interruptions {
+    /// Assumed for a node without a past repair, and the minimum for a job without an estimate.
+    private static final long ASSUMED_MILLIS = 3_600_000;
+
+    private final Set<Long> jobs = new TreeSet<>();
+
+    public void clear() {
+        jobs.clear();
+    }
+
+    public boolean isEmpty() {
+        return jobs.isEmpty();
+    }
+
+    /// {@return whether the event leaves a job that needs a choice} A claim that a further failure
+    /// ends needs a new one.
+    public boolean observe(Event event, ClusterState state) {
+        return switch (event) {
+            case Event.JobRequeued e ->
+                    interrupted(state, e.jobId()) != null && jobs.add(e.jobId());
+            case Event.ClaimDropped e ->
+                    interrupted(state, e.jobId()) != null && jobs.add(e.jobId());
+            default -> false;
+        };
+    }
+
+    /// {@return a command for each job that still waits} The jobs are forgotten.
+    public List<RecoverJob> recover(long now, ClusterState state) {
+        var gangs = new ArrayList<Interrupted>();
+        var epochs = new TreeMap<Long, Long>();
+        for (long id : jobs) {
+            if (interrupted(state, id) instanceof Job job) {
+                gangs.add(describe(state, job));
+                epochs.put(id, job.attempts().getLast().epoch());
+            }
+        }
+        jobs.clear();
+        return Reassignment.plan(state.scheduling(), state.policy(), gangs).stream()
+                .map(one ->
+                        new RecoverJob(
+                                now,
+                                one.jobId(),
+                                epochs.getOrDefault(one.jobId(), 0L),
+                                one.recovery(),
+                                one.workers()))
+                .toList();
+    }
+
+    private static @Nullable Job interrupted(ClusterState state, long jobId) {
+        Job job = state.jobs().get(jobId);
+        if (job == null || job.attempts().isEmpty() || !state.policy().recovers()) {
+            return null;
+        }
+        Cause cause = job.attempts().getLast().cause();
+        return (cause == Cause.NODE || cause == Cause.GPU || cause == Cause.NETWORK)
+                        && job.mayWait()
+                        && job.promise() == null
+                        && !state.queuePaused(job.spec().queue())
+                        && Interrupted.supports(job.spec())
+                ? job
+                : null;
+    }
+
+    private static Interrupted describe(ClusterState state, Job job) {
+        PendingJob pending = job.pending();
+        int avoided = pending.avoidNodes().isEmpty() ? -1 : pending.avoidNodes().getLast();
+        var members = new ArrayList<Interrupted.Member>();
+        long waitMillis = 0;
+        for (Worker worker : job.attempts().getLast().workers()) {
+            if (!worker.left()) {
+                Allocation place = worker.allocation();
+                // Right-sizing may have changed the request since.
+                boolean outdated =
+                        !place.equals(
+                                Allocation.of(
+                                        place.rank(),
+                                        place.nodeId(),
+                                        place.gpuMask(),
+                                        place.migSlices(),
+                                        job.spec().worker()));
+                boolean failed =
+                        outdated || place.nodeId() == avoided || !state.free().takesWork(place);
+                members.add(new Interrupted.Member(place, worker.holding(), failed));
+                waitMillis = Math.max(waitMillis, failed ? repairMillis(state, place.nodeId()) : 0);
+            }
+        }
+        long remainingMillis =
+                pending.remainingMillis() > 0
+                        ? pending.remainingMillis()
+                        : Math.max(ASSUMED_MILLIS, job.keptMillis());
+        return new Interrupted(
+                pending,
+                members,
+                waitMillis,
+                remainingMillis,
+                job.spec().kind() == JobKind.SERVICE);
+    }
+
+    private static long repairMillis(ClusterState state, int nodeId) {
+        return (long)
+                state
+                        .faultHistories()
+                        .getOrDefault(nodeId, NodeFaults.none(nodeId))
+                        .recent()
+                        .stream()
+                        .filter(fault -> fault.repairedAt() > 0)
+                        .mapToLong(fault -> fault.repairedAt() - fault.at())
+                        .average()
+                        .orElse(ASSUMED_MILLIS);
+    }
+}

@@ -1,0 +1,244 @@
+package io.stoker.scheduler.recovery;
+
+import io.stoker.model.Allocation;
+import io.stoker.model.JobSpec;
+import io.stoker.model.Level;
+import io.stoker.model.PolicySpec;
+import io.stoker.model.Realm;
+import io.stoker.model.WorkerRequest;
+import io.stoker.model.recovery.Recovery.Strategy;
+import io.stoker.scheduler.capacity.Domains;
+import io.stoker.scheduler.capacity.FreeIndex;
+import io.stoker.scheduler.capacity.RoomTable;
+import io.stoker.scheduler.job.PendingJob;
+import io.stoker.scheduler.placement.Placer;
+import io.stoker.scheduler.queue.Shape;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/// The first stage: what one gang could do with the room that is free, and at what cost.
+/// Replacements come from the rack of the lost rank where it has room. Serves one transaction, in
+/// which room only shrinks.
+final class Candidates {
+    /// Assumed time to fetch a rank's checkpoint within a rack, and from another one.
+    private static final double RACK_COPY_SECONDS = 10;
+
+    private static final double REMOTE_COPY_SECONDS = 40;
+
+    private final FreeIndex free;
+    private final Placer placer;
+    private final PolicySpec policy;
+    private final Map<Kind, Room> rooms = new LinkedHashMap<>();
+
+    private record Kind(Realm realm, WorkerRequest request) {}
+
+    /// Nodes that had room for one kind of worker when it was first asked for.
+    private record Room(List<Integer> all, Map<Integer, List<Integer>> byRack) {}
+
+    /// @param survivors for each member, whether its place is kept for it
+    record Gang(Interrupted from, List<Boolean> survivors) {
+        JobSpec spec() {
+            return from.job().spec();
+        }
+
+        Allocation place(int member) {
+            return from.members().get(member).place();
+        }
+
+        int size() {
+            return spec().mayStartWith(spec().workers())
+                    ? spec().workers()
+                    : spec().largestSize(spec().workers());
+        }
+
+        List<Allocation> kept() {
+            return IntStream.range(0, survivors.size())
+                    .filter(survivors::get)
+                    .mapToObj(this::place)
+                    .toList();
+        }
+
+        /// A worker without GPUs counts as one GPU.
+        double gpusEach() {
+            int milli = spec().worker().gpus().totalMilli();
+            return milli == 0 ? 1 : milli / 1_000.0;
+        }
+    }
+
+    Candidates(FreeIndex free, Placer placer, PolicySpec policy) {
+        this.free = free;
+        this.placer = placer;
+        this.policy = policy;
+    }
+
+    /// {@return waiting, which is always possible, then what else is}
+    ///
+    /// @param offsets where in the lists of free nodes each candidate with spares begins to look
+    List<Candidate> of(Gang gang, int... offsets) {
+        var all = new ArrayList<Candidate>();
+        double idleSeconds =
+                gang.from().waitMillis() / 1_000.0 + restartSeconds(gang) + 2 * REMOTE_COPY_SECONDS;
+        all.add(
+                new Candidate(
+                        Strategy.WAIT,
+                        gang.size() * gang.gpusEach() * idleSeconds,
+                        List.of(),
+                        List.of()));
+        int survivors = gang.kept().size();
+        for (int i = 0; survivors > 0 && i < offsets.length; i++) {
+            keep(gang, Strategy.SPARE, gang.size(), offsets[i])
+                    .filter(one -> !all.contains(one))
+                    .ifPresent(all::add);
+        }
+        int smaller = gang.spec().largestSize(survivors);
+        if (smaller > 0 && smaller < gang.size()) {
+            keep(gang, Strategy.SHRINK, smaller, 0).ifPresent(all::add);
+        }
+        restart(gang).ifPresent(all::add);
+        return all;
+    }
+
+    /// Survivors below `size` keep their ranks; the gaps go to the other survivors, then to free
+    /// nodes.
+    private Optional<Candidate> keep(Gang gang, Strategy strategy, int size, int offset) {
+        var extra = new ArrayDeque<Allocation>();
+        int members = gang.survivors().size();
+        for (int i = size; i < members; i++) {
+            if (gang.survivors().get(i)) {
+                extra.add(gang.place(i));
+            }
+        }
+        var workers = new ArrayList<Allocation>(size);
+        var taken = new ArrayList<Allocation>();
+        Allocation anchor = gang.kept().getFirst();
+        int mark = free.mark();
+        for (int rank = 0; rank < size; rank++) {
+            Allocation place =
+                    rank < members && gang.survivors().get(rank) ? gang.place(rank) : extra.poll();
+            if (place == null) {
+                place = spare(gang, anchor, rank < members ? gang.place(rank) : anchor, offset);
+                if (place == null) {
+                    break;
+                }
+                taken.add(place);
+            }
+            workers.add(place.withRank(rank));
+        }
+        free.rollback(mark);
+        return workers.size() < size
+                ? Optional.empty()
+                : Optional.of(new Candidate(strategy, cost(gang, workers), workers, taken));
+    }
+
+    private @Nullable Allocation spare(Gang gang, Allocation anchor, Allocation lost, int offset) {
+        JobSpec spec = gang.spec();
+        Room room = rooms.computeIfAbsent(new Kind(spec.realm(), spec.worker()), this::room);
+        RoomTable table = free.rooms(spec.realm(), spec.worker());
+        Domains domains = free.domains();
+        Level level = spec.topology().required().orElse(Level.CLUSTER);
+        int domain = domains.numberOf(level, anchor.nodeId());
+        if (domain == Domains.NONE || table.in(level, domain) == 0) {
+            return null;
+        }
+        for (List<Integer> nodes :
+                List.of(room.byRack().getOrDefault(rack(lost), List.of()), room.all())) {
+            for (int i = 0; i < nodes.size(); i++) {
+                int node = nodes.get((offset + i) % nodes.size());
+                if (table.on(node) > 0
+                        && domains.numberOf(level, node) == domain
+                        && free.sameClass(node, anchor.nodeId())
+                        && !gang.from().job().avoidNodes().contains(node)) {
+                    Allocation place = free.asTaken(0, node, table.pick(node, -1), spec.worker());
+                    if (free.fits(place)) {
+                        free.occupy(place);
+                        return place;
+                    }
+                }
+            }
+        }
+        return null;
+    }
+
+    private Room room(Kind kind) {
+        RoomTable table = free.rooms(kind.realm(), kind.request());
+        var room = new Room(new ArrayList<>(), new TreeMap<>());
+        for (int node = 0; node < free.nodeLimit(); node++) {
+            if (table.on(node) > 0) {
+                room.all().add(node);
+                room.byRack()
+                        .computeIfAbsent(
+                                free.domains().numberOf(Level.RACK, node), _ -> new ArrayList<>())
+                        .add(node);
+            }
+        }
+        return room;
+    }
+
+    private Optional<Candidate> restart(Gang gang) {
+        PendingJob job = gang.from().job();
+        JobSpec spec = gang.spec();
+        List<Allocation> kept = gang.kept();
+        int mark = free.mark();
+        kept.forEach(free::vacate);
+        Shape.Key key = Shape.Key.of(spec, job.avoidNodes(), false).withWorkers(gang.size());
+        List<Allocation> workers =
+                placer.look(job.jobId(), key, free.target(spec.realm(), spec.worker().gpus()));
+        free.rollback(mark);
+        if (workers.isEmpty()) {
+            return Optional.empty();
+        }
+        List<Allocation> taken =
+                workers.stream()
+                        .map(free::freePart)
+                        .filter(part ->
+                                part.gpuMask() != 0
+                                        || part.cpuMilli() != 0
+                                        || part.memoryMib() != 0)
+                        .toList();
+        return Optional.of(new Candidate(Strategy.RESTART, cost(gang, workers), workers, taken));
+    }
+
+    /// The gang stands still for its restart and its slowest copy. Each copy counts once more for
+    /// the network that it uses, and missing workers count until they are back.
+    private double cost(Gang gang, List<Allocation> workers) {
+        double slowest = 0;
+        double copies = 0;
+        for (int rank = 0; rank < Math.min(gang.size(), workers.size()); rank++) {
+            Allocation next = workers.get(rank);
+            Allocation last = gang.place(Math.min(rank, gang.survivors().size() - 1));
+            if (next.nodeId() != last.nodeId()) {
+                double seconds = rack(next) == rack(last) ? RACK_COPY_SECONDS : REMOTE_COPY_SECONDS;
+                slowest = Math.max(slowest, seconds);
+                copies += seconds;
+            }
+        }
+        Interrupted from = gang.from();
+        long missingMillis =
+                policy.elastic()
+                        ? Math.min(from.waitMillis(), from.remainingMillis())
+                        : from.remainingMillis();
+        double missing = Math.max(0, gang.size() - workers.size()) * (missingMillis / 1_000.0);
+        return gang.gpusEach()
+                * (gang.size() * (restartSeconds(gang) + slowest) + copies + missing);
+    }
+
+    /// {@return the cost of a place that the gang has already}
+    Candidate claimed(Gang gang, List<Allocation> workers) {
+        return new Candidate(Strategy.SPARE, cost(gang, workers), List.of(), List.of());
+    }
+
+    private static double restartSeconds(Gang gang) {
+        return gang.spec().checkpoint().restartMillis() / 1_000.0;
+    }
+
+    private int rack(Allocation place) {
+        return free.domains().numberOf(Level.RACK, place.nodeId());
+    }
+}
