@@ -97,7 +97,6 @@ class ContestTest {
             gaps += found / best - 1;
             greedyGaps += greedy / best - 1;
         }
-        System.out.println("GAP " + gaps / cases + " " + greedyGaps / cases);
         assertThat(gaps / cases).isLessThan(0.02).isLessThan(greedyGaps / cases);
     }
 

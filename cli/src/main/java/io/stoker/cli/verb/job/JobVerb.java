@@ -214,6 +214,15 @@ public final class JobVerb extends NamedVerb {
             if (events.isEmpty()) {
                 return;
             }
+            // The events of a restart would push the choice out of the last ones.
+            events.reversed().stream()
+                    .filter(event -> event.type().equals("RecoveryChosen"))
+                    .findFirst()
+                    .ifPresent(event -> {
+                        section("Recovery");
+                        session.out()
+                                .printf("  %s  %s%n", Cells.time(event.time()), event.message());
+                    });
             section("Events");
             for (ClusterEvent event :
                     events.subList(Math.max(0, events.size() - MAX_EVENTS), events.size())) {
