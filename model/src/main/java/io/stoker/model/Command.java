@@ -21,7 +21,7 @@ public sealed interface Command
                 Command.ClusterCommand,
                 IssuerUserCommand,
                 RightSizeCommand,
-                RecoverJob,
+                RecoveryCommand,
                 DecommissionCommand,
                 PoolCommand,
                 ServiceCommand {

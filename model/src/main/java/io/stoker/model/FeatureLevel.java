@@ -104,7 +104,7 @@ public final class FeatureLevel {
             case ServiceCommand.PutService _,
                     DecommissionCommand.DecommissionNode _,
                     DecommissionCommand.CancelDecommission _,
-                    RecoverJob _,
+                    RecoveryCommand.RecoverJob _,
                     RightSizeCommand.RightSizeJob _,
                     RightSizeCommand.RightSizeService _,
                     PoolCommand.PutPool _,

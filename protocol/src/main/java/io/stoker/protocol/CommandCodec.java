@@ -9,7 +9,7 @@ import io.stoker.model.FeatureLevel;
 import io.stoker.model.IssuerUserCommand;
 import io.stoker.model.NodeSpec;
 import io.stoker.model.PoolCommand;
-import io.stoker.model.RecoverJob;
+import io.stoker.model.RecoveryCommand.RecoverJob;
 import io.stoker.model.RightSizeCommand;
 import io.stoker.model.RunningWorker;
 import io.stoker.model.ServiceCommand;

@@ -4,7 +4,7 @@ import io.stoker.model.Allocation;
 import io.stoker.model.Eviction;
 import io.stoker.model.GangPlacement;
 import io.stoker.model.Plan;
-import io.stoker.model.RecoverJob;
+import io.stoker.model.RecoveryCommand.RecoverJob;
 import io.stoker.model.Resize;
 import io.stoker.model.recovery.Recovery;
 import io.stoker.protocol.proto.CommandRecord;

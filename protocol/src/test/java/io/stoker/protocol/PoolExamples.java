@@ -11,7 +11,7 @@ import io.stoker.model.PoolCommand;
 import io.stoker.model.PoolSpec;
 import io.stoker.model.PoolStatus;
 import io.stoker.model.Realm;
-import io.stoker.model.RecoverJob;
+import io.stoker.model.RecoveryCommand.RecoverJob;
 import io.stoker.model.Resource;
 import io.stoker.model.RightSizeCommand;
 import io.stoker.model.WorkerSize;

@@ -8,7 +8,7 @@ import io.stoker.model.Event;
 import io.stoker.model.IssuerUserCommand;
 import io.stoker.model.PolicySpec;
 import io.stoker.model.PoolCommand;
-import io.stoker.model.RecoverJob;
+import io.stoker.model.RecoveryCommand.RecoverJob;
 import io.stoker.model.Rejection;
 import io.stoker.model.RightSizeCommand;
 import io.stoker.model.ServiceCommand;

@@ -7,7 +7,7 @@ import io.stoker.control.state.Worker;
 import io.stoker.model.Allocation;
 import io.stoker.model.Event;
 import io.stoker.model.GangPlacement;
-import io.stoker.model.RecoverJob;
+import io.stoker.model.RecoveryCommand.RecoverJob;
 import io.stoker.model.Rejection;
 import io.stoker.model.WorkerState;
 import io.stoker.scheduler.reservation.Claims;

@@ -6,7 +6,7 @@ import io.stoker.control.state.Job;
 import io.stoker.model.Command;
 import io.stoker.model.Event;
 import io.stoker.model.Plan;
-import io.stoker.model.RecoverJob;
+import io.stoker.model.RecoveryCommand.RecoverJob;
 import io.stoker.scheduler.CyclePlan;
 import io.stoker.scheduler.Planner;
 import io.stoker.scheduler.Stillness;

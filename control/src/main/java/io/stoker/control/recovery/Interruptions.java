@@ -7,7 +7,7 @@ import io.stoker.model.Allocation;
 import io.stoker.model.Cause;
 import io.stoker.model.Event;
 import io.stoker.model.JobKind;
-import io.stoker.model.RecoverJob;
+import io.stoker.model.RecoveryCommand.RecoverJob;
 import io.stoker.model.health.NodeFaults;
 import io.stoker.scheduler.job.PendingJob;
 import io.stoker.scheduler.recovery.Interrupted;

@@ -9,7 +9,7 @@ import io.stoker.model.JobImage;
 import io.stoker.model.JobSpec;
 import io.stoker.model.PoolCommand;
 import io.stoker.model.QueueSpec;
-import io.stoker.model.RecoverJob;
+import io.stoker.model.RecoveryCommand.RecoverJob;
 import io.stoker.model.ReplicaTemplate;
 import io.stoker.model.RightSizeCommand;
 import io.stoker.model.ScheduleImage;
