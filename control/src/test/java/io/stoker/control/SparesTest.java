@@ -11,12 +11,14 @@ import io.stoker.model.JobSpec;
 import io.stoker.model.JobState;
 import io.stoker.model.Level;
 import io.stoker.model.NodeSpec;
+import io.stoker.model.PolicySpec;
 import io.stoker.model.Realm;
 import io.stoker.model.TopologyRules;
 import io.stoker.model.WorkerExit;
 import io.stoker.model.WorkerImage;
 import io.stoker.model.WorkerRequest;
 import io.stoker.model.WorkerState;
+import io.stoker.model.health.Finding;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -63,6 +65,20 @@ class SparesTest {
                 theatre.exit(job, worker.allocation().rank(), WorkerExit.SUCCESS);
             }
         }
+    }
+
+    @Test
+    void neitherWorkersNorSparesStandOnARiskyNodeWhileOthersHaveRoom() {
+        theatre.ask(
+                new Command.SetPolicy(theatre.now, PolicySpec.DEFAULT.withHealth("act"), "ada"));
+        theatre.step(
+                new Input.HealthReported(
+                        nodes.get(2), List.of(new Finding(0, "", Finding.Kind.NVLINK, "down"))));
+        theatre.pass(10_000);
+
+        assertThat(places(submit(2, 2))).hasSize(4).doesNotContain(nodes.get(2));
+        submit(4, 2);
+        assertThat(theatre.state().pendingCount()).isZero();
     }
 
     @Test
