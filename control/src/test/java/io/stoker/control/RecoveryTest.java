@@ -7,9 +7,11 @@ import io.stoker.model.ElasticRules;
 import io.stoker.model.Event;
 import io.stoker.model.JobKind;
 import io.stoker.model.JobSpec;
+import io.stoker.model.JobState;
 import io.stoker.model.Level;
 import io.stoker.model.NodeSpec;
 import io.stoker.model.PolicySpec;
+import io.stoker.model.QueueSpec;
 import io.stoker.model.Realm;
 import io.stoker.model.TopologyRules;
 import io.stoker.model.WorkerExit;
@@ -19,6 +21,7 @@ import io.stoker.model.WorkerState;
 import io.stoker.model.recovery.Recovery;
 import io.stoker.model.recovery.Recovery.Strategy;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -176,6 +179,28 @@ class RecoveryTest {
         stopSurvivors(job);
 
         assertThat(recoveries(job)).extracting(Recovery::chosen).containsExactly(Strategy.SHRINK);
+    }
+
+    @Test
+    void aQueueAtItsLimitRecoversButNotOneAboveIt() {
+        cluster("auto", 6);
+        QueueSpec.Builder queue =
+                Objects.requireNonNull(t.state().queues().get(RIGID.queue())).toBuilder();
+        t.ask(new Command.PutQueue(t.now, queue.maxGpuMilli(8_000).build(), "ada"));
+        long job = run(RIGID);
+        lose(1);
+        stopSurvivors(job);
+        t.startAll(job);
+        t.pass(3_600_000);
+        t.ask(new Command.PutQueue(t.now, queue.maxGpuMilli(7_000).build(), "ada"));
+
+        lose(2);
+        stopSurvivors(job);
+
+        assertThat(recoveries(job))
+                .extracting(Recovery::chosen)
+                .containsExactly(Strategy.SPARE, Strategy.WAIT);
+        assertThat(t.stateOf(job)).isEqualTo(JobState.PENDING);
     }
 
     @Test

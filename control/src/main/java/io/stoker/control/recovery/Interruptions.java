@@ -58,7 +58,7 @@ public final class Interruptions {
             }
         }
         jobs.clear();
-        return Reassignment.plan(state.scheduling(), state.policy(), gangs).stream()
+        return Reassignment.plan(state.scheduling(), state.policy(), gangs, now).stream()
                 .map(one ->
                         new RecoverJob(
                                 now,

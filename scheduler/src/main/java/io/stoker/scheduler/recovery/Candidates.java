@@ -83,14 +83,7 @@ final class Candidates {
     /// @param offsets where in the lists of free nodes each candidate with spares begins to look
     List<Candidate> of(Gang gang, int... offsets) {
         var all = new ArrayList<Candidate>();
-        double idleSeconds =
-                gang.from().waitMillis() / 1_000.0 + restartSeconds(gang) + 2 * REMOTE_COPY_SECONDS;
-        all.add(
-                new Candidate(
-                        Strategy.WAIT,
-                        gang.size() * gang.gpusEach() * idleSeconds,
-                        List.of(),
-                        List.of()));
+        all.add(waiting(gang));
         int survivors = gang.kept().size();
         for (int i = 0; survivors > 0 && i < offsets.length; i++) {
             keep(gang, Strategy.SPARE, gang.size(), offsets[i])
@@ -103,6 +96,13 @@ final class Candidates {
         }
         restart(gang).ifPresent(all::add);
         return all;
+    }
+
+    static Candidate waiting(Gang gang) {
+        double idleSeconds =
+                gang.from().waitMillis() / 1_000.0 + restartSeconds(gang) + 2 * REMOTE_COPY_SECONDS;
+        return new Candidate(
+                Strategy.WAIT, gang.size() * gang.gpusEach() * idleSeconds, List.of(), List.of());
     }
 
     /// Survivors below `size` keep their ranks; the gaps go to the other survivors, then to free

@@ -1,11 +1,13 @@
 package io.stoker.scheduler.recovery;
 
 import io.stoker.model.Allocation;
+import io.stoker.model.JobSpec;
 import io.stoker.model.PolicySpec;
 import io.stoker.model.recovery.Recovery;
 import io.stoker.model.recovery.Recovery.Strategy;
 import io.stoker.scheduler.capacity.FreeIndex;
 import io.stoker.scheduler.placement.Placer;
+import io.stoker.scheduler.quota.QueueGate;
 import io.stoker.scheduler.recovery.Candidates.Gang;
 import io.stoker.scheduler.reservation.Claims;
 import io.stoker.scheduler.state.SchedulerState;
@@ -34,10 +36,17 @@ public final class Reassignment {
 
     /// {@return a choice for each gang; the state is left as it was}
     public static List<Choice> plan(
-            SchedulerState state, PolicySpec policy, List<Interrupted> interrupted) {
+            SchedulerState state, PolicySpec policy, List<Interrupted> interrupted, long now) {
         FreeIndex free = state.free();
         int mark = free.mark();
+        var gate = new QueueGate(state.running(), now, false);
         for (Claims.Claim claim : state.claims().all()) {
+            JobSpec spec = claim.job().spec();
+            gate.placed(
+                    claim.job(),
+                    spec.roles().isEmpty()
+                            ? spec.gpuMilliOf(claim.workers().size())
+                            : spec.totalGpuMilli());
             claim.workers().forEach(worker -> free.occupy(free.freePart(worker)));
         }
         var candidates = new Candidates(free, Placer.of(state, policy), policy);
@@ -45,13 +54,15 @@ public final class Reassignment {
         var gangs = new ArrayList<Gang>();
         for (Interrupted one : interrupted) {
             Optional<Claims.Claim> claim = state.claims().of(one.job().jobId());
+            var gang = new Gang(one, Collections.nCopies(one.members().size(), false));
             if (claim.isPresent()) {
-                var gang = new Gang(one, Collections.nCopies(one.members().size(), false));
                 choices.add(
                         choice(
                                 gang,
                                 candidates.claimed(gang, claim.get().workers()),
                                 candidates.of(gang)));
+            } else if (!admits(gate, gang, state.running().tenants().anyQuota())) {
+                choices.add(choice(gang, Candidates.waiting(gang), List.of()));
             } else {
                 gangs.add(
                         new Gang(
@@ -82,6 +93,25 @@ public final class Reassignment {
                             entries.get(i).alone()));
         }
         return choices;
+    }
+
+    /// Counts the whole gang against the limits of its queue and user, if they let it pass. Limits
+    /// count its stopping workers already; quotas do not.
+    private static boolean admits(QueueGate gate, Gang gang, boolean quotas) {
+        long stopping =
+                quotas
+                        ? 0
+                        : gang.from().members().stream()
+                                .filter(Interrupted.Member::held)
+                                .mapToLong(member -> member.place().gpuMilli())
+                                .sum();
+        long whole = gang.spec().gpuMilliOf(gang.size());
+        long more = Math.max(Math.min(1, whole), whole - stopping);
+        if (gate.refuses(gang.from().job(), more).isPresent()) {
+            return false;
+        }
+        gate.placed(gang.from().job(), more);
+        return true;
     }
 
     /// Takes a survivor's place, unless its worker still holds it.
