@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.stoker.model.Command;
+import io.stoker.model.FeatureLevel;
 import io.stoker.model.JobSpec;
 import io.stoker.model.QueueSpec;
 import io.stoker.protocol.net.FreePorts;
@@ -139,7 +140,9 @@ class JournalReplayTest {
         Files.write(log, withFormat(SegmentFile.of(whole, 0), 99));
         assertThatThrownBy(() -> JournalReplay.of(data, NOBODY))
                 .isInstanceOf(JournalException.class)
-                .hasMessageContaining("expected 1 to 4, found 99: written by a newer version");
+                .hasMessageContaining(
+                        "expected 1 to %d, found 99: written by a newer version",
+                        FeatureLevel.NEWEST);
     }
 
     /// Writes 250 commands in 25 entries with two snapshots, stops, and returns the last state's
