@@ -73,7 +73,8 @@ class ForecastScalingTest {
 
         assertThat(history().load(outageBin)).isNaN();
         assertThat(status().forecastOn()).isTrue();
-        assertThat(status().forecastReason()).contains("in a replay of", "of reactive scale-ups");
+        assertThat(status().forecastReason())
+                .contains("in a replay of", "fewer reactive scale-ups");
         assertThat(status().load()).isEqualTo(10);
         assertThat(stage.service().desired()).as("a second before the rise").isEqualTo(6);
         assertThat(stage.service().decisions().getLast().trigger())

@@ -55,7 +55,8 @@ public final class Cluster implements AutoCloseable {
         backend.startMonitoring(listener);
     }
 
-    /// Lets jobs that are submitted from now on resume from checkpoints, unless they say otherwise.
+    /// Acts on failure risk, recovers at the least expected cost, and lets jobs that are submitted
+    /// from now on resume from checkpoints unless they say otherwise.
     public void enableFaultTolerance() {
         backend.enableFaultTolerance();
     }

@@ -120,7 +120,7 @@ final class LocalBackend implements Backend {
     @Override
     public void enableFaultTolerance() {
         faultTolerant = true;
-        client.changePolicy(Map.of("health", "act"));
+        client.changePolicy(Map.of("health", "act", "recovery", "auto"));
     }
 
     @Override

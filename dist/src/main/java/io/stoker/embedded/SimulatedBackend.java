@@ -90,18 +90,18 @@ final class SimulatedBackend implements Backend, Observer {
     public void startMonitoring(Consumer<String> events) {
         listener = events;
         if (!cluster.state().policy().actsOnHealth()) {
-            setHealth("record");
+            setPolicy(cluster.state().policy().withHealth("record"));
         }
     }
 
     @Override
     public void enableFaultTolerance() {
         faultTolerant = true;
-        setHealth("act");
+        setPolicy(cluster.state().policy().withHealth("act").withRecovery("auto"));
     }
 
-    private void setHealth(String mode) {
-        ask(new Command.SetPolicy(cluster.now(), cluster.state().policy().withHealth(mode), USER));
+    private void setPolicy(PolicySpec policy) {
+        ask(new Command.SetPolicy(cluster.now(), policy, USER));
     }
 
     @Override

@@ -7,4 +7,3 @@
 package io.stoker.gateway;
 
 import org.jspecify.annotations.NullMarked;
-

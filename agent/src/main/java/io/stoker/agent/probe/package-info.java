@@ -3,4 +3,3 @@
 package io.stoker.agent.probe;
 
 import org.jspecify.annotations.NullMarked;
-

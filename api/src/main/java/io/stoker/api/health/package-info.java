@@ -3,4 +3,3 @@
 package io.stoker.api.health;
 
 import org.jspecify.annotations.NullMarked;
-

@@ -3,4 +3,3 @@
 package io.stoker.api.pool;
 
 import org.jspecify.annotations.NullMarked;
-

@@ -3,4 +3,3 @@
 package io.stoker.api.service;
 
 import org.jspecify.annotations.NullMarked;
-

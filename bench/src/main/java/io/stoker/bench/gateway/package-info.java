@@ -3,4 +3,3 @@
 package io.stoker.bench.gateway;
 
 import org.jspecify.annotations.NullMarked;
-

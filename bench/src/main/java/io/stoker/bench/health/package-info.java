@@ -3,4 +3,3 @@
 package io.stoker.bench.health;
 
 import org.jspecify.annotations.NullMarked;
-

@@ -4,4 +4,3 @@
 package io.stoker.control.health;
 
 import org.jspecify.annotations.NullMarked;
-

@@ -3,4 +3,3 @@
 package io.stoker.control.node;
 
 import org.jspecify.annotations.NullMarked;
-

@@ -5,4 +5,3 @@
 package io.stoker.control.pool;
 
 import org.jspecify.annotations.NullMarked;
-

@@ -4,4 +4,3 @@
 package io.stoker.control.predict;
 
 import org.jspecify.annotations.NullMarked;
-

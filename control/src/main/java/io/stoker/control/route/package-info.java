@@ -5,4 +5,3 @@
 package io.stoker.control.route;
 
 import org.jspecify.annotations.NullMarked;
-

@@ -109,12 +109,12 @@ final class PredictiveRule {
                         return "in a replay of %s of load, no forecast saves scale-ups or overload"
                                 .formatted(known);
                     }
-                    return "in a replay of %s of load, the %s forecast saves %s of reactive scale-ups and %s of overload for %s %s replica time%s"
+                    return "in a replay of %s of load, the %s forecast gives %s reactive scale-ups and %s overload for %s %s replica time%s"
                             .formatted(
                                     known,
                                     verdict.model(),
-                                    Words.percent(verdict.fewerScaleUps()),
-                                    Words.percent(verdict.lessOverload()),
+                                    change(verdict.fewerScaleUps(), "fewer"),
+                                    change(verdict.lessOverload(), "less"),
                                     Words.percent(Math.abs(verdict.extraCost())),
                                     verdict.extraCost() < 0 ? "less" : "more",
                                     verdict.helps()
@@ -123,5 +123,9 @@ final class PredictiveRule {
                                                     + Words.percent(Forecaster.MAX_EXTRA_COST));
                 })
                 .orElse("%s of recorded load are too little for a replay".formatted(known));
+    }
+
+    private static String change(double saved, String lower) {
+        return Words.percent(Math.abs(saved)) + " " + (saved < 0 ? "more" : lower);
     }
 }

@@ -5,4 +5,3 @@
 package io.stoker.control.scale;
 
 import org.jspecify.annotations.NullMarked;
-

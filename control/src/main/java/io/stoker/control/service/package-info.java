@@ -4,4 +4,3 @@
 package io.stoker.control.service;
 
 import org.jspecify.annotations.NullMarked;
-

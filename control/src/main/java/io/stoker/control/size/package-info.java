@@ -4,4 +4,3 @@
 package io.stoker.control.size;
 
 import org.jspecify.annotations.NullMarked;
-

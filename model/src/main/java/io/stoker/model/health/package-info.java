@@ -4,4 +4,3 @@
 package io.stoker.model.health;
 
 import org.jspecify.annotations.NullMarked;
-

@@ -3,4 +3,3 @@
 package io.stoker.protocol.health;
 
 import org.jspecify.annotations.NullMarked;
-

@@ -3,4 +3,3 @@
 package io.stoker.server.pool;
 
 import org.jspecify.annotations.NullMarked;
-

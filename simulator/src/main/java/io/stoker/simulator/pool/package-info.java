@@ -4,4 +4,3 @@
 package io.stoker.simulator.pool;
 
 import org.jspecify.annotations.NullMarked;
-

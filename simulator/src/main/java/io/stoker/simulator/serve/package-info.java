@@ -5,4 +5,3 @@
 package io.stoker.simulator.serve;
 
 import org.jspecify.annotations.NullMarked;
-

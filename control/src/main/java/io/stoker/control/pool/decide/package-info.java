@@ -3,4 +3,3 @@
 package io.stoker.control.pool.decide;
 
 import org.jspecify.annotations.NullMarked;
-

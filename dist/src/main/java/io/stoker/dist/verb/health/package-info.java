@@ -3,4 +3,3 @@
 package io.stoker.dist.verb.health;
 
 import org.jspecify.annotations.NullMarked;
-

@@ -4,4 +4,3 @@
 package io.stoker.server.api.gateway;
 
 import org.jspecify.annotations.NullMarked;
-

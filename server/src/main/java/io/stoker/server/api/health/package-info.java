@@ -3,4 +3,3 @@
 package io.stoker.server.api.health;
 
 import org.jspecify.annotations.NullMarked;
-

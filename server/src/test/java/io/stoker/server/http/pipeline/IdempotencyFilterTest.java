@@ -56,11 +56,13 @@ class IdempotencyFilterTest {
     @Test
     void repliesWithSecretsAreNotCachedAndSubmissionsUseTheJournal() {
         assertThat(posts(Route.Idempotency.NONE))
-                .containsExactlyInAnyOrder("/api/v1/tokens", "/api/v1/sessions");
+                .containsExactlyInAnyOrder(
+                        "/api/v1/tokens", "/api/v1/sessions", "/api/v1/routing/caller");
         assertThat(posts(Route.Idempotency.BY_HANDLER))
                 .containsExactlyInAnyOrder(
                         "/api/v1/jobs",
                         "/api/v1/workflows",
+                        "/api/v1/services",
                         "/api/v1/estimates",
                         "/submit",
                         "/tasks");

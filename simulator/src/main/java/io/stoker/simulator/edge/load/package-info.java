@@ -3,4 +3,3 @@
 package io.stoker.simulator.edge.load;
 
 import org.jspecify.annotations.NullMarked;
-
