@@ -12,6 +12,7 @@ import io.stoker.model.GpuTime;
 import io.stoker.model.JobImage;
 import io.stoker.model.JobSpec;
 import io.stoker.model.NodeSpec;
+import io.stoker.model.PolicySpec;
 import io.stoker.model.Workload;
 import io.stoker.scheduler.CycleReport;
 import io.stoker.simulator.edge.experiment.Experiment;
