@@ -11,11 +11,14 @@ import io.stoker.model.JobSpec;
 import io.stoker.model.JobState;
 import io.stoker.model.PolicySpec;
 import io.stoker.model.RouteRules;
+import io.stoker.model.Service;
 import io.stoker.model.ServiceCommand;
 import io.stoker.model.ServiceSpec;
 import io.stoker.model.ServiceStatus.Phase;
 import io.stoker.model.ServiceStatus.Replica;
 import io.stoker.model.StateImage;
+import io.stoker.model.TimeRules;
+import io.stoker.model.WorkerImage;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -248,6 +251,54 @@ class ServiceLifeTest {
 
         stage.report("good", 0, List.of(), List.of(), epoch);
         assertThat(stage.theatre.job(1).message()).contains("its requests keep failing");
+    }
+
+    @Test
+    void aReplicaAtItsTimeLimitIsDrainedAndReplacedWithoutABackoff() {
+        JobSpec job = chat("v1", 1).template().job().withTime(new TimeRules(600_000, 0, 0, 0));
+        stage.put(ServiceSpec.of(job));
+        stage.second();
+        stage.theatre.pass(599_500);
+        assertThat(stage.theatre.stateOf(1)).isEqualTo(JobState.TIMED_OUT);
+        assertThat(stage.stopped()).isEmpty();
+        assertThat(stage.service().status().failures()).isZero();
+        assertThat(stage.settle().endpoints()).extracting(Replica::jobId).containsExactly(2L);
+    }
+
+    @Test
+    void aGangIsOneReplicaAtItsFirstWorker() {
+        stage.put(ServiceSpec.of(chat("v1", 1).template().job().withWorkers(6)));
+        int first =
+                stage.theatre
+                        .job(1)
+                        .attempts()
+                        .getLast()
+                        .workers()
+                        .getFirst()
+                        .allocation()
+                        .nodeId();
+        assertThat(stage.settle().endpoints()).extracting(Replica::nodeId).containsExactly(first);
+        stage.scale(0);
+        assertThat(stage.settle().theatre.job(1).attempts().getLast().workers())
+                .noneMatch(WorkerImage::holding);
+    }
+
+    @Test
+    void aStepThatWasPlannedForAnOlderVersionChangesNothing() {
+        stage.put(chat("v1", 1));
+        Service planned = stage.settle().service();
+        stage.scale(2);
+        Service before = stage.service();
+        stage.theatre.ask(
+                new ServiceCommand.UpdateReplicas(
+                        stage.theatre.now,
+                        "chat",
+                        planned.version(),
+                        planned.status(),
+                        ServiceCommand.Additions.NONE,
+                        List.of(),
+                        "late"));
+        assertThat(stage.service()).isEqualTo(before);
     }
 
     @Test
