@@ -2,6 +2,7 @@ package io.stoker.bench;
 
 import io.stoker.bench.gateway.GatewayBenchmark;
 import io.stoker.bench.harness.Benchmark;
+import io.stoker.bench.health.IntervalsBenchmark;
 import io.stoker.bench.health.PredictBenchmark;
 import io.stoker.bench.health.WarningsBenchmark;
 import io.stoker.bench.recovery.ChaosBenchmark;
@@ -67,6 +68,7 @@ final class Benchmarks {
                     new DeathsBenchmark(),
                     new PredictBenchmark(),
                     new WarningsBenchmark(),
+                    new IntervalsBenchmark(),
                     new JmhBenchmark());
 
     private Benchmarks() {}

@@ -302,9 +302,20 @@ class BenchmarksTest {
         var healthy = small("warnings", "nodes=800", "days=10", "faults=0").rows();
 
         assertThat((long) failing.get(1).get("hits")).isPositive();
+        assertThat(failing).anyMatch(row -> "forecasts: persistent-trend".equals(row.get("what")));
+        assertThat(healthy).noneMatch(row -> "forecasts: persistent-trend".equals(row.get("what")));
         assertThat((long) healthy.getFirst().get("count")).isPositive();
         assertThat(healthy.getFirst().get("hits")).isEqualTo(0L);
         assertThat(healthy.getLast().get("count")).isEqualTo(0L);
+    }
+
+    @Test
+    void smallGangLosesLessWithTheAdvisedIntervalThanWithAFixedOne() throws Exception {
+        Map<String, Object> mean = small("intervals", "workers=16", "seeds=2").rows().getLast();
+
+        // Saving for 10 s after every 300 s of work alone costs 1/31 of the time.
+        assertThat((double) mean.get("fixedOverhead")).isBetween(1.0 / 31 - 1e-6, 0.04);
+        assertThat((double) mean.get("less")).isGreaterThan(0.125);
     }
 
     @Test

@@ -162,7 +162,7 @@ class FailureRiskTest {
         assertThat(t.brain.health().score().falseAlarms()).isGreaterThanOrEqualTo(9);
         assertThat(t.brain.health().outcomes())
                 .anyMatch(one ->
-                        "anomaly".equals(one.basis())
+                        "persistent-anomaly".equals(one.basis())
                                 && one.forecasts() > 100
                                 && one.failures() == 0);
     }

@@ -28,8 +28,11 @@ public final class FeatureLevel {
     /// Services, node pools, failure risk, automatic drains, and the MIG profiles of further GPUs.
     public static final int SERVICES = 5;
 
+    /// Simulated jobs can be asked to save.
+    public static final int SIXTH = 6;
+
     /// The newest level that this version understands.
-    public static final int NEWEST = SERVICES;
+    public static final int NEWEST = SIXTH;
 
     private FeatureLevel() {}
 

@@ -30,7 +30,9 @@ public final class PredictBenchmark implements Benchmark {
     private static final long DAY_MILLIS = 86_400_000;
 
     /// One server on one day.
-    private record Sample(double risk, double count, long nextFaultMillis) {
+    ///
+    /// @param tuned the decayed count that ranked best on the days before 200
+    private record Sample(double risk, double count, double tuned, long nextFaultMillis) {
         int failsWithin(int days) {
             return nextFaultMillis <= days * DAY_MILLIS ? 1 : 0;
         }
@@ -83,6 +85,7 @@ public final class PredictBenchmark implements Benchmark {
             int top = trace.servers() * percent / 100;
             rows.add(row("risk, top " + percent + " %", top(days, top, Sample::risk), all));
             rows.add(row("count, top " + percent + " %", top(days, top, Sample::count), all));
+            rows.add(row("tuned count, top " + percent + " %", top(days, top, Sample::tuned), all));
         }
         rows.add(
                 row(
@@ -117,6 +120,7 @@ public final class PredictBenchmark implements Benchmark {
     private static Optional<Sample> sample(List<RecordedFailures.Outage> outages, long now) {
         NodeFaults history = NodeFaults.none(0);
         double count = 0;
+        double tuned = 0;
         long next = Long.MAX_VALUE;
         long id = 0;
         for (RecordedFailures.Outage outage : outages) {
@@ -132,11 +136,15 @@ public final class PredictBenchmark implements Benchmark {
                     history.opened(id, outage.fromMillis(), FaultKind.NODE_DOWN, -1)
                             .closed(id, outage.untilMillis());
             count += Math.pow(0.5, (now - outage.fromMillis()) / (14.0 * DAY_MILLIS));
+            tuned +=
+                    (outage.untilMillis() - outage.fromMillis() < DAY_MILLIS ? 1 : 0.3)
+                            * Math.pow(0.5, (now - outage.untilMillis()) / (3.0 * DAY_MILLIS));
         }
         return Optional.of(
                 new Sample(
                         RiskModel.chance(RiskModel.expected(now, history.recent(), List.of())),
                         count,
+                        tuned,
                         next));
     }
 

@@ -5,6 +5,8 @@ import io.stoker.bench.harness.Benchmark;
 import io.stoker.bench.harness.Parameters;
 import io.stoker.bench.rig.LiveCluster;
 import io.stoker.control.health.HealthStatus;
+import io.stoker.control.health.NodeRisk;
+import io.stoker.control.health.RiskModel;
 import io.stoker.control.health.Warnings;
 import io.stoker.model.Event;
 import io.stoker.model.FaultKind;
@@ -125,6 +127,15 @@ seed: %d
                         watch.announced,
                         "recall",
                         (double) watch.announcedAndWarned / Math.max(1, watch.announced)));
+        rows.add(row("warnings from persistent findings", watch.fromPersistent.score()));
+        rows.add(
+                BenchResult.row(
+                        "what",
+                        "faults with a precursor of 24 h, by persistent findings",
+                        "count",
+                        watch.announced,
+                        "recall",
+                        (double) watch.announcedAndPersistent / Math.max(1, watch.announced)));
         for (HealthStatus.Outcomes one : health.outcomes()) {
             rows.add(
                     BenchResult.row(
@@ -161,15 +172,22 @@ seed: %d
     /// Scores the warnings that rest on findings.
     private static final class Watch implements Observer {
         final Warnings fromFindings = new Warnings();
+        final Warnings fromPersistent = new Warnings();
         final Map<Integer, Long> foundAt = new TreeMap<>();
         HealthStatus status = HealthStatus.OFF;
         long announced;
         long announcedAndWarned;
+        long announcedAndPersistent;
         long takenOut;
+
+        private static boolean persistent(NodeRisk risk) {
+            return risk.atRisk() && risk.basis().startsWith(RiskModel.PERSISTENT);
+        }
 
         void look(long now, HealthStatus newest) {
             status = newest;
             fromFindings.expire(now);
+            fromPersistent.expire(now);
             foundAt.keySet().removeIf(node -> status.of(node).findings().isEmpty());
             status.nodes()
                     .forEach((node, risk) -> {
@@ -177,6 +195,9 @@ seed: %d
                             foundAt.putIfAbsent(node, now);
                             if (risk.atRisk()) {
                                 fromFindings.warn(now, node);
+                            }
+                            if (persistent(risk)) {
+                                fromPersistent.warn(now, node);
                             }
                         }
                     });
@@ -190,10 +211,12 @@ seed: %d
             }
             if (event instanceof Event.FaultOpened e && e.fault().kind() != FaultKind.GPU_SLOW) {
                 fromFindings.failed(at, e.nodeId());
+                fromPersistent.failed(at, e.nodeId());
                 Long since = foundAt.remove(e.nodeId());
                 if (since != null && at - since >= LONG_FINDING_MILLIS) {
                     announced++;
                     announcedAndWarned += status.of(e.nodeId()).atRisk() ? 1 : 0;
+                    announcedAndPersistent += persistent(status.of(e.nodeId())) ? 1 : 0;
                 }
             }
         }

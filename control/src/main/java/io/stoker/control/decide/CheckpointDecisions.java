@@ -60,7 +60,7 @@ public final class CheckpointDecisions {
         if (attempt == null || attempt.startedAt() == 0) {
             return refused(job, "only a running job can save");
         }
-        if (!job.maySave()) {
+        if (!job.savesOnRequest(state.featureLevel())) {
             return refused(
                     job,
                     "it cannot be asked to save: say `checkpoint: {signal: USR1}` in its job file");

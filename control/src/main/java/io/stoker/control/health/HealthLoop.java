@@ -29,6 +29,7 @@ public final class HealthLoop implements Loop {
     private static final long ACT_EVERY_MILLIS = 300_000;
 
     private final Map<Integer, List<Finding>> findings = new TreeMap<>();
+    private final Map<Integer, Long> foundAt = new TreeMap<>();
     private final TreeMap<Integer, NodeRisk> risks = new TreeMap<>();
     private RiskCalibration calibration = new RiskCalibration();
     private Warnings warnings = new Warnings();
@@ -60,6 +61,7 @@ public final class HealthLoop implements Loop {
     @Override
     public void lead(long now, ClusterState state, Actions actions) {
         findings.clear();
+        foundAt.clear();
         restart(now, state, actions);
     }
 
@@ -114,8 +116,10 @@ public final class HealthLoop implements Loop {
                                 .toList();
         if (own.isEmpty()) {
             findings.remove(nodeId);
+            foundAt.remove(nodeId);
         } else {
             findings.put(nodeId, own);
+            foundAt.putIfAbsent(nodeId, now);
         }
         changed(now, nodeId, state, actions);
     }
@@ -149,7 +153,8 @@ public final class HealthLoop implements Loop {
             }
             return;
         }
-        String basis = RiskModel.basis(now, history.recent(), found);
+        String basis =
+                RiskModel.basis(now, history.recent(), found, foundAt.getOrDefault(nodeId, now));
         double chance = calibration.risk(basis, RiskModel.expected(now, history.recent(), found));
         var risk = new NodeRisk(now, chance, basis, history, found);
         risks.put(nodeId, risk);

@@ -13,6 +13,7 @@ import io.stoker.model.Checkpoints;
 import io.stoker.model.Command;
 import io.stoker.model.JobSpec;
 import io.stoker.model.NodeState;
+import io.stoker.model.Realm;
 import io.stoker.model.SaveReason;
 import io.stoker.scheduler.capacity.FreeIndex;
 import io.stoker.scheduler.job.LostWork;
@@ -96,7 +97,8 @@ final class RiskActions {
                 mayMove = false;
                 movedAt.put(one.job.id(), now);
                 actions.propose(new Command.RequeueJob(now, one.job.id(), BY, reason(one, state)));
-            } else if (one.job.maySave()
+            } else if (one.job.savesOnRequest(state.featureLevel())
+                    && !savesUnreported(one.job.spec(), interval)
                     && now - Math.max(savedAt(one), askedAt.getOrDefault(one.job.id(), 0L))
                             >= interval) {
                 askedAt.put(one.job.id(), now);
@@ -146,6 +148,12 @@ final class RiskActions {
                 Math.max(1, Math.round(RiskModel.HORIZON_MILLIS / failures)));
     }
 
+    /// {@return whether a simulated job, which reports no periodic checkpoints, saves often enough}
+    private static boolean savesUnreported(JobSpec spec, long interval) {
+        long every = spec.checkpoint().everyMillis();
+        return spec.realm() != Realm.REAL && every > 0 && every <= interval;
+    }
+
     private static long savedAt(Exposure one) {
         return Math.max(
                 one.attempt.startedAt(),
@@ -169,7 +177,7 @@ final class RiskActions {
         }
         CheckpointRules rules = one.job.spec().checkpoint();
         long period = rules.everyMillis() > 0 ? rules.everyMillis() : 2 * (now - savedAt(one));
-        period = one.job.maySave() ? Math.min(period, interval) : period;
+        period = one.job.savesOnRequest(state.featureLevel()) ? Math.min(period, interval) : period;
         long startup = gang.startedAt() - gang.placedAt();
         double ahead = Math.clamp(gang.expectedEndAt() - now, 0, RiskModel.HORIZON_MILLIS);
         double chance = RiskModel.chance(one.excess * ahead / RiskModel.HORIZON_MILLIS);

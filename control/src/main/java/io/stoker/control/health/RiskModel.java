@@ -31,6 +31,12 @@ public final class RiskModel {
     private static final int REPEAT_INCIDENTS = 3;
     private static final long REPEAT_MILLIS = 28 * DAY_MILLIS;
 
+    /// Findings that have lasted this long are calibrated apart from new ones.
+    static final long PERSISTENT_MILLIS = DAY_MILLIS;
+
+    /// The start of the basis of such findings.
+    public static final String PERSISTENT = "persistent-";
+
     private RiskModel() {}
 
     /// {@return the expected number of failures within the horizon}
@@ -52,12 +58,16 @@ public final class RiskModel {
     }
 
     /// {@return the strongest kind of evidence; forecasts are calibrated for each kind}
-    static String basis(long now, List<NodeFaults.Entry> history, List<Finding> findings) {
+    ///
+    /// @param foundAt since when the node has had findings without a break
+    static String basis(
+            long now, List<NodeFaults.Entry> history, List<Finding> findings, long foundAt) {
         if (ofFindings(findings) > ofHistory(now, history)) {
             Finding strongest =
                     Collections.max(
                             findings, Comparator.comparingDouble(one -> weight(one.kind())));
-            return strongest.kind().name().toLowerCase(Locale.ROOT).replace('_', '-');
+            return (now - foundAt >= PERSISTENT_MILLIS ? PERSISTENT : "")
+                    + strongest.kind().name().toLowerCase(Locale.ROOT).replace('_', '-');
         }
         if (history.isEmpty()) {
             return NodeRisk.NO_EVIDENCE;

@@ -53,7 +53,7 @@ public final class CheckpointLoop implements Loop {
                     job.checkpoints().asked().ifPresent(asked -> awaitAnswer(job.id(), asked));
                     Attempt live = job.liveAttempt();
                     if (live != null && live.startedAt() != 0) {
-                        awaitLimit(job, live);
+                        awaitLimit(job, live, state);
                     }
                 });
         state.reservations().values().forEach(this::awaitMaintenance);
@@ -68,7 +68,7 @@ public final class CheckpointLoop implements Loop {
                     Job job = state.jobs().get(e.jobId());
                     Attempt live = job == null ? null : job.liveAttempt();
                     if (job != null && live != null) {
-                        awaitLimit(job, live);
+                        awaitLimit(job, live, state);
                     }
                 }));
         on.event(
@@ -122,10 +122,10 @@ public final class CheckpointLoop implements Loop {
         dues.add(new Due(asked.untilAt(), Kind.ANSWER, jobId, asked.epoch()));
     }
 
-    private void awaitLimit(Job job, Attempt attempt) {
+    private void awaitLimit(Job job, Attempt attempt, ClusterState state) {
         long limit = job.spec().time().limitMillis();
         long lead = job.spec().stop().leadMillis();
-        if (limit > 0 && lead > 0 && job.maySave()) {
+        if (limit > 0 && lead > 0 && job.savesOnRequest(state.featureLevel())) {
             long at = attempt.startedAt() + Math.max(0, limit - lead);
             dues.add(new Due(at, Kind.LIMIT, job.id(), attempt.epoch()));
         }
@@ -187,7 +187,7 @@ public final class CheckpointLoop implements Loop {
         Set<Job> jobs = new LinkedHashSet<>();
         for (Worker worker : node.holders()) {
             boolean runs = worker.attempt().live() && worker.attempt().startedAt() != 0;
-            if (runs && worker.job().maySave()) {
+            if (runs && worker.job().savesOnRequest(state.featureLevel())) {
                 jobs.add(worker.job());
             }
         }

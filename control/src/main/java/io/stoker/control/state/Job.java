@@ -5,6 +5,7 @@ import io.stoker.model.AttemptImage;
 import io.stoker.model.Cause;
 import io.stoker.model.Checkpoints;
 import io.stoker.model.Event;
+import io.stoker.model.FeatureLevel;
 import io.stoker.model.GpuTime;
 import io.stoker.model.JobImage;
 import io.stoker.model.JobSpec;
@@ -234,6 +235,12 @@ public final class Job {
     /// {@return whether its workers are real, and listen}
     public boolean maySave() {
         return spec.realm() == Realm.REAL && spec.stop().savesOnNotice();
+    }
+
+    /// {@return whether it can be asked to save while it runs; a simulated job can from feature
+    /// level 6}
+    public boolean savesOnRequest(int featureLevel) {
+        return maySave() || spec.stop().savesOnNotice() && featureLevel >= FeatureLevel.SIXTH;
     }
 
     public @Nullable ArrayProgress tasks() {

@@ -1,6 +1,7 @@
 package io.stoker.control.state;
 
 import io.stoker.model.Cause;
+import io.stoker.model.Realm;
 
 /// How much of an attempt's run the next one need not repeat. What nodes reported counts; a job
 /// that never reported a checkpoint is believed what its job file says.
@@ -17,12 +18,14 @@ final class SavedWork {
         attempt.keptMillis = job.keptMillis;
         if (cause == Cause.SUCCESS || attempt.startedAt == 0) {
             attempt.savedMillis = 0;
-        } else if (job.checkpoints.newest().isEmpty()) {
-            attempt.savedMillis =
+        } else if (job.checkpoints.newest().isEmpty() || job.spec.realm() != Realm.REAL) {
+            // A simulated job reports only the checkpoints that it was asked for.
+            long implied =
                     job.spec
                             .checkpoint()
                             .savedMillis(
                                     job.keptMillis, at - attempt.startedAt, cause.withNotice());
+            attempt.savedMillis = Math.max(attempt.savedMillis, implied);
         }
         keep(job, attempt);
     }

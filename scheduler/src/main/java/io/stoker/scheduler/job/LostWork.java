@@ -2,6 +2,7 @@ package io.stoker.scheduler.job;
 
 import io.stoker.model.CheckpointRules;
 import io.stoker.model.GpuRequest;
+import io.stoker.model.Realm;
 
 /// What it costs to stop a running gang now: the GPU time since its last checkpoint, and that of
 /// its restart.
@@ -55,9 +56,12 @@ public final class LostWork {
                 : ready + (worked / every + 1) * every;
     }
 
-    /// {@return whether what it reported says all about what it saved}
+    /// {@return whether what it reported says all about what it saved; a simulated gang reports no
+    /// periodic checkpoints}
     private static boolean reportsAlone(RunningGang gang) {
-        return gang.checkpointAt() != 0 && !gang.job().spec().checkpoint().onNotice();
+        return gang.checkpointAt() != 0
+                && gang.job().spec().realm() == Realm.REAL
+                && !gang.job().spec().checkpoint().onNotice();
     }
 
     /// {@return whether each further millisecond costs one more on each GPU}

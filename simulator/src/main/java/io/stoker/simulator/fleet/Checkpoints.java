@@ -1,6 +1,7 @@
 package io.stoker.simulator.fleet;
 
 import io.stoker.model.CheckpointRules;
+import java.util.Optional;
 import java.util.TreeMap;
 
 /// What jobs have saved on the storage that all nodes share: the run time that a next attempt need
@@ -14,6 +15,29 @@ final class Checkpoints {
     private record Saved(long epoch, long beforeMillis, long millis) {}
 
     private final TreeMap<Long, Saved> byJob = new TreeMap<>();
+
+    /// A checkpoint that the leader asked for.
+    ///
+    /// @param workMillis the work of its attempt that it holds
+    /// @param begunAt when saving began, epoch ms
+    record Requested(long epoch, long workMillis, long begunAt) {}
+
+    /// By job: the one that is being written, and the newest whole one.
+    private final TreeMap<Long, Requested> writing = new TreeMap<>();
+
+    private final TreeMap<Long, Requested> written = new TreeMap<>();
+
+    /// {@return whether saving begins; false when the gang is saving already}
+    boolean begin(long jobId, Requested checkpoint) {
+        return writing.putIfAbsent(jobId, checkpoint) == null;
+    }
+
+    /// {@return the checkpoint that is now whole; empty when a worker left while it was written}
+    Optional<Requested> finish(long jobId) {
+        Optional<Requested> whole = Optional.ofNullable(writing.remove(jobId));
+        whole.ifPresent(one -> written.put(jobId, one));
+        return whole;
+    }
 
     /// {@return run time that this attempt need not repeat, ms}
     long keptMillis(long jobId, long epoch) {
@@ -51,7 +75,15 @@ final class Checkpoints {
         if (!rules.resumes()) {
             return;
         }
-        long millis = keptMillis + rules.savedMillis(keptMillis, ranMillis, told);
+        writing.remove(jobId);
+        Requested requested = written.get(jobId);
+        // A run of 0 ms means that its checkpoints went with a node.
+        long onRequest =
+                requested != null && requested.epoch() == epoch && ranMillis > 0
+                        ? requested.workMillis()
+                        : 0;
+        long millis =
+                keptMillis + Math.max(onRequest, rules.savedMillis(keptMillis, ranMillis, told));
         Saved own = new Saved(epoch, keptMillis, millis);
         Saved was = byJob.get(jobId);
         boolean slower = was != null && was.epoch() == epoch && was.millis() < millis && !forAll;
@@ -62,6 +94,10 @@ final class Checkpoints {
 
     /// A job is over.
     void forget(long jobId) {
+        if (!writing.isEmpty() || !written.isEmpty()) {
+            writing.remove(jobId);
+            written.remove(jobId);
+        }
         if (!byJob.isEmpty()) {
             byJob.remove(jobId);
         }

@@ -57,6 +57,9 @@ final class PacedWork extends SharedWork {
     /// Left of going back to the last checkpoint, which takes its time at any pace.
     private double startLeft;
 
+    /// Until when it stops for a checkpoint that it was asked for, epoch ms.
+    private long pausedUntil;
+
     /// Left of the work, and how much of it a millisecond does.
     private double left;
 
@@ -175,6 +178,13 @@ final class PacedWork extends SharedWork {
         move(now, moved);
     }
 
+    /// The gang makes no progress for so long.
+    void pause(long millis, long now, Moved moved) {
+        settle(now);
+        pausedUntil = now + millis;
+        move(now, moved);
+    }
+
     /// Something around it changed.
     void lookAgain(long now, Moved moved) {
         settle(now);
@@ -183,7 +193,7 @@ final class PacedWork extends SharedWork {
 
     private void settle(long now) {
         if (begun) {
-            double passed = now - since;
+            double passed = Math.max(0, now - Math.max(since, pausedUntil));
             double starting = Math.min(startLeft, passed);
             startLeft -= starting;
             left = Math.max(0, left - rate * (passed - starting));
@@ -201,7 +211,9 @@ final class PacedWork extends SharedWork {
         double slowdown = pace.slowdown() * (slowOnes > 0 ? 2 : 1);
         rate = 1 / (slowdown / share + pace.savingRatio());
         slowedRatio = Math.max(0, slowdown - 1) / share * rate;
-        long at = now + (long) Math.ceil(startLeft + left / rate - DUST_MILLIS);
+        long at =
+                Math.max(now, pausedUntil)
+                        + (long) Math.ceil(startLeft + left / rate - DUST_MILLIS);
         running.forEach(worker -> moved.ends(worker, at));
     }
 }

@@ -115,6 +115,21 @@ final class Pacing implements PacedWork.World {
         return worst;
     }
 
+    /// {@return how long a running gang takes to write one checkpoint now, ms}
+    long saveMillis(PacedWork work) {
+        if (physics.saving().isEmpty()) {
+            return 0;
+        }
+        SaveCost cost = physics.saving().get();
+        Spread here = sites.of(work.running());
+        double own = work.written > 0 ? work.written / GIGA : cost.bandwidth();
+        double others = (written - work.written) / GIGA;
+        return Math.round(
+                1_000
+                        * cost.writeSeconds(
+                                here.gpus(), Math.ceilDiv(here.gpus(), here.nodes()), own, others));
+    }
+
     /// Adds what checkpoints cost; a gang that cannot write as often as it should saves less often.
     private PacedWork.Pace saving(PacedWork work, SaveCost cost, Spread here, double slowdown) {
         CheckpointRules rules = work.stated;

@@ -216,7 +216,7 @@ public final class SimulatedFleet implements Fleet {
         int owner = TimerCode.owner(code);
         int generation = TimerCode.generation(code);
         switch (TimerCode.kind(code)) {
-            case TimerCode.STARTED, TimerCode.EXITED, TimerCode.STOPPED ->
+            case TimerCode.STARTED, TimerCode.EXITED, TimerCode.STOPPED, TimerCode.SAVED ->
                     workers.due(TimerCode.kind(code), owner, generation);
             case TimerCode.BEAT -> beat(owner, generation);
             case TimerCode.REGISTER -> register(owner, generation);
@@ -264,7 +264,7 @@ public final class SimulatedFleet implements Fleet {
             case Order.StopWorker stop -> workers.stop(node, stop);
             case Order.AssignWitnesses _, Order.QueryWitness _ -> {} // For real agents only.
             case Order.TellGang _ -> {} // Its workers share their work anyway.
-            case Order.AskToSave _ -> {} // They save by rules, not by signals.
+            case Order.AskToSave ask -> workers.save(node, ask);
         }
     }
 

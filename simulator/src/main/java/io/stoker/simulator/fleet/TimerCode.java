@@ -15,6 +15,7 @@ final class TimerCode {
     static final int LEASE_OVER = 8;
     static final int FAIL_GROUP = 9;
     static final int MAINTAIN = 10;
+    static final int SAVED = 11;
 
     static final int GENERATION_MASK = 0xFF_FFFF;
 

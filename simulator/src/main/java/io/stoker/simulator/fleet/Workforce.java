@@ -2,6 +2,7 @@ package io.stoker.simulator.fleet;
 
 import io.stoker.model.AttemptImage;
 import io.stoker.model.Cause;
+import io.stoker.model.CheckpointReport;
 import io.stoker.model.Command;
 import io.stoker.model.JobImage;
 import io.stoker.model.NodeSpec;
@@ -121,7 +122,11 @@ final class Workforce {
     /// Notes what the worker leaves for the job's next attempt, unless it was told to stop and has
     /// done so.
     private void left(SimulatedNode node, SimulatedWorker worker, boolean told) {
-        if (worker.stopping || worker.runMillis == RunTimes.FOREVER) {
+        if (worker.stopping) {
+            return;
+        }
+        if (worker.runMillis == RunTimes.FOREVER) {
+            checkpoints.forget(worker.jobId);
             return;
         }
         long ran = 0;
@@ -130,9 +135,7 @@ final class Workforce {
             boolean saves = told && worker.checkpoint.onNotice();
             ran = saves ? work.doneMillis(timers.now()) : work.writtenMillis(timers.now());
         } else if (worker.started) {
-            boolean slow = (worker.gpuMask & node.slowGpus) != 0;
-            long left = Math.max(0, worker.endsAt - timers.now());
-            ran = worker.runMillis - (slow ? left / 2 : left);
+            ran = doneMillis(node, worker);
         }
         checkpoints.left(
                 worker.jobId,
@@ -142,6 +145,54 @@ final class Workforce {
                 ran,
                 told,
                 worker.work.isPresent());
+    }
+
+    /// {@return how long what a started worker has done would take on a sound GPU, ms}
+    private long doneMillis(SimulatedNode node, SimulatedWorker worker) {
+        if (worker.work.isPresent()) {
+            return worker.work.get().doneMillis(timers.now());
+        }
+        long left = Math.max(0, worker.endsAt - timers.now());
+        return worker.runMillis - (isSlow(node, worker) ? left / 2 : left);
+    }
+
+    /// The first worker that is asked saves for its gang, which stops until all is written.
+    void save(SimulatedNode node, Order.AskToSave order) {
+        int slot = find(node, order.epoch(), order.rank());
+        if (slot < 0 || !pool.at(slot).started || pool.at(slot).stopping) {
+            return;
+        }
+        SimulatedWorker worker = pool.at(slot);
+        long now = timers.now();
+        long done = worker.runMillis == RunTimes.FOREVER ? 0 : doneMillis(node, worker);
+        long work = Math.max(0, done - worker.checkpoint.startMillis(worker.keptMillis));
+        if (!worker.checkpoint.resumes()
+                || !checkpoints.begin(
+                        worker.jobId, new Checkpoints.Requested(worker.epoch, work, now))) {
+            return;
+        }
+        long takes = 0;
+        if (worker.work.orElse(null) instanceof PacedWork paced) {
+            takes = pacing.saveMillis(paced);
+            paced.pause(takes, now, this::endsAt);
+        }
+        timers.callAt(now + takes, TimerCode.of(TimerCode.SAVED, worker.generation, slot));
+    }
+
+    private void saved(SimulatedNode node, SimulatedWorker worker) {
+        if (!worker.stopping) {
+            checkpoints
+                    .finish(worker.jobId)
+                    .ifPresent(whole ->
+                            say(
+                                    node,
+                                    new Saved(
+                                            worker.jobId,
+                                            worker.epoch,
+                                            worker.rank,
+                                            whole.begunAt(),
+                                            timers.now() - whole.begunAt())));
+        }
     }
 
     /// Workers on a slow GPU need twice the time for what is left of their run (assumed).
@@ -299,6 +350,7 @@ final class Workforce {
         switch (kind) {
             case TimerCode.STARTED -> started(node, worker);
             case TimerCode.EXITED -> exited(node, worker);
+            case TimerCode.SAVED -> saved(node, worker);
             default -> end(node, worker, worker.exit);
         }
     }
@@ -394,6 +446,16 @@ final class Workforce {
         @Override
         public Command apply(long at) {
             return new Command.ReportWorkerStarted(at, jobId, epoch, rank);
+        }
+    }
+
+    /// A gang saved on request. The time at which it began tells its reports apart.
+    private record Saved(long jobId, long epoch, int rank, long begunAt, long tookMillis)
+            implements LongFunction<Command> {
+        @Override
+        public Command apply(long at) {
+            return new Command.ReportCheckpoint(
+                    at, jobId, epoch, rank, begunAt, CheckpointReport.saved(-1, "", 0, tookMillis));
         }
     }
 

@@ -4,6 +4,7 @@ import io.stoker.model.Allocation;
 import io.stoker.model.Cause;
 import io.stoker.model.CheckpointRules;
 import io.stoker.simulator.physics.AttemptCost;
+import io.stoker.simulator.physics.RequestedSaves;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
@@ -37,6 +38,9 @@ final class GangHold {
 
     /// What its time goes into beside its work; known once the whole gang runs.
     AttemptCost cost = AttemptCost.NONE;
+
+    /// What it saved on request.
+    private RequestedSaves requested = RequestedSaves.NONE;
 
     /// GPU time that workers ran which have given their place back.
     long ranArea;
@@ -88,14 +92,23 @@ final class GangHold {
         cause = why;
         ranMillis = startedAt == NEVER ? 0 : at - startedAt;
         restartMillis = Math.min(ranMillis, checkpoint.startMillis(keptMillis));
-        long worked = cost.workMillis(ranMillis);
-        savedWorkMillis = checkpoint.savedMillis(keptMillis, worked, why.withNotice());
+        long active = ranMillis - requested.pausedMillis();
+        long worked = cost.workMillis(active);
+        savedWorkMillis =
+                Math.max(
+                        checkpoint.savedMillis(keptMillis, worked, why.withNotice()),
+                        requested.workMillis(cost, restartMillis));
         savedMillis =
                 why == Cause.SUCCESS
-                        ? ranMillis - restartMillis
-                        : worked == 0
-                                ? 0
-                                : Math.round((double) savedWorkMillis * ranMillis / worked);
+                        ? Math.max(0, active - restartMillis)
+                        : worked == 0 ? 0 : Math.round((double) savedWorkMillis * active / worked);
+    }
+
+    /// A checkpoint that it was asked for is whole.
+    void saved(long at, long tookMillis) {
+        if (startedAt != NEVER && !over()) {
+            requested = requested.plus(at - startedAt, tookMillis);
+        }
     }
 
     /// {@return whether the attempt is over}

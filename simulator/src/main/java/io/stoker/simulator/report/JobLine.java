@@ -1,11 +1,14 @@
 package io.stoker.simulator.report;
 
 import io.stoker.model.Allocation;
+import io.stoker.model.Cause;
 import io.stoker.model.CheckpointRules;
 import io.stoker.model.ElasticRules;
+import io.stoker.model.Event;
 import io.stoker.model.JobSpec;
 import io.stoker.model.JobState;
 import io.stoker.simulator.physics.AttemptCost;
+import io.stoker.simulator.physics.RequestedSaves;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
@@ -45,6 +48,9 @@ final class JobLine {
 
     /// What the live attempt's time goes into beside its work; the last one's while none lives.
     AttemptCost cost = AttemptCost.NONE;
+
+    /// What the live attempt saved on request.
+    RequestedSaves requested = RequestedSaves.NONE;
 
     /// Whether its deadline was promised.
     boolean promised;
@@ -108,7 +114,28 @@ final class JobLine {
     /// {@return the part of an attempt's run in which it got on, and did not go back to a
     /// checkpoint}
     long workedMillis(long ranMillis) {
-        return Math.max(0, ranMillis - checkpoint.startMillis(keptMillis));
+        return Math.max(
+                0, ranMillis - requested.pausedMillis() - checkpoint.startMillis(keptMillis));
+    }
+
+    void reported(long at, Event.CheckpointReported e) {
+        if (e.complete() && runningSince != NEVER) {
+            requested = requested.plus(at - runningSince, e.report().tookMillis());
+        }
+    }
+
+    /// Keeps what the checkpoints of an unfinished attempt hold.
+    ///
+    /// @return the part of its run that this work took, ms
+    long keep(long ranMillis, Cause cause) {
+        long active = ranMillis - requested.pausedMillis();
+        long worked = cost.workMillis(active);
+        long saved =
+                Math.max(
+                        checkpoint.savedMillis(keptMillis, worked, cause.withNotice()),
+                        requested.workMillis(cost, checkpoint.startMillis(keptMillis)));
+        keptMillis += saved;
+        return worked == 0 ? 0 : Math.round((double) saved * active / worked);
     }
 
     /// More or fewer of its GPUs run from now on.

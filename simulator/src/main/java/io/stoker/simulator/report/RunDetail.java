@@ -14,6 +14,7 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -101,6 +102,9 @@ public final class RunDetail implements Observer {
                 e.joining().forEach(each -> heat.change(at, each.nodeId(), each.gpuMilli()));
             }
             case Event.GangShrunk e -> e.leaving().forEach(rank -> gang(e.epoch()).leave(at, rank));
+            case Event.CheckpointReported e when e.complete() ->
+                    Optional.ofNullable(gangs.get(e.epoch()))
+                            .ifPresent(gang -> gang.saved(at, e.report().tookMillis()));
             case Event.AttemptEnded e -> ended(at, e);
             case Event.AllocationReleased e -> released(at, e);
             case Event.JobFinished e -> jobs.remove(e.jobId());

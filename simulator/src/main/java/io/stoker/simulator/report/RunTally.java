@@ -13,6 +13,7 @@ import io.stoker.scheduler.job.Endings;
 import io.stoker.scheduler.score.WorkMix;
 import io.stoker.simulator.fleet.FleetUse;
 import io.stoker.simulator.physics.AttemptCost;
+import io.stoker.simulator.physics.RequestedSaves;
 import io.stoker.simulator.physics.Tariff;
 import io.stoker.simulator.shell.Observer;
 import java.util.ArrayList;
@@ -126,6 +127,7 @@ public final class RunTally extends Totals implements Observer {
             case Event.GangShrunk e -> ResizeTally.shrunk(this, at, job(e.jobId()), e);
             case Event.WorkerStarted e -> ResizeTally.workerStarted(this, at, job(e.jobId()), e);
             case Event.JobStarted e -> started(at, job(e.jobId()));
+            case Event.CheckpointReported e -> job(e.jobId()).reported(at, e);
             case Event.AttemptEnded e -> attemptEnded(at, e);
             case Event.AllocationReleased e -> released(at, e);
             case Event.JobRequeued e -> requeued(at, job(e.jobId()), e.cause());
@@ -258,6 +260,7 @@ public final class RunTally extends Totals implements Observer {
         settle(at);
         line.state = JobState.RUNNING;
         line.runningSince = at;
+        line.requested = RequestedSaves.NONE;
         if (line.firstStartedAt == JobLine.NEVER) {
             line.firstStartedAt = at;
         }
@@ -303,13 +306,7 @@ public final class RunTally extends Totals implements Observer {
         }
         long ran = at - line.runningSince;
         line.ranMillis += ran;
-        long useful = line.workedMillis(ran);
-        if (cause != Cause.SUCCESS) {
-            long worked = line.cost.workMillis(ran);
-            long saved = line.checkpoint.savedMillis(line.keptMillis, worked, cause.withNotice());
-            useful = worked == 0 ? 0 : Math.round((double) saved * ran / worked);
-            line.keptMillis += saved;
-        }
+        long useful = cause == Cause.SUCCESS ? line.workedMillis(ran) : line.keep(ran, cause);
         line.usefulMillis += useful;
         lose(at, line, ran, useful);
         line.runningSince = JobLine.NEVER;

@@ -122,9 +122,7 @@ public final class SimulatedCluster {
                         : world.policy();
         inbox.add(new Input.Request(0, new Command.SetPolicy(now, policy, "experiment")));
         if (policy.recordsHealth()) {
-            inbox.add(
-                    new Input.Request(
-                            0, new Command.RaiseFeatureLevel(now, FeatureLevel.SERVICES)));
+            inbox.add(new Input.Request(0, new Command.RaiseFeatureLevel(now, FeatureLevel.SIXTH)));
             if (!world.fleet().failures().equals(FailureProfile.NONE)) {
                 queue.add(now + FINDINGS_MILLIS, FINDINGS);
             }

@@ -14,6 +14,7 @@ import io.stoker.simulator.workload.ArrivalSource;
 import io.stoker.simulator.workload.CheckpointedArrivals;
 import io.stoker.simulator.workload.NoArrivals;
 import io.stoker.simulator.workload.QueuedArrivals;
+import io.stoker.simulator.workload.SavingArrivals;
 import io.stoker.spec.document.Quantities;
 import io.stoker.spec.document.Tree;
 import io.stoker.spec.text.TextInput;
@@ -50,8 +51,9 @@ import java.util.stream.Stream;
 /// `preemption: off | priority | order`, `defragment: off | on`, `checkpoint: none | notice | 10m`
 /// (how all jobs save their work: not at all, when they are told to stop, or every so often) and
 /// `restart: 30s` (what going on from a checkpoint costs), and those of the models of the world
-/// ([PhysicsReader]). Unknown keys and words are errors. `engine: repack` with `overhead: muri |
-/// none | per-start` runs an idealised cluster instead, see [RepackKeys].
+/// ([PhysicsReader]). Unknown keys and words are errors. `checkpoint: auto` and `saveOnRequest` are
+/// those of [SavingArrivals]. `engine: repack` with `overhead: muri | none | per-start` runs an
+/// idealised cluster instead, see [RepackKeys].
 public final class Experiments {
 
     private static final int MAX_FILE_BYTES = 4 << 20;
@@ -81,6 +83,7 @@ public final class Experiments {
                     "health",
                     "recovery",
                     "checkpoint",
+                    "saveOnRequest",
                     "restart",
                     "elastic",
                     "usageHalfLife",
@@ -228,10 +231,24 @@ public final class Experiments {
         ArrivalSource workload =
                 new WorkloadReader(traces, folder, ClusterRoom.of(nodes))
                         .read(required(fields, "workload"), notices);
-        Optional<CheckpointRules> checkpoint = checkpoint(fields);
-        return checkpoint.isPresent()
-                ? new CheckpointedArrivals(workload, checkpoint.get())
-                : workload;
+        boolean advised = fields.text("checkpoint").filter("auto"::equals).isPresent();
+        boolean onRequest = fields.truth("saveOnRequest").orElse(false);
+        Optional<CheckpointRules> checkpoint =
+                advised
+                        ? Optional.of(
+                                new CheckpointRules(
+                                        true, false, 0, fields.duration("restart").orElse(0)))
+                        : checkpoint(fields);
+        if (checkpoint.isEmpty()) {
+            if (onRequest) {
+                throw new ExperimentException(
+                        fields.at("saveOnRequest"),
+                        "saveOnRequest: only jobs that go on from a checkpoint can save; set checkpoint");
+            }
+            return workload;
+        }
+        var resuming = new CheckpointedArrivals(workload, checkpoint.get());
+        return advised || onRequest ? new SavingArrivals(resuming, onRequest, advised) : resuming;
     }
 
     private static Tree required(Section fields, String key) {

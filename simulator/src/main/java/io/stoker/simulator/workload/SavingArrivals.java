@@ -1,0 +1,62 @@
+package io.stoker.simulator.workload;
+
+import io.stoker.model.CheckpointInterval;
+import io.stoker.model.CheckpointRules;
+import io.stoker.model.JobSpec;
+import io.stoker.model.Reliability;
+import io.stoker.model.StopRules;
+import io.stoker.scheduler.score.WorkMix;
+import java.util.Optional;
+
+/// Jobs of another source that save when the cluster says so.
+///
+/// @param source jobs that resume from checkpoints
+/// @param onRequest whether they save when the leader asks them to
+/// @param advised whether each saves at the interval that a new cluster advises for its size
+public record SavingArrivals(ArrivalSource source, boolean onRequest, boolean advised)
+        implements ArrivalSource {
+
+    @Override
+    public Arrivals arrivals(long seed, long gpuCapacityMilli) {
+        return new Saving(source.arrivals(seed, gpuCapacityMilli), onRequest, advised);
+    }
+
+    private record Saving(Arrivals jobs, boolean onRequest, boolean advised) implements Arrivals {
+        @Override
+        public int count() {
+            return jobs.count();
+        }
+
+        @Override
+        public long atMillis(int index) {
+            return jobs.atMillis(index);
+        }
+
+        @Override
+        public JobSpec spec(int index, long startAt) {
+            JobSpec spec = jobs.spec(index, startAt);
+            if (advised) {
+                long failureMillis = new Reliability(0, 0, 0).meanMillis() / spec.workers();
+                spec =
+                        spec.withCheckpoint(
+                                new CheckpointRules(
+                                        true,
+                                        false,
+                                        CheckpointInterval.advise(0, failureMillis),
+                                        spec.checkpoint().restartMillis()));
+            }
+            return onRequest
+                    ? spec.withStop(
+                            new StopRules(
+                                    StopRules.NO_SIGNAL,
+                                    spec.stop().graceMillis(),
+                                    spec.stop().leadMillis()))
+                    : spec;
+        }
+
+        @Override
+        public Optional<WorkMix> foreseen() {
+            return jobs.foreseen();
+        }
+    }
+}
