@@ -22,6 +22,10 @@ typedef struct {
   unsigned fieldId, scopeId; long long time, latency; int valueType, nvmlReturn;
   union { unsigned uiVal; unsigned long long ullVal; } value;
 } nvmlFieldValue_t;
+typedef struct { unsigned start, size; } nvmlGpuInstancePlacement_t;
+typedef struct { unsigned version, id, p2p, sliceCount, instanceCount, engines[6]; unsigned long long memorySizeMB; char name[96]; } nvmlGpuInstanceProfileInfo_v2_t;
+typedef struct { unsigned char cluster[16]; int status; unsigned cliqueId; unsigned char state; } nvmlGpuFabricInfo_t;
+typedef struct { unsigned version; unsigned char cluster[16]; int status; unsigned cliqueId; unsigned char state; unsigned healthMask; } nvmlGpuFabricInfo_v2_t, nvmlGpuFabricInfoV_t;
 #endif
 
 enum { SLICES = 100 };  // MIG slice N of GPU 0 is device SLICES + N
@@ -102,7 +106,26 @@ nvmlReturn_t nvmlDeviceGetMigDeviceHandleByIndex(nvmlDevice_t d, unsigned i, nvm
 }
 nvmlReturn_t nvmlDeviceGetGpuInstanceId(nvmlDevice_t d, unsigned *id) QUERY("instance", at(d), *id = value)
 nvmlReturn_t nvmlDeviceGetGpuInstanceById(nvmlDevice_t d, unsigned id, nvmlGpuInstance_t *g) ANSWER("start", id, 0, *g = (nvmlGpuInstance_t) (devices + id))
-nvmlReturn_t nvmlGpuInstanceGetInfo(nvmlGpuInstance_t g, nvmlGpuInstanceInfo_t *i) ANSWER("start", at((nvmlDevice_t) g), 0, i->placement.start = value)
+nvmlReturn_t nvmlGpuInstanceGetInfo(nvmlGpuInstance_t g, nvmlGpuInstanceInfo_t *i)  // VALUE is `START SIZE`
+    ANSWER("start", at((nvmlDevice_t) g), 0, i->placement.start = value, i->placement.size = 1, sscanf(text, "%*u %u", &i->placement.size))
+// Profile 0 has the id 19 and one memory slice. Profile 4 has the id 0 and all `span` of them.
+nvmlReturn_t nvmlDeviceGetGpuInstanceProfileInfoV(nvmlDevice_t d, unsigned profile, nvmlGpuInstanceProfileInfo_v2_t *p) {
+  if (p->version != (2 << 24 | sizeof *p)) return 25;
+  if (profile != 0 && profile != 4) return profile < 17 ? 3 : 2;
+  QUERY("profile", 0, p->id = profile ? 0 : 19)
+}
+nvmlReturn_t nvmlDeviceGetGpuInstancePossiblePlacements_v2(nvmlDevice_t d, unsigned id, nvmlGpuInstancePlacement_t *p, unsigned *n) {
+  if (id != 0 && id != 19) return 2;
+  QUERY("span", 8, *n = id ? value - 1 : 1; for (unsigned i = 0; i < *n; i++) p[i].start = i, p[i].size = id ? 1 : value)
+}
+
+// VALUE is `STATE STATUS MASK`.
+nvmlReturn_t nvmlDeviceGetGpuFabricInfo(nvmlDevice_t d, nvmlGpuFabricInfo_t *f)
+    QUERY("fabric", 0, f->state = value, f->status = 0, sscanf(text, "%*d %d", (int *) &f->status))
+nvmlReturn_t nvmlDeviceGetGpuFabricInfoV(nvmlDevice_t d, nvmlGpuFabricInfoV_t *f) {
+  if (f->version != (2 << 24 | sizeof(nvmlGpuFabricInfo_v2_t))) return 25;
+  QUERY("fabricV", 0, f->state = value, f->status = f->healthMask = 0, sscanf(text, "%*d %d %u", (int *) &f->status, &f->healthMask))
+}
 
 nvmlReturn_t nvmlEventSetCreate(nvmlEventSet_t *set) ANSWER("eventSet", -1, 0, *set = (nvmlEventSet_t) devices)
 nvmlReturn_t nvmlDeviceRegisterEvents(nvmlDevice_t d, unsigned long long types, nvmlEventSet_t set) {

@@ -28,7 +28,7 @@ public final class FeatureLevel {
     /// Services, node pools, failure risk, automatic drains, and the MIG profiles of further GPUs.
     public static final int SERVICES = 5;
 
-    /// Simulated jobs can be asked to save.
+    /// Simulated jobs can be asked to save. Drivers name MIG profiles and GPU variants.
     public static final int SIXTH = 6;
 
     /// The newest level that this version understands.
@@ -56,7 +56,7 @@ public final class FeatureLevel {
                             .orElse(FIRST);
             case Command.PutSchedule c -> of(c.schedule().job());
             case Command.RegisterNode c ->
-                    c.spec().gpus().stream().anyMatch(FeatureLevel::recentMig) ? SERVICES : FIRST;
+                    c.spec().gpus().stream().mapToInt(FeatureLevel::of).max().orElse(FIRST);
             case Command.CancelJob _,
                     Command.HoldJob _,
                     Command.ReleaseJob _,
@@ -125,11 +125,25 @@ public final class FeatureLevel {
     }
 
     private static int of(JobSpec job) {
-        boolean recent = MigProfile.recent(job.worker().gpus().mig());
+        int level = of(job.worker().gpus());
         for (Role role : job.roles()) {
-            recent |= MigProfile.recent(role.worker().gpus().mig());
+            level = Math.max(level, of(role.worker().gpus()));
         }
-        return recent ? SERVICES : FIRST;
+        return level;
+    }
+
+    private static int of(GpuRequest gpus) {
+        if (!gpus.listedMig()) {
+            return SIXTH;
+        }
+        return MigProfile.recent(gpus.mig()) ? SERVICES : FIRST;
+    }
+
+    private static int of(GpuSpec gpu) {
+        if (!gpu.listedMig() || !gpu.variant().isEmpty()) {
+            return SIXTH;
+        }
+        return recentMig(gpu) ? SERVICES : FIRST;
     }
 
     private static boolean recentMig(GpuSpec gpu) {

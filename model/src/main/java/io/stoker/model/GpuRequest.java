@@ -27,6 +27,8 @@ public record GpuRequest(
     /// Most GPUs a node may have, because a node's GPUs are a 64-bit mask.
     public static final int MAX_PER_NODE = 64;
 
+    private static final int SLICE_MILLI = WHOLE_MILLI / MigProfile.SLICES;
+
     /// No GPU at all.
     public static final GpuRequest NONE = new GpuRequest(0, 0, 0, List.of());
 
@@ -52,7 +54,7 @@ public record GpuRequest(
         // One type or none has no order; equal requests are equal values.
         anyOrder = anyOrder && types.size() > 1;
         if (!mig.isEmpty()) {
-            checkMig(mig, count, milliEach, types);
+            checkMig(mig, count, milliEach);
         } else if (isolation == Isolation.HARDWARE && milliEach < WHOLE_MILLI && count == 1) {
             throw new IllegalArgumentException(
                     "gpus.isolation: hardware means a whole GPU or a MIG slice, found a share of %d thousandths; give gpus: 1, or mig with one of %s"
@@ -72,7 +74,31 @@ public record GpuRequest(
         this(count, milliEach, memoryMib, types, false, Isolation.NONE, "");
     }
 
-    private static void checkMig(String mig, int count, int milliEach, List<String> types) {
+    private static void checkMig(String mig, int count, int milliEach) {
+        if (!MigProfile.isName(mig)) {
+            throw new IllegalArgumentException(
+                    "gpus.mig: expected a profile such as 2g.20gb, found " + mig);
+        }
+        if (count != 1 || milliEach % SLICE_MILLI != 0) {
+            throw new IllegalArgumentException(
+                    "gpus.mig: a worker has one slice; expected gpus to be left out or 1, found %d x %d thousandths"
+                            .formatted(count, milliEach));
+        }
+    }
+
+    /// {@return whether it wants no MIG slice, or one that the table has for each of its types}
+    boolean listedMig() {
+        return mig.isEmpty()
+                || MigProfile.named(mig)
+                        .filter(known ->
+                                known.milli() == milliEach
+                                        && types.stream()
+                                                .allMatch(type ->
+                                                        MigProfile.of(type).contains(known)))
+                        .isPresent();
+    }
+
+    private static MigProfile listed(String mig, List<String> types) {
         MigProfile profile =
                 MigProfile.named(mig)
                         .orElseThrow(() ->
@@ -81,11 +107,6 @@ public record GpuRequest(
                                                 .formatted(
                                                         String.join(", ", MigProfile.names()),
                                                         mig)));
-        if (count != 1 || milliEach != profile.milli()) {
-            throw new IllegalArgumentException(
-                    "gpus.mig: a worker has one slice; expected gpus to be left out or 1, found %d x %d thousandths"
-                            .formatted(count, milliEach));
-        }
         for (String type : types) {
             List<MigProfile> valid = MigProfile.of(type);
             if (!valid.contains(profile)) {
@@ -104,6 +125,7 @@ public record GpuRequest(
                                                                 .toList())));
             }
         }
+        return profile;
     }
 
     /// {@return a request for `count` whole GPUs of any type}
@@ -115,8 +137,16 @@ public record GpuRequest(
     ///
     /// @throws IllegalArgumentException when there is no such profile, or a type lacks it
     public static GpuRequest mig(String profile, List<String> types) {
-        int milli = MigProfile.named(profile).map(MigProfile::milli).orElse(WHOLE_MILLI);
-        return new GpuRequest(1, milli, 0, types, false, Isolation.HARDWARE, profile);
+        return mig(profile, listed(profile, types).memorySlices(), types);
+    }
+
+    /// {@return a request for one MIG slice of any profile that a driver may report}
+    ///
+    /// @param memorySlices the eighths of a GPU that it counts as; a smaller slice does not serve
+    ///   it
+    public static GpuRequest mig(String profile, int memorySlices, List<String> types) {
+        return new GpuRequest(
+                1, memorySlices * SLICE_MILLI, 0, types, false, Isolation.HARDWARE, profile);
     }
 
     /// {@return whether it asks for a part of one GPU}

@@ -1,6 +1,8 @@
 package io.stoker.model;
 
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 
 /// One GPU of a node.
 ///
@@ -12,13 +14,15 @@ import java.util.List;
 ///   is in MIG mode, and then it is given out in MIG slices alone
 /// @param slices the MIG slices it is cut into. A virtual GPU in MIG mode that lists none may be
 ///   cut at will; a real one that lists none offers nothing
+/// @param variant the board, such as `PCIe`, `SXM` or `NVL`; empty when unknown
 public record GpuSpec(
         String uuid,
         String type,
         long memoryMib,
         boolean virtual,
         Isolation sharing,
-        List<MigDevice> slices) {
+        List<MigDevice> slices,
+        String variant) {
 
     public GpuSpec {
         if (type.isBlank()) {
@@ -28,15 +32,31 @@ public record GpuSpec(
             throw new IllegalArgumentException(
                     "gpu.memory: expected 0 or more MiB, found " + memoryMib);
         }
+        if (!variant.isEmpty() && !variant.matches("[A-Za-z0-9]{1,16}")) {
+            throw new IllegalArgumentException(
+                    "gpu.variant: expected up to 16 letters and digits, such as PCIe");
+        }
         slices = List.copyOf(slices);
         if (sharing == Isolation.HARDWARE
-                && (virtual || !slices.isEmpty())
+                && virtual
+                && slices.isEmpty()
                 && MigProfile.of(type, memoryMib).isEmpty()) {
             throw new IllegalArgumentException("gpu.mig: %s has no MIG".formatted(type));
         }
         if (sharing != Isolation.HARDWARE && !slices.isEmpty()) {
             throw new IllegalArgumentException("gpu.mig: expected slices in MIG mode alone");
         }
+    }
+
+    /// A GPU of no known variant.
+    public GpuSpec(
+            String uuid,
+            String type,
+            long memoryMib,
+            boolean virtual,
+            Isolation sharing,
+            List<MigDevice> slices) {
+        this(uuid, type, memoryMib, virtual, sharing, slices, "");
     }
 
     /// A GPU whose shares take turns.
@@ -46,11 +66,59 @@ public record GpuSpec(
 
     /// {@return the same GPU with another level between its shares, cut into nothing}
     public GpuSpec withSharing(Isolation level) {
-        return new GpuSpec(uuid, type, memoryMib, virtual, level, List.of());
+        return new GpuSpec(uuid, type, memoryMib, virtual, level, List.of(), variant);
+    }
+
+    /// {@return the same GPU as another variant}
+    public GpuSpec withVariant(String value) {
+        return new GpuSpec(uuid, type, memoryMib, virtual, sharing, slices, value);
+    }
+
+    /// {@return the type that names its variant alone, such as `H100-PCIe`}
+    public String exactType() {
+        return variant.isEmpty() ? type : type + "-" + variant;
+    }
+
+    /// {@return whether a request for these types may use it; none means any}
+    public boolean isOneOf(List<String> types) {
+        return types.isEmpty() || types.contains(type) || types.contains(exactType());
     }
 
     /// {@return whether it is given out in MIG slices alone}
     public boolean mig() {
         return sharing == Isolation.HARDWARE;
+    }
+
+    /// {@return the MIG shapes that it offers} Slices that agree with the table for its type keep
+    /// the table's shapes, because journals hold jobs that were admitted by those.
+    public List<MigProfile> migProfiles() {
+        if (listedMig()) {
+            return MigProfile.of(type, memoryMib);
+        }
+        Map<String, MigProfile> shapes = new TreeMap<>();
+        for (MigDevice slice : slices) {
+            List<Integer> starts =
+                    slices.stream()
+                            .filter(one ->
+                                    one.profile().equals(slice.profile())
+                                            && one.memorySlices() == slice.memorySlices())
+                            .map(MigDevice::start)
+                            .sorted()
+                            .toList();
+            int compute = slice.profile().charAt(0) - '0';
+            shapes.putIfAbsent(
+                    slice.profile(),
+                    new MigProfile(slice.profile(), compute, slice.memorySlices(), starts));
+        }
+        return List.copyOf(shapes.values());
+    }
+
+    /// {@return whether the table has each of its slices for its type}
+    boolean listedMig() {
+        return slices.stream()
+                .allMatch(slice ->
+                        slice.listed()
+                                && MigProfile.of(type, memoryMib).stream()
+                                        .anyMatch(known -> known.name().equals(slice.profile())));
     }
 }

@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /// A shape that MIG cuts out of a GPU, such as `2g.20gb`: compute slices of 7, memory slices of 8,
@@ -19,6 +20,9 @@ import java.util.stream.Stream;
 /// 7g       8               0
 /// ```
 ///
+/// This table describes GPUs that have no driver. A real GPU has the shapes of its slices: see
+/// [GpuSpec#migProfiles].
+///
 /// Source: NVIDIA Multi-Instance GPU User Guide, "Supported MIG Profiles", and the placements that
 /// `nvidia-smi mig -lgipp` lists. The media extensions (`+me`, `+gfx`) and the smaller A100's
 /// `1g.10gb` are left out: a name stands for one shape on every GPU here.
@@ -31,6 +35,8 @@ public record MigProfile(String name, int computeSlices, int memorySlices, List<
 
     /// Memory slices of one GPU.
     public static final int SLICES = 8;
+
+    private static final Pattern NAME = Pattern.compile("[1-8]g\\.[1-9]\\d{0,3}gb");
 
     private static final long A100_SMALL_MIB = 60_000;
     private static final long H100_SMALL_MIB = 90_000;
@@ -140,6 +146,11 @@ public record MigProfile(String name, int computeSlices, int memorySlices, List<
     /// {@return the profile of this name}
     public static Optional<MigProfile> named(String name) {
         return Optional.ofNullable(BY_NAME.get(name));
+    }
+
+    /// {@return whether a driver could give a profile this name}
+    public static boolean isName(String name) {
+        return NAME.matcher(name).matches();
     }
 
     /// {@return all names, in order}

@@ -58,6 +58,7 @@ final class ResourceCodec {
                 Gpu.newBuilder()
                         .setUuid(gpu.uuid())
                         .setType(gpu.type())
+                        .setVariant(gpu.variant())
                         .setMemoryMib(gpu.memoryMib())
                         .setVirtual(gpu.virtual())
                         .setSharing(encode(gpu.sharing()));
@@ -66,7 +67,8 @@ final class ResourceCodec {
                     io.stoker.protocol.proto.MigDevice.newBuilder()
                             .setUuid(slice.uuid())
                             .setProfile(slice.profile())
-                            .setStart(slice.start()));
+                            .setStart(slice.start())
+                            .setMemorySlices(slice.listed() ? 0 : slice.memorySlices()));
         }
         return message.build();
     }
@@ -74,7 +76,14 @@ final class ResourceCodec {
     static GpuSpec decode(Gpu message) throws MalformedException {
         List<MigDevice> slices = new ArrayList<>(message.getSlicesCount());
         for (var slice : message.getSlicesList()) {
-            slices.add(new MigDevice(slice.getUuid(), slice.getProfile(), slice.getStart()));
+            slices.add(
+                    slice.getMemorySlices() == 0
+                            ? new MigDevice(slice.getUuid(), slice.getProfile(), slice.getStart())
+                            : new MigDevice(
+                                    slice.getUuid(),
+                                    slice.getProfile(),
+                                    slice.getStart(),
+                                    slice.getMemorySlices()));
         }
         return new GpuSpec(
                 message.getUuid(),
@@ -82,7 +91,8 @@ final class ResourceCodec {
                 message.getMemoryMib(),
                 message.getVirtual(),
                 decode("gpu.sharing", message.getSharing()),
-                slices);
+                slices,
+                message.getVariant());
     }
 
     private static io.stoker.protocol.proto.Isolation encode(Isolation level) {

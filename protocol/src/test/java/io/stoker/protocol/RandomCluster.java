@@ -45,12 +45,20 @@ abstract class RandomCluster extends RandomJobs {
                     new GpuSpec(uuid, "A10", positiveLong(), virtual, Isolation.MEMORY, List.of());
             default ->
                     new GpuSpec(
-                            uuid,
-                            "H100",
-                            positiveLong(),
-                            virtual,
-                            Isolation.HARDWARE,
-                            list(3, () -> new MigDevice(text(0, 20), "2g.20gb", 4)));
+                                    uuid,
+                                    "H100",
+                                    positiveLong(),
+                                    virtual,
+                                    Isolation.HARDWARE,
+                                    list(
+                                            3,
+                                            () ->
+                                                    new MigDevice(
+                                                            text(0, 20),
+                                                            "2g.20gb",
+                                                            4,
+                                                            2 + text(0, 1).length() % 2)))
+                            .withVariant(text(0, 1).isEmpty() ? "" : "PCIe");
         };
     }
 

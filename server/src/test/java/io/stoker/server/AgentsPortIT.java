@@ -25,6 +25,7 @@ import io.stoker.protocol.proto.FromAgent;
 import io.stoker.protocol.proto.Heartbeat;
 import io.stoker.protocol.proto.HeartbeatSeen;
 import io.stoker.protocol.proto.KeptCheckpoint;
+import io.stoker.protocol.proto.NodeVerdict;
 import io.stoker.protocol.proto.Register;
 import io.stoker.protocol.proto.RunningWorker;
 import io.stoker.protocol.proto.Sealed;
@@ -33,6 +34,7 @@ import io.stoker.protocol.proto.WorkerStarted;
 import io.stoker.raft.api.JournalConfig;
 import io.stoker.server.shell.ShellConfig;
 import io.stoker.server.trust.Refusals;
+import io.stoker.server.view.Views;
 import io.stoker.trust.Refusal;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -98,6 +100,18 @@ class AgentsPortIT {
                         .address("127.0.0.1")
                         .build();
         return Register.newBuilder().setNode(WordsCodec.encode(spec)).setIncarnation("first");
+    }
+
+    @Test
+    void theLeaderKeepsTheReasonOfADrainUntilTheCheckPasses() throws Exception {
+        Line line = new Line(node("n1"));
+        Views views = controller.shell().views();
+        int id = views.nodeByName("n1").orElseThrow().id();
+        line.beat(
+                Heartbeat.newBuilder().setVerdict(NodeVerdict.newBuilder().setProblem("no /data")));
+        assertThat(views.wantedDrains(id)).containsExactly("no /data");
+        line.beat(Heartbeat.newBuilder().setVerdict(NodeVerdict.newBuilder().setChecked(true)));
+        assertThat(views.wantedDrains(id)).isEmpty();
     }
 
     /// One agent's stream, which has asked to register.

@@ -55,25 +55,36 @@ final class GpuSlots {
         return List.copyOf(slots.values());
     }
 
-    /// A line is UUID, type, MiB, isolation, and then UUID, profile and start of each MIG slice.
+    /// A line is UUID, type and variant, MiB, isolation, and then UUID, profile and start of each
+    /// MIG slice. A start is followed by `:` and the size where the table of profiles lacks that.
     static List<GpuSpec> read(Path file) {
         try {
             List<GpuSpec> gpus = new ArrayList<>();
             for (String line : Files.readAllLines(file)) {
                 String[] words = line.split("\t", -1);
+                String[] type = words[1].split(" ", 2);
                 List<MigDevice> slices = new ArrayList<>();
                 for (int i = 4; i < words.length; i += 3) {
+                    String[] place = words[i + 2].split(":", -1);
+                    int start = Integer.parseInt(place[0]);
                     slices.add(
-                            new MigDevice(words[i], words[i + 1], Integer.parseInt(words[i + 2])));
+                            place.length == 1
+                                    ? new MigDevice(words[i], words[i + 1], start)
+                                    : new MigDevice(
+                                            words[i],
+                                            words[i + 1],
+                                            start,
+                                            Integer.parseInt(place[1])));
                 }
                 gpus.add(
                         new GpuSpec(
                                 words[0],
-                                words[1],
+                                type[0],
                                 Long.parseLong(words[2]),
                                 false,
                                 Isolation.valueOf(words[3]),
-                                slices));
+                                slices,
+                                type.length == 1 ? "" : type[1]));
             }
             return gpus;
         } catch (NoSuchFileException first) {
@@ -91,13 +102,19 @@ final class GpuSlots {
                     String.join(
                             "\t",
                             gpu.uuid(),
-                            gpu.type(),
+                            (gpu.type() + " " + gpu.variant()).strip(),
                             Long.toString(gpu.memoryMib()),
                             gpu.sharing().name()));
             gpu.slices()
                     .forEach(one ->
                             text.append(
-                                    "\t" + one.uuid() + "\t" + one.profile() + "\t" + one.start()));
+                                    "\t"
+                                            + one.uuid()
+                                            + "\t"
+                                            + one.profile()
+                                            + "\t"
+                                            + one.start()
+                                            + (one.listed() ? "" : ":" + one.memorySlices())));
             text.append('\n');
         }
         try {

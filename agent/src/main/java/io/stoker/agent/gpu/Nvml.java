@@ -1,6 +1,7 @@
 package io.stoker.agent.gpu;
 
 import static java.lang.foreign.ValueLayout.ADDRESS;
+import static java.lang.foreign.ValueLayout.JAVA_BYTE;
 import static java.lang.foreign.ValueLayout.JAVA_INT;
 import static java.lang.foreign.ValueLayout.JAVA_LONG;
 
@@ -34,6 +35,13 @@ final class Nvml implements AutoCloseable {
     private static final int MEMORY_V2 = 2 << 24 | 40;
     private static final int TEMPERATURE_V1 = 1 << 24 | 12;
     private static final int SLOWDOWN_THRESHOLD = 1;
+    private static final int PROFILE_INFO_V2 = 2 << 24 | 152;
+    private static final int FABRIC_INFO_V2 = 2 << 24 | 36;
+
+    /// More than `NVML_GPU_INSTANCE_PROFILE_COUNT`, which grows with each generation.
+    private static final int MAX_PROFILES = 64;
+
+    private static final int MAX_PLACEMENTS = 64;
     private static final int SINCE_DRIVER_LOAD = 0;
     private static final int FIELD_RECOVERY_ACTION = 230;
     private static final int FIELD_LINK_RECOVERIES = 215;
@@ -46,6 +54,12 @@ final class Nvml implements AutoCloseable {
 
     /// Memory rows that were replaced, and whether a replacement has ever failed.
     record Rows(long remapped, boolean failed) {}
+
+    /// The memory slices of a GPU instance, in the driver's own unit.
+    record Placement(int start, int size) {}
+
+    /// A GPU's registration with the NVLink fabric.
+    record Fabric(int state, int status, int healthMask) {}
 
     /// @param data the Xid, in an event of that type
     record Event(MemorySegment device, long type, long data) {}
@@ -247,19 +261,61 @@ final class Nvml implements AutoCloseable {
                 .map(Device::new);
     }
 
-    /// {@return the first memory slice of a MIG slice; empty where the driver does not say, as to
-    /// users without privileges}
-    OptionalLong migStart(Device device, Device slice) {
+    /// {@return the memory slices that the placements of the GPU's MIG profiles span; 0 where the
+    /// driver does not say, as to users without privileges}
+    int migMemorySlices(Device device) {
+        int end = 0;
+        for (int profile = 0; profile < MAX_PROFILES; profile++) {
+            out.set(JAVA_INT, 0, PROFILE_INFO_V2);
+            if (!ok("nvmlDeviceGetGpuInstanceProfileInfoV", device.handle(), profile, out)) {
+                continue;
+            }
+            // Placements are asked for by the profile's id, which is not its index.
+            int id = out.get(JAVA_INT, 4);
+            out.set(JAVA_INT, 0, MAX_PLACEMENTS);
+            if (ok(
+                    "nvmlDeviceGetGpuInstancePossiblePlacements_v2",
+                    device.handle(),
+                    id,
+                    out.asSlice(8),
+                    out)) {
+                for (int i = 0; i < Math.min(out.get(JAVA_INT, 0), MAX_PLACEMENTS); i++) {
+                    end =
+                            Math.max(
+                                    end,
+                                    out.get(JAVA_INT, 8 + 8L * i) + out.get(JAVA_INT, 12 + 8L * i));
+                }
+            }
+        }
+        return end;
+    }
+
+    /// {@return where a MIG slice is; empty where the driver does not say, as to users without
+    /// privileges}
+    Optional<Placement> migPlacement(Device device, Device slice) {
         OptionalLong id = int32("nvmlDeviceGetGpuInstanceId", slice.handle(), out);
         if (id.isEmpty()) {
-            return id;
+            return Optional.empty();
         }
         // `nvmlGpuInstanceInfo_t` is device, id, profile id, start, size.
         return pointer("nvmlDeviceGetGpuInstanceById", device.handle(), (int) id.getAsLong(), out)
-                        .filter(instance -> ok("nvmlGpuInstanceGetInfo", instance, out))
-                        .isPresent()
-                ? OptionalLong.of(out.get(JAVA_INT, 16))
-                : OptionalLong.empty();
+                .filter(instance -> ok("nvmlGpuInstanceGetInfo", instance, out))
+                .map(_ -> new Placement(out.get(JAVA_INT, 16), out.get(JAVA_INT, 20)))
+                .filter(place -> place.start() >= 0 && place.size() > 0);
+    }
+
+    /// Version 2 is version, cluster UUID, status, clique, state and health mask. Version 1 lacks
+    /// the first and the last.
+    Optional<Fabric> fabric(Device device) {
+        out.set(JAVA_INT, 0, FABRIC_INFO_V2);
+        if (ok("nvmlDeviceGetGpuFabricInfoV", device.handle(), out)) {
+            return Optional.of(
+                    new Fabric(
+                            out.get(JAVA_BYTE, 28), out.get(JAVA_INT, 20), out.get(JAVA_INT, 32)));
+        }
+        return ok("nvmlDeviceGetGpuFabricInfo", device.handle(), out)
+                ? Optional.of(new Fabric(out.get(JAVA_BYTE, 24), out.get(JAVA_INT, 16), 0))
+                : Optional.empty();
     }
 
     Optional<MemorySegment> eventSet() {

@@ -4,6 +4,8 @@ import io.stoker.model.health.GpuSample;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /// Reads one GPU, and judges the driver's answers.
 final class NvmlGpu {
@@ -16,6 +18,16 @@ final class NvmlGpu {
     private static final int MAX_LINKS = 18;
     private static final int RESET = 1;
     private static final int DRAIN_AND_RESET = 4;
+    private static final int FABRIC_NOT_SUPPORTED = 0;
+    private static final int FABRIC_COMPLETED = 3;
+
+    /// The fields of the fabric's health mask: two bits each, of which 1 means true.
+    private static final List<String> FABRIC_HEALTH =
+            List.of(
+                    "degraded bandwidth",
+                    "a route recovery",
+                    "an unhealthy route",
+                    "an access timeout");
 
     /// Slowdown by hardware, by heat and by the power brake. A power cap is normal under load.
     private static final long BAD_CLOCK_REASONS = 0x8 | 0x20 | 0x40 | 0x80;
@@ -104,7 +116,8 @@ final class NvmlGpu {
                         || unreachable.equals(ReturnCodes.describe(ReturnCodes.RESET_REQUIRED)),
                 details.limitCelsius(),
                 details.counters(),
-                details.processes());
+                details.processes(),
+                details.fabric());
     }
 
     /// A verdict stands until a query succeeds with another.
@@ -141,7 +154,25 @@ final class NvmlGpu {
                         false,
                         number(nvml.slowdownCelsius(device)),
                         counters,
-                        nvml.processes(device));
+                        nvml.processes(device),
+                        nvml.fabric(device).map(NvmlGpu::fabricProblem).orElse(""));
+    }
+
+    private static String fabricProblem(Nvml.Fabric fabric) {
+        if (fabric.state() == FABRIC_NOT_SUPPORTED) {
+            return "";
+        }
+        if (fabric.state() != FABRIC_COMPLETED) {
+            return "not registered with the NVLink fabric; check that nvidia-fabricmanager runs";
+        }
+        if (fabric.status() != ReturnCodes.SUCCESS) {
+            return "registration with the NVLink fabric failed: "
+                    + ReturnCodes.describe(fabric.status());
+        }
+        return IntStream.range(0, FABRIC_HEALTH.size())
+                .filter(i -> (fabric.healthMask() >> 2 * i & 3) == 1)
+                .mapToObj(i -> "the NVLink fabric reports " + FABRIC_HEALTH.get(i))
+                .collect(Collectors.joining("; "));
     }
 
     private static double number(OptionalLong value) {

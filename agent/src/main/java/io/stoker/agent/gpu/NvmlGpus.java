@@ -3,7 +3,6 @@ package io.stoker.agent.gpu;
 import io.stoker.model.GpuRequest;
 import io.stoker.model.GpuSpec;
 import io.stoker.model.Isolation;
-import io.stoker.model.MigProfile;
 import io.stoker.spec.document.GpuNames;
 import java.lang.foreign.MemorySegment;
 import java.util.ArrayList;
@@ -107,10 +106,11 @@ public final class NvmlGpus implements Gpus {
     }
 
     private static GpuSpec spec(Nvml nvml, Nvml.Device device, String uuid) {
-        String type = GpuNames.shortName(nvml.name(device).orElse("GPU"));
+        String name = nvml.name(device).orElse("GPU");
+        String type = GpuNames.shortName(name);
         long memoryMib = nvml.memory(device).map(memory -> memory.total() >> 20).orElse(0L);
         if (!nvml.migMode(device)) {
-            return new GpuSpec(uuid, type, memoryMib, false);
+            return new GpuSpec(uuid, type, memoryMib, false).withVariant(GpuNames.variant(name));
         }
         return new GpuSpec(
                 uuid,
@@ -118,7 +118,8 @@ public final class NvmlGpus implements Gpus {
                 memoryMib,
                 false,
                 Isolation.HARDWARE,
-                MigSlices.of(nvml, device, MigProfile.of(type, memoryMib)));
+                MigSlices.of(nvml, device, memoryMib),
+                GpuNames.variant(name));
     }
 
     private Optional<NvmlGpu> gpu(int index) {

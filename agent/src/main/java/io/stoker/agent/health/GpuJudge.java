@@ -140,7 +140,17 @@ public final class GpuJudge {
     }
 
     public synchronized List<Finding> findings() {
-        return Stream.concat(detected.stream(), noted.values().stream().map(Noted::finding))
+        Stream<Finding> fabric =
+                IntStream.range(0, status.size())
+                        .filter(i -> !status.get(i).fabric().isEmpty())
+                        .mapToObj(i ->
+                                new Finding(
+                                        i,
+                                        specs.get(i).uuid(),
+                                        Finding.Kind.NVLINK,
+                                        status.get(i).fabric()));
+        return Stream.of(detected.stream(), noted.values().stream().map(Noted::finding), fabric)
+                .flatMap(some -> some)
                 .limit(Finding.MAX_PER_NODE)
                 .toList();
     }

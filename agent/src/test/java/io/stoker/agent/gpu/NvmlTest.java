@@ -2,6 +2,7 @@ package io.stoker.agent.gpu;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.stoker.agent.health.GpuJudge;
 import io.stoker.model.GpuSpec;
 import io.stoker.model.MigDevice;
 import io.stoker.model.health.GpuSample.Counters;
@@ -11,6 +12,7 @@ import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
@@ -45,7 +47,7 @@ class NvmlTest {
                 "mig 0 0 1",
                 "slices 0 0 3",
                 "name 100 0 NVIDIA H200 MIG 3g.71gb",
-                "start 100 0 4",
+                "start 100 0 4 4",
                 "name 101 0 NVIDIA H200 MIG 1g.18gb",
                 "start 101 4 0",
                 "name 102 0 NVIDIA H200 MIG 1c.3g.71gb");
@@ -66,15 +68,89 @@ class NvmlTest {
         driver.say("name 0 0 NVIDIA B200", "name 100 0 NVIDIA B200 MIG 1g.23gb");
         assertThat(specs().getFirst().slices())
                 .containsExactly(new MigDevice("MIG-100", "1g.23gb", 2));
-        driver.say("name 0 0 NVIDIA A30", "name 100 0 NVIDIA A30 MIG 2g.12gb");
+        driver.say(
+                "name 0 0 NVIDIA A30",
+                "name 100 0 NVIDIA A30 MIG 2g.12gb",
+                "span 0 0 4",
+                "start 100 0 2 2");
         assertThat(specs().getFirst().slices())
                 .containsExactly(new MigDevice("MIG-100", "2g.12gb", 4));
         driver.say(
                 "name 0 0 NVIDIA H100 NVL",
                 "memory2 0 0 95830",
+                "span 0 0 8",
                 "name 100 0 NVIDIA H100 NVL MIG 2g.24gb");
         assertThat(specs().getFirst().slices())
                 .containsExactly(new MigDevice("MIG-100", "2g.24gb", 2));
+    }
+
+    @Test
+    void aCardThatNoTableKnowsOffersItsSlicesWithAndWithoutPrivileges() {
+        driver.say(
+                "count -1 0 1",
+                "mig 0 0 1",
+                "slices 0 0 2",
+                "name 0 0 NVIDIA X900",
+                "memory2 0 0 409000",
+                "span 0 0 12",
+                "name 100 0 NVIDIA X900 MIG 1g.100gb",
+                "start 100 0 9 3",
+                "name 101 0 NVIDIA X900 MIG 2g.200gb",
+                "start 101 0 0 6");
+        List<GpuSpec> specs = specs();
+        assertThat(specs.getFirst().slices())
+                .containsExactly(
+                        new MigDevice("MIG-100", "1g.100gb", 6, 2),
+                        new MigDevice("MIG-101", "2g.200gb", 0, 4));
+        assertThat(GpuSlots.read(directory.resolve("gpus"))).isEqualTo(specs);
+
+        driver.say("memory2 0 4 0", "memory 0 4 0");
+        assertThat(specs().getFirst().slices()).isEqualTo(specs.getFirst().slices());
+
+        driver.say("memory2 0 0 409000", "span 0 4 0", "start -1 4 0");
+        assertThat(specs().getFirst().slices())
+                .containsExactly(
+                        new MigDevice("MIG-100", "1g.100gb", 0, 2),
+                        new MigDevice("MIG-101", "2g.200gb", 4, 4));
+    }
+
+    @Test
+    void tellsVariantsOfOneModelApart() {
+        driver.say(
+                "count -1 0 3",
+                "name 0 0 NVIDIA H100 80G" + "B HBM3",
+                "name 1 0 NVIDIA H100 PCIe",
+                "name 2 0 NVIDIA H100 NVL");
+        List<GpuSpec> specs = specs();
+        assertThat(specs).extracting(GpuSpec::type).containsOnly("H100");
+        assertThat(specs)
+                .extracting(GpuSpec::exactType)
+                .containsExactly("H100-SXM", "H100-PCIe", "H100-NVL");
+        assertThat(GpuSlots.read(directory.resolve("gpus"))).isEqualTo(specs);
+    }
+
+    @Test
+    void troubleInTheFabricIsAFindingAndNoFault() {
+        driver.say(
+                "count -1 0 5",
+                "fabricV 1 0 3 0 170",
+                "fabricV 2 0 3 0 154",
+                "fabricV 3 0 2",
+                "fabricV 4 13 0",
+                "fabric 4 0 3 999");
+        try (Gpus gpus = driver.open()) {
+            List<String> faults = new ArrayList<>();
+            var judge = new GpuJudge(gpus.specs(), (_, message) -> faults.add(message));
+            judge.sampled(0, gpus.read(), gpus.status(), List.of());
+            assertThat(judge.findings())
+                    .extracting(one -> one.gpu() + " " + one.evidence())
+                    .containsExactly(
+                            "2 the NVLink fabric reports an unhealthy route",
+                            "3 not registered with the NVLink fabric; check that nvidia-fabricmanager runs",
+                            "4 registration with the NVLink fabric failed: "
+                                    + ReturnCodes.describe(999));
+            assertThat(faults).isEmpty();
+        }
     }
 
     @Test
@@ -111,14 +187,16 @@ class NvmlTest {
                                     false,
                                     89,
                                     new Counters(7, 2, 5, 3, 0, false),
-                                    List.of(42L, 42L)),
+                                    List.of(42L, 42L),
+                                    ""),
                             new GpuStatus(
                                     "0000:9b:00",
                                     "",
                                     false,
                                     89,
                                     new Counters(0, Double.NaN, 4, 4, 0, true),
-                                    List.of()));
+                                    List.of(),
+                                    ""));
         }
     }
 

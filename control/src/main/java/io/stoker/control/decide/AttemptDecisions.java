@@ -124,7 +124,8 @@ final class AttemptDecisions {
                 && given.scratchMib() == wanted.scratchMib()
                 && given.powerWatts() == wanted.powerWatts()
                 && (gpus.wantsMig()
-                        ? MigProfile.named(gpus.mig()).orElseThrow().covers(given.migSlices())
+                        ? Integer.bitCount(given.migSlices()) * GpuRequest.WHOLE_MILLI
+                                >= gpus.milliEach() * MigProfile.SLICES
                         : given.migSlices() == 0);
     }
 

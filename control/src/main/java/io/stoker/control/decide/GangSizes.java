@@ -5,7 +5,6 @@ import io.stoker.model.GpuRequest;
 import io.stoker.model.Isolation;
 import io.stoker.model.JobSpec;
 import io.stoker.model.Level;
-import io.stoker.model.MigProfile;
 import io.stoker.model.Realm;
 import io.stoker.model.Rejection;
 import io.stoker.model.Role;
@@ -114,8 +113,8 @@ public final class GangSizes {
             FreeIndex free, long jobId, Realm realm, GpuRequest gpus) {
         if (gpus.wantsMig() && !has(free, realm, gpus)) {
             List<String> known =
-                    MigProfile.names().stream()
-                            .filter(name -> has(free, realm, GpuRequest.mig(name, List.of())))
+                    free.migProfiles(realm).stream()
+                            .filter(name -> has(free, realm, GpuRequest.mig(name, 1, List.of())))
                             .toList();
             return Optional.of(new Rejection.NoSuchGpus(jobId, "gpus.mig", gpus.mig(), known));
         }

@@ -101,14 +101,15 @@ public final class AgentProtocol {
     public void register(Hello hello) {
         if (!controller.leading()) {
             findLeader(hello);
-        } else if (hello.live().isEmpty()) {
-            propose(hello);
+        } else if (hello.live().isEmpty() && !GpuVariants.any(hello.spec())) {
+            propose(hello, hello.spec());
         } else {
             controller.read(state -> {
+                NodeSpec spec = GpuVariants.accepted(hello.spec(), state);
                 List<RunningWorker> strays =
-                        Strays.among(hello.live(), hello.spec(), hello.incarnation(), state);
+                        Strays.among(hello.live(), spec, hello.incarnation(), state);
                 if (strays.isEmpty() || !controller.leading()) {
-                    propose(hello);
+                    propose(hello, spec);
                 } else {
                     agent.stopStrays(strays);
                 }
@@ -120,15 +121,11 @@ public final class AgentProtocol {
         controller.findLeader(LEADER_TIMEOUT_MILLIS, () -> register(hello), this::redirect);
     }
 
-    private void propose(Hello hello) {
+    private void propose(Hello hello, NodeSpec spec) {
         controller.propose(
                 at ->
                         new Command.RegisterNode(
-                                at,
-                                hello.spec(),
-                                hello.incarnation(),
-                                hello.running(),
-                                hello.number()),
+                                at, spec, hello.incarnation(), hello.running(), hello.number()),
                 (outcome, failure) -> {
                     // The entry may have been in flight when another controller took over.
                     if (outcome instanceof Outcome.NotLeader
@@ -203,11 +200,11 @@ public final class AgentProtocol {
         if (id == NOT_REGISTERED) {
             return;
         }
-        if (fault.gpu() >= 0 || fault.injected() || fault.kind() != FaultKind.GPU_ERROR) {
+        if (!drainsNode(fault)) {
             report(number, at -> new Command.ReportFault(at, id, fault));
             return;
         }
-        // An error that no single GPU is to blame for, such as a failed prolog.
+
         controller.read(state -> {
             boolean drains = state.featureLevel() >= FeatureLevel.SERVICES;
             report(
@@ -217,6 +214,11 @@ public final class AgentProtocol {
                                     ? Repairs.drain(at, id, fault.message())
                                     : new Command.ReportFault(at, id, fault));
         });
+    }
+
+    /// {@return whether no single GPU is to blame for an error, as for a failed prolog}
+    public static boolean drainsNode(FaultReport fault) {
+        return fault.gpu() < 0 && !fault.injected() && fault.kind() == FaultKind.GPU_ERROR;
     }
 
     /// Takes the agent's verdict on this stream's node. The agent repeats it, so nothing is

@@ -76,8 +76,7 @@ final class Spread {
                     (node.faultyGpus() >>> gpu & 1) == 0
                             && free.heldMilli(node.id(), gpu) + gpus.milliEach()
                                     <= GpuRequest.WHOLE_MILLI
-                            && (gpus.types().isEmpty()
-                                    || gpus.types().contains(spec.gpus().get(gpu).type()));
+                            && spec.gpus().get(gpu).isOneOf(gpus.types());
             usable += fits ? 1 : 0;
         }
         return usable >= gpus.count();

@@ -294,6 +294,11 @@ public final class FreeIndex {
         return classes.gpuTypes(realm);
     }
 
+    /// {@return the MIG profiles that the nodes' GPUs may have, by name}
+    public List<String> migProfiles(Realm realm) {
+        return classes.migProfiles(realm);
+    }
+
     /// {@return how many such workers the best domain of a level would hold if all its nodes, open
     /// or not, were empty}
     public int mostWorkersTogether(Realm realm, WorkerRequest request, Level level) {

@@ -36,16 +36,25 @@ public final class NodeClass {
     ///
     /// @param atWill whether it may be cut into any MIG slices that are legal
     /// @param cut memory slices of each MIG slice it is cut into
-    record Gpu(String type, long memoryMib, Isolation sharing, boolean atWill, List<Integer> cut) {
+    record Gpu(
+            String type,
+            String exactType,
+            long memoryMib,
+            Isolation sharing,
+            boolean atWill,
+            List<Integer> cut,
+            List<MigProfile> profiles) {
         static Gpu of(GpuSpec gpu) {
             return new Gpu(
                     gpu.type(),
+                    gpu.exactType(),
                     gpu.memoryMib(),
                     gpu.sharing(),
                     gpu.virtual() && gpu.slices().isEmpty(),
                     gpu.slices().isEmpty()
                             ? List.of()
-                            : gpu.slices().stream().map(MigDevice::slices).toList());
+                            : gpu.slices().stream().map(MigDevice::slices).toList(),
+                    gpu.mig() ? gpu.migProfiles() : List.of());
         }
 
         /// {@return whether such a worker may use it}
@@ -54,11 +63,19 @@ public final class NodeClass {
                 return false;
             }
             return gpus.wantsMig()
-                    ? sharing == Isolation.HARDWARE
-                            && MigProfile.of(type, memoryMib).stream()
-                                    .anyMatch(each -> each.name().equals(gpus.mig()))
+                    ? profile(gpus).isPresent()
                     : sharing != Isolation.HARDWARE
                             && (!gpus.fractional() || sharing.compareTo(gpus.isolation()) >= 0);
+        }
+
+        /// A slice smaller than the request's share would overcommit the GPU's thousandths.
+        Optional<MigProfile> profile(GpuRequest gpus) {
+            for (MigProfile each : profiles) {
+                if (each.name().equals(gpus.mig()) && each.milli() >= gpus.milliEach()) {
+                    return Optional.of(each);
+                }
+            }
+            return Optional.empty();
         }
 
         /// {@return how many such slices fit beside those held}
@@ -76,8 +93,7 @@ public final class NodeClass {
         }
 
         boolean offers(MigProfile profile, int mask) {
-            return MigProfile.of(type, memoryMib).contains(profile)
-                    && (atWill || cut.contains(mask));
+            return profiles.contains(profile) && (atWill || cut.contains(mask));
         }
     }
 
@@ -183,8 +199,12 @@ public final class NodeClass {
 
     /// {@return the shapes that a GPU in MIG mode may be cut into}
     List<MigProfile> profiles(int gpu) {
-        Gpu own = key.gpus().get(gpu);
-        return MigProfile.of(own.type(), own.memoryMib());
+        return key.gpus().get(gpu).profiles();
+    }
+
+    /// {@return the shape that the wanted MIG slice has on a GPU}
+    Optional<MigProfile> profile(int gpu, GpuRequest gpus) {
+        return key.gpus().get(gpu).profile(gpus);
     }
 
     /// {@return whether a MIG slice of this shape may cover these memory slices of a GPU}
@@ -203,8 +223,9 @@ public final class NodeClass {
     }
 
     /// {@return how many such MIG slices fit on a GPU beside those held}
-    int slicesOn(int gpu, MigProfile profile, int held) {
-        return key.gpus().get(gpu).slices(profile, held);
+    int slicesOn(int gpu, GpuRequest gpus, int held) {
+        Gpu own = key.gpus().get(gpu);
+        return own.profile(gpus).map(profile -> own.slices(profile, held)).orElse(0);
     }
 
     int number() {
@@ -215,8 +236,12 @@ public final class NodeClass {
         return key.realm();
     }
 
+    Stream<String> migProfiles() {
+        return key.gpus().stream().flatMap(gpu -> gpu.profiles().stream()).map(MigProfile::name);
+    }
+
     Stream<String> gpuTypes() {
-        return key.gpus().stream().map(Gpu::type);
+        return key.gpus().stream().flatMap(gpu -> Stream.of(gpu.type(), gpu.exactType()));
     }
 
     public int gpuCount() {
@@ -265,7 +290,10 @@ public final class NodeClass {
         long mask = 0;
         for (int i = 0; i < gpuCount(); i++) {
             Gpu gpu = key.gpus().get(i);
-            if (gpu.serves(gpus) && (type.isEmpty() || type.get().equals(gpu.type()))) {
+            if (gpu.serves(gpus)
+                    && (type.isEmpty()
+                            || type.get().equals(gpu.type())
+                            || type.get().equals(gpu.exactType()))) {
                 mask |= 1L << i;
             }
         }
@@ -346,10 +374,10 @@ public final class NodeClass {
     }
 
     private long slices(GpuRequest gpus, long mask) {
-        MigProfile profile = MigProfile.named(gpus.mig()).orElseThrow();
+
         long count = 0;
         for (long left = mask; left != 0; left &= left - 1) {
-            count += slicesOn(Long.numberOfTrailingZeros(left), profile, 0);
+            count += slicesOn(Long.numberOfTrailingZeros(left), gpus, 0);
         }
         return count;
     }

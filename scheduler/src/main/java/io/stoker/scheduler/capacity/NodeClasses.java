@@ -107,6 +107,15 @@ public final class NodeClasses {
         return total;
     }
 
+    List<String> migProfiles(Realm realm) {
+        return all.stream()
+                .filter(each -> each.realm() == realm && each.nodeCount > 0)
+                .flatMap(NodeClass::migProfiles)
+                .distinct()
+                .sorted()
+                .toList();
+    }
+
     List<String> gpuTypes(Realm realm) {
         return all.stream()
                 .filter(each -> each.realm() == realm && each.nodeCount > 0)

@@ -3,7 +3,6 @@ package io.stoker.scheduler.capacity;
 import io.stoker.model.Allocation;
 import io.stoker.model.GpuRequest;
 import io.stoker.model.JobSpec;
-import io.stoker.model.MigProfile;
 import io.stoker.model.WorkerRequest;
 import java.util.Optional;
 
@@ -16,7 +15,7 @@ public final class NodeRoom {
     private static final long[] NOWHERE = {};
 
     private final WorkerRequest request;
-    private final Optional<MigProfile> profile;
+    private final boolean mig;
     private long[] masks = NOWHERE;
     private final int[] freeMilli = new int[MOST_GPUS];
     private final int[] heldSlices = new int[MOST_GPUS];
@@ -30,10 +29,7 @@ public final class NodeRoom {
 
     public NodeRoom(WorkerRequest request) {
         this.request = request;
-        this.profile =
-                request.gpus().wantsMig()
-                        ? MigProfile.named(request.gpus().mig())
-                        : Optional.empty();
+        this.mig = request.gpus().wantsMig();
     }
 
     /// A node that takes no such work.
@@ -57,7 +53,7 @@ public final class NodeRoom {
         freeScratchMib = nodes.specials.freeScratchMib(node);
         for (int gpu = 0; gpu < ownClass.gpuCount(); gpu++) {
             freeMilli[gpu] = nodes.freeMilli(node, gpu);
-            heldSlices[gpu] = profile.isEmpty() ? 0 : nodes.specials.heldSlices(node, gpu);
+            heldSlices[gpu] = mig ? nodes.specials.heldSlices(node, gpu) : 0;
         }
     }
 
@@ -110,16 +106,16 @@ public final class NodeRoom {
     }
 
     private long fitting(long mask, GpuRequest gpus) {
-        if (!gpus.fractional() && profile.isEmpty()) {
+        if (!gpus.fractional() && !mig) {
             return Long.bitCount(whole & mask) / gpus.count();
         }
         long fits = 0;
         for (long left = mask & ~broken; left != 0; left &= left - 1) {
             int gpu = Long.numberOfTrailingZeros(left);
             fits +=
-                    profile.isEmpty()
-                            ? freeMilli[gpu] / gpus.milliEach()
-                            : own.orElseThrow().slicesOn(gpu, profile.get(), heldSlices[gpu]);
+                    mig
+                            ? own.orElseThrow().slicesOn(gpu, gpus, heldSlices[gpu])
+                            : freeMilli[gpu] / gpus.milliEach();
         }
         return fits;
     }

@@ -184,11 +184,13 @@ public final class Specials {
 
     /// {@return those of the GPUs on which the MIG slice has a legal place that is free}
     public long migGpus(int node, GpuRequest gpus, long mask) {
-        MigProfile profile = MigProfile.named(gpus.mig()).orElseThrow();
         long found = 0;
         for (long left = mask & ~nodes.faulty[node]; left != 0; left &= left - 1) {
             int gpu = Long.numberOfTrailingZeros(left);
-            if (start(node, gpu, profile) != NOWHERE) {
+            if (classes[node]
+                    .profile(gpu, gpus)
+                    .filter(shape -> start(node, gpu, shape) != NOWHERE)
+                    .isPresent()) {
                 found |= 1L << gpu;
             }
         }
@@ -201,8 +203,9 @@ public final class Specials {
         if (!gpus.wantsMig()) {
             return 0;
         }
-        MigProfile profile = MigProfile.named(gpus.mig()).orElseThrow();
-        int start = start(node, Long.numberOfTrailingZeros(gpuMask), profile);
+        int gpu = Long.numberOfTrailingZeros(gpuMask);
+        MigProfile profile = classes[node].profile(gpu, gpus).orElseThrow();
+        int start = start(node, gpu, profile);
         if (start == NOWHERE) {
             throw new IllegalStateException(
                     "I1: no place for %s on node %d".formatted(gpus.mig(), node));
@@ -240,12 +243,11 @@ public final class Specials {
 
     /// {@return how many such workers the free slices of these GPUs have room for}
     long workersOn(int node, GpuRequest gpus, long mask) {
-        MigProfile profile = MigProfile.named(gpus.mig()).orElseThrow();
         long count = 0;
         for (long left = mask & ~nodes.faulty[node]; left != 0; left &= left - 1) {
             int gpu = Long.numberOfTrailingZeros(left);
             int held = heldSlices(node, gpu);
-            count += classes[node].slicesOn(gpu, profile, held);
+            count += classes[node].slicesOn(gpu, gpus, held);
         }
         return count;
     }

@@ -333,6 +333,11 @@ final class GuardedViews implements Views {
     }
 
     @Override
+    public List<String> wantedDrains(int nodeId) {
+        return all.wantedDrains(nodeId);
+    }
+
+    @Override
     public Optional<ScalingStatus> scaling(Service service) {
         return all.scaling(service);
     }

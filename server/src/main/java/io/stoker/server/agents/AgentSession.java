@@ -14,6 +14,7 @@ import io.stoker.model.Order;
 import io.stoker.model.Rejection;
 import io.stoker.model.RunningWorker;
 import io.stoker.model.WorkerExit;
+import io.stoker.model.health.NodeCheck;
 import io.stoker.protocol.CheckpointCodec;
 import io.stoker.protocol.MalformedException;
 import io.stoker.protocol.Seal;
@@ -325,9 +326,10 @@ final class AgentSession implements StreamObserver<FromAgent> {
         shell.viewStore().heard(id, shell.now());
         news.hear(id, message);
         if (message.hasVerdict()) {
-            protocol.checked(
-                    shell.now(),
-                    NodeCheckCodec.decode(message.getVerdict(), node.get().spec().gpus().size()));
+            NodeCheck check =
+                    NodeCheckCodec.decode(message.getVerdict(), node.get().spec().gpus().size());
+            shell.viewStore().drains().checked(id, check);
+            protocol.checked(shell.now(), check);
         }
         HeartbeatSeen.Builder seen = HeartbeatSeen.newBuilder().setSequence(message.getSequence());
         return Optional.of(
@@ -467,6 +469,9 @@ final class AgentSession implements StreamObserver<FromAgent> {
                         m.getGpu(),
                         m.getInjected(),
                         NodeLimits.brief(m.getMessage()));
+        if (AgentProtocol.drainsNode(report)) {
+            shell.viewStore().drains().reported(protocol.nodeId(), report.message());
+        }
         protocol.fault(m.getReport(), report);
     }
 

@@ -1,5 +1,6 @@
 package io.stoker.server.http;
 
+import io.stoker.model.GpuSpec;
 import io.stoker.model.JobSpec;
 import io.stoker.model.Pool;
 import io.stoker.model.PoolSpec;
@@ -26,6 +27,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /// Reads request bodies.
 public final class Bodies {
@@ -63,7 +65,20 @@ public final class Bodies {
 
     private static JobFile.Defaults defaults(Request request, long now, Views views) {
         return new JobFile.Defaults(
-                now, Callers.submitter(request), jobNamed(views), () -> gpuTypes(views));
+                now,
+                Callers.submitter(request),
+                jobNamed(views),
+                () -> gpuTypes(views),
+                () -> gpus(views));
+    }
+
+    /// {@return the GPUs of the cluster's nodes, and of those that its pools can start}
+    public static Stream<GpuSpec> gpus(Views views) {
+        return Stream.concat(
+                views.nodes().stream().flatMap(node -> node.spec().gpus().stream()),
+                views.pools().stream()
+                        .flatMap(pool -> pool.status().learned().stream())
+                        .flatMap(node -> node.gpus().stream()));
     }
 
     /// {@return the types of the cluster's GPUs}

@@ -177,7 +177,8 @@ public final class SlurmCommands implements ScriptCommands {
                         controller.now(),
                         question.user(),
                         controller.views()::jobNamed,
-                        () -> Bodies.gpuTypes(controller.views()));
+                        () -> Bodies.gpuTypes(controller.views()),
+                        () -> Bodies.gpus(controller.views()));
         return switch (JobFile.parse(script.file(), defaults)) {
             case JobFile.Accepted accepted -> accepted.spec();
             case JobFile.Refused refused ->

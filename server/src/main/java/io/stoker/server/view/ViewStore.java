@@ -59,6 +59,7 @@ public final class ViewStore implements Views {
     private final Map<Integer, List<GpuReading>> telemetry = new ConcurrentHashMap<>();
     private final Map<Integer, Long> heardAt = new ConcurrentHashMap<>();
     private final CopyOnWriteArrayList<EventListener> listeners = new CopyOnWriteArrayList<>();
+    private final WantedDrains drains = new WantedDrains();
     private final MovingJobs moving = new MovingJobs();
     private final EstimateBoard estimates = new EstimateBoard();
     private final EventRing ring = new EventRing(10_000);
@@ -148,6 +149,9 @@ public final class ViewStore implements Views {
             case Event.JobEvent e -> touchJob(e, state);
             case Event.NodeEvent e -> {
                 touchedNodes.add(e.nodeId());
+                if (e instanceof Event.NodeRemoved || e instanceof Event.NodeUndrained) {
+                    drains.forget(e.nodeId());
+                }
                 if (e instanceof Event.NodeRemoved) {
                     telemetry.remove(e.nodeId());
                     heardAt.remove(e.nodeId());
@@ -277,6 +281,7 @@ public final class ViewStore implements Views {
 
     /// Forgets what only a leader is told: it would grow old here.
     public void rest() {
+        drains.clear();
         telemetry.clear();
         heardAt.clear();
         lastCycle = Optional.empty();
@@ -379,6 +384,15 @@ public final class ViewStore implements Views {
     @Override
     public List<WorkerUse> use(long jobId) {
         return use.of(jobId);
+    }
+
+    public WantedDrains drains() {
+        return drains;
+    }
+
+    @Override
+    public List<String> wantedDrains(int nodeId) {
+        return drains.of(nodeId);
     }
 
     /// Notes that a node spoke.

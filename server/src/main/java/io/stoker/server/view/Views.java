@@ -176,6 +176,9 @@ public interface Views {
     /// {@return the failure risk of nodes with its evidence}
     HealthStatus health();
 
+    /// {@return why a node's agent wants it drained; known to the leader alone}
+    List<String> wantedDrains(int nodeId);
+
     /// {@return the plan of a journal entry; only the newest ones are kept}
     Optional<PlanRecord> plan(long index);
 

@@ -38,6 +38,19 @@ public final class GpuNames {
         return String.join("", words.subList(0, modelWords(words)));
     }
 
+    /// {@return the board in a name: `PCIe`, `NVL` or `SXM`; empty when it names none} The driver
+    /// calls the SXM board of the H100 by its memory, `HBM3`.
+    public static String variant(String name) {
+        List<String> words = words(name);
+        if (words.contains("PCIE")) {
+            return "PCIe";
+        }
+        if (words.contains("NVL")) {
+            return "NVL";
+        }
+        return words.stream().anyMatch(word -> word.matches("SXM\\d?|HBM3")) ? "SXM" : "";
+    }
+
     /// {@return `H100` for `h100`, `nvidia_h100_80gb_hbm3` or `NVIDIA-H100-PCIe`; empty for `gpu`}
     /// A name whose rest is more than a detail of the model, such as `H100 x 8`, keeps that rest.
     public static String model(String name) {

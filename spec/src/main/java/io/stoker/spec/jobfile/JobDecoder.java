@@ -55,7 +55,8 @@ final class JobDecoder {
         JobSpec job = JobSpec.named("job").withUser(defaults.user());
         job = envelope(top, spec.isPresent(), job);
         job = identity(fields, job);
-        ResourceFields resources = new ResourceFields(defaults.gpuTypes());
+        ResourceFields resources =
+                new ResourceFields(defaults.gpuTypes(), new ClusterGpus(defaults.gpus()));
         job = job.withWorker(resources.read(fields));
         job = RoleFields.read(fields, resources, gang(fields, job));
         job = job.withWorkload(workload(fields));

@@ -1,6 +1,7 @@
 package io.stoker.spec.jobfile;
 
 import io.stoker.model.DependencyRules;
+import io.stoker.model.GpuSpec;
 import io.stoker.model.JobSpec;
 import io.stoker.model.ScheduleSpec;
 import io.stoker.spec.document.Fields;
@@ -16,6 +17,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /// Reads job files.
 ///
@@ -50,15 +52,18 @@ public final class JobFile {
     /// @param user who submits when the file names nobody
     /// @param jobNamed the number of the job with a task_id, for `dependencies`
     /// @param gpuTypes those of the cluster; only asked for when the file names a type
+    /// @param gpus those of the cluster's nodes; only asked for when the file names more than a
+    ///   count
     public record Defaults(
             long now,
             String user,
             Function<String, OptionalLong> jobNamed,
-            Supplier<Collection<String>> gpuTypes) {
+            Supplier<Collection<String>> gpuTypes,
+            Supplier<Stream<GpuSpec>> gpus) {
 
         /// Defaults where the cluster's GPUs are not known.
         public Defaults(long now, String user, Function<String, OptionalLong> jobNamed) {
-            this(now, user, jobNamed, List::of);
+            this(now, user, jobNamed, List::of, Stream::empty);
         }
 
         /// Defaults where no job is known by a task_id.

@@ -25,9 +25,11 @@ final class ResourceFields {
     private static final int DEFAULT_CPU_MILLI = 1_000;
 
     private final Supplier<Collection<String>> gpuTypes;
+    private final ClusterGpus cluster;
 
     /// @param gpuTypes those of the cluster
-    ResourceFields(Supplier<Collection<String>> gpuTypes) {
+    ResourceFields(Supplier<Collection<String>> gpuTypes, ClusterGpus cluster) {
+        this.cluster = cluster;
         this.gpuTypes = gpuTypes;
     }
 
@@ -129,7 +131,7 @@ final class ResourceFields {
             throw new IllegalArgumentException(
                     "gpus.mig: a worker has one slice, whose size the profile says; expected count and memory to be left out");
         }
-        return GpuRequest.mig(profile, names(types));
+        return cluster.mig(profile, names(types));
     }
 
     private GpuRequest ofText(String text) {
@@ -153,7 +155,7 @@ final class ResourceFields {
         // apart.
         boolean models = clean.stream().allMatch(type -> GpuNames.minMemoryMib(type) == 0);
         long named = types.stream().mapToLong(GpuNames::minMemoryMib).min().orElse(0);
-        long wanted = memoryMib == 0 && models ? named : memoryMib;
+        long wanted = memoryMib == 0 && models ? named : cluster.memoryMib(memoryMib, clean);
         return new GpuRequest(
                 plain.count(),
                 plain.milliEach(),
@@ -163,10 +165,23 @@ final class ResourceFields {
 
     private List<String> names(List<String> types) {
         Collection<String> known = types.isEmpty() ? List.of() : gpuTypes.get();
-        return types.stream()
-                .map(type -> JobSpec.requireText("gpus.type", type.strip(), 64))
-                .flatMap(type -> GpuNames.resolve(type, known).stream())
-                .distinct()
+        List<String> names =
+                types.stream()
+                        .map(type -> JobSpec.requireText("gpus.type", type.strip(), 64))
+                        .flatMap(type ->
+                                cluster
+                                        .variant(type)
+                                        .map(List::of)
+                                        .orElseGet(() -> GpuNames.resolve(type, known))
+                                        .stream())
+                        .distinct()
+                        .toList();
+        // The scheduler counts a GPU once for each type that matches it.
+        return names.stream()
+                .filter(type ->
+                        known.contains(type)
+                                || type.equals(GpuNames.model(type))
+                                || !names.contains(GpuNames.model(type)))
                 .toList();
     }
 

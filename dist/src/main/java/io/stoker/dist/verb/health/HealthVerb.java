@@ -140,7 +140,7 @@ public final class HealthVerb extends NamedVerb {
                         "  %-10s  %-6s  %s%n",
                         what,
                         gpu == null ? "node" : "GPU " + gpu,
-                        Finding.line(text, 2 * Finding.MAX_EVIDENCE_CHARS));
+                        Finding.line(text, 4 * Finding.MAX_EVIDENCE_CHARS));
     }
 
     private static String percent(@Nullable Double ratio) {

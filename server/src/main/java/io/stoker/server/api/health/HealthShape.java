@@ -11,6 +11,7 @@ import io.stoker.control.health.NodeRisk;
 import io.stoker.control.health.RiskModel;
 import io.stoker.model.FaultImage;
 import io.stoker.model.FaultKind;
+import io.stoker.model.FeatureLevel;
 import io.stoker.model.NodeImage;
 import io.stoker.model.NodeState;
 import io.stoker.model.health.Finding;
@@ -45,13 +46,16 @@ final class HealthShape {
         }
     }
 
-    private record Row(NodeImage node, NodeRisk risk, List<FaultImage> faults) {
+    private record Row(
+            NodeImage node, NodeRisk risk, List<FaultImage> faults, List<String> refusedDrains) {
         State state() {
             return HealthShape.state(
                     node.state() == NodeState.LOST,
                     faults,
                     risk.risk(),
-                    node.state() != NodeState.UP || !risk.findings().isEmpty());
+                    node.state() != NodeState.UP
+                            || !risk.findings().isEmpty()
+                            || !refusedDrains.isEmpty());
         }
 
         String name() {
@@ -101,7 +105,43 @@ final class HealthShape {
     }
 
     private Row row(NodeImage node) {
-        return new Row(node, status.of(node.id()), open.getOrDefault(node.id(), List.of()));
+        return new Row(
+                node,
+                status.of(node.id()),
+                open.getOrDefault(node.id(), List.of()),
+                node.drained() ? List.of() : views.wantedDrains(node.id()));
+    }
+
+    /// What automation would have taken out of service comes first.
+    private List<NodeHealth.HealthFinding> findings(Row row) {
+        String limit = "automation is at its limit; run `stoker drain " + row.name() + "`. ";
+        String undrained =
+                views.featureLevel() < FeatureLevel.SERVICES
+                        ? "automatic drains need feature level 5. "
+                        : limit;
+        List<NodeHealth.HealthFinding> all = new ArrayList<>();
+        row.refusedDrains()
+                .forEach(why ->
+                        all.add(
+                                new NodeHealth.HealthFinding(
+                                        "DRAIN_REFUSED", null, undrained + why)));
+        for (int gpu = 0; gpu < row.node().spec().gpus().size(); gpu++) {
+            int index = gpu;
+            if (!row.node().drained() && (row.node().faultyGpus() >>> gpu & 1) == 0) {
+                row.faults().stream()
+                        .map(FaultImage::report)
+                        .filter(one -> one.gpu() == index && one.kind() == FaultKind.GPU_ERROR)
+                        .findFirst()
+                        .ifPresent(one ->
+                                all.add(
+                                        new NodeHealth.HealthFinding(
+                                                "QUARANTINE_REFUSED",
+                                                index,
+                                                limit + one.message())));
+            }
+        }
+        row.risk().findings().forEach(one -> all.add(finding(one)));
+        return all;
     }
 
     private static Stream<Row> riskiest(List<Row> rows, Predicate<Row> wanted, int max) {
@@ -229,7 +269,7 @@ final class HealthShape {
                 risk.history().total(),
                 row.faults().stream().map(HealthShape::openFault).toList(),
                 risk.history().recent().stream().map(HealthShape::pastFault).toList(),
-                risk.findings().stream().map(HealthShape::finding).toList(),
+                findings(row),
                 IntStream.range(0, gpus)
                         .mapToObj(gpu -> gpu(row, gpu, risk.ofGpu(gpu, gpus)))
                         .toList());

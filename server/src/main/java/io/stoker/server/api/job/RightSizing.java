@@ -55,11 +55,7 @@ final class RightSizing {
                         .filter(node ->
                                 node.realm() == job.realm()
                                         && node.gpus().stream()
-                                                        .filter(gpu ->
-                                                                gpus.types().isEmpty()
-                                                                        || gpus.types()
-                                                                                .contains(
-                                                                                        gpu.type()))
+                                                        .filter(gpu -> gpu.isOneOf(gpus.types()))
                                                         .count()
                                                 >= gpus.count())
                         .toList());

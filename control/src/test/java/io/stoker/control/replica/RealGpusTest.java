@@ -1,0 +1,101 @@
+package io.stoker.control.replica;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.stoker.control.Outcome;
+import io.stoker.control.Theatre;
+import io.stoker.model.Command;
+import io.stoker.model.FeatureLevel;
+import io.stoker.model.GpuRequest;
+import io.stoker.model.GpuSpec;
+import io.stoker.model.Isolation;
+import io.stoker.model.JobSpec;
+import io.stoker.model.JobState;
+import io.stoker.model.MigDevice;
+import io.stoker.model.NodeSpec;
+import io.stoker.model.Realm;
+import io.stoker.model.WorkerRequest;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/// Jobs on GPUs as drivers describe them.
+class RealGpusTest {
+    private static final GpuSpec H100 = new GpuSpec("", "H100", 81_559, false);
+    private final Theatre t = new Theatre();
+
+    private static NodeSpec node(String name, GpuSpec gpu) {
+        return NodeSpec.simulated(name, 0, gpu.type()).toBuilder().gpus(List.of(gpu)).build();
+    }
+
+    private static JobSpec job(GpuRequest gpus) {
+        return JobSpec.named("job")
+                .withRealm(Realm.SIMULATED)
+                .withWorker(new WorkerRequest(gpus, 0, 0));
+    }
+
+    private JobState run(GpuRequest gpus) {
+        long id = t.submit(job(gpus));
+        t.pass(2_000);
+        return t.stateOf(id);
+    }
+
+    @Test
+    void everySliceOfAnUnknownCardServesOnlyItsOwnProfile() {
+        List<MigDevice> slices =
+                List.of(
+                        new MigDevice("a", "1g.35gb", 0, 1),
+                        new MigDevice("b", "1g.35gb", 1, 1),
+                        new MigDevice("c", "1g.70gb", 2, 2),
+                        new MigDevice("d", "2g.70gb", 4, 2));
+        NodeSpec node =
+                node("n", new GpuSpec("", "X900", 280 << 10, false, Isolation.HARDWARE, slices));
+        t.join(node);
+        GpuRequest small = GpuRequest.mig("1g.35gb", 1, List.of("X900"));
+        GpuRequest large = GpuRequest.mig("2g.70gb", 2, List.of());
+        assertThat(
+                        Stream.of(small, small, small, large, large)
+                                .map(one -> run(one) == JobState.PENDING))
+                .containsExactly(false, false, true, false, true);
+        assertThat(
+                        t.ask(
+                                new Command.SubmitJob(
+                                        t.now,
+                                        job(GpuRequest.mig("3g.1gb", 3, List.of())),
+                                        Optional.empty())))
+                .isInstanceOfSatisfying(
+                        Outcome.Refused.class,
+                        no ->
+                                assertThat(no.rejection().message())
+                                        .contains("(1g.35gb, 1g.70gb, 2g.70gb)"));
+        assertThat(FeatureLevel.of(List.of(new Command.SubmitJob(0, job(small), Optional.empty()))))
+                .isEqualTo(FeatureLevel.SIXTH);
+        assertThat(FeatureLevel.of(List.of(new Command.RegisterNode(0, node, "", List.of(), 1))))
+                .isEqualTo(FeatureLevel.SIXTH);
+    }
+
+    @Test
+    void aVariantMatchesItselfAndTheModelMatchesAll() {
+        t.join(node("sxm", H100.withVariant("SXM")));
+        t.join(node("pcie", H100.withVariant("PCIe")));
+        assertThat(
+                        Stream.of("H100-PCIe", "H100-PCIe", "H100")
+                                .map(type ->
+                                        run(GpuRequest.whole(1).withTypes(List.of(type)))
+                                                == JobState.PENDING))
+                .containsExactly(false, true, false);
+    }
+
+    @Test
+    void aNodeGainsItsVariantOnlyAtTheNewLevelAndWhileIdle() {
+        NodeSpec plain = node("n", H100);
+        NodeSpec offered = node("n", H100.withVariant("SXM"));
+        t.join(plain);
+        assertThat(GpuVariants.accepted(offered, t.state())).isEqualTo(plain);
+        t.ask(new Command.RaiseFeatureLevel(t.now, FeatureLevel.SIXTH));
+        assertThat(GpuVariants.accepted(offered, t.state())).isEqualTo(offered);
+        run(GpuRequest.whole(1));
+        assertThat(GpuVariants.accepted(offered, t.state())).isEqualTo(plain);
+    }
+}

@@ -1,0 +1,52 @@
+package io.stoker.server.view;
+
+import io.stoker.model.health.Finding;
+import io.stoker.model.health.NodeCheck;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
+
+/// Why agents want their nodes drained. The journal has no trace of a drain that the limit refused,
+/// so the leader keeps the reason here. Any thread may call.
+public final class WantedDrains {
+    private final Map<Integer, String> checked = new ConcurrentHashMap<>();
+    private final Map<Integer, String> reported = new ConcurrentHashMap<>();
+
+    /// Takes an agent's verdict, which replaces its last one.
+    public void checked(int nodeId, NodeCheck check) {
+        if (check.problem().isEmpty()) {
+            checked.remove(nodeId);
+        } else {
+            checked.put(nodeId, check.problem());
+        }
+        if (check.hooksCleared()) {
+            reported.computeIfPresent(
+                    nodeId, (_, why) -> why.startsWith(NodeCheck.KERNEL_LOG) ? why : null);
+        }
+    }
+
+    /// Takes a fault of a whole node, such as a failed prolog, which an agent reports only once.
+    public void reported(int nodeId, String problem) {
+        reported.merge(
+                nodeId,
+                Finding.line(problem, NodeCheck.MAX_PROBLEM_CHARS),
+                (old, next) -> old.startsWith(NodeCheck.KERNEL_LOG) ? old : next);
+    }
+
+    List<String> of(int nodeId) {
+        return Stream.of(checked, reported)
+                .flatMap(some -> Stream.ofNullable(some.get(nodeId)))
+                .toList();
+    }
+
+    void forget(int nodeId) {
+        checked.remove(nodeId);
+        reported.remove(nodeId);
+    }
+
+    void clear() {
+        checked.clear();
+        reported.clear();
+    }
+}

@@ -1,0 +1,70 @@
+package io.stoker.spec.jobfile;
+
+import io.stoker.model.GpuRequest;
+import io.stoker.model.GpuSpec;
+import io.stoker.model.MigProfile;
+import io.stoker.spec.document.GpuNames;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/// Fits a request to what the cluster's drivers report, because the core compares exactly.
+record ClusterGpus(Supplier<Stream<GpuSpec>> gpus) {
+    private static final long GIB = 1_024;
+
+    /// Cards report up to 1 % less than their nominal size: 81,559 MiB for 80 GiB.
+    ///
+    /// @return the MiB of the smallest card of that nominal size, or else the request's own
+    long memoryMib(long wantedMib, List<String> types) {
+        if (wantedMib == 0 || wantedMib % GIB != 0) {
+            return wantedMib;
+        }
+        return gpus.get()
+                .filter(gpu -> gpu.isOneOf(types))
+                .mapToLong(GpuSpec::memoryMib)
+                .filter(mib -> mib < wantedMib && mib >= wantedMib - wantedMib / 100)
+                .min()
+                .orElse(wantedMib);
+    }
+
+    /// {@return the exact type for a name such as `h100-pcie`, where the cluster has that variant
+    /// beside another}
+    Optional<String> variant(String name) {
+        String variant = GpuNames.variant(name);
+        if (variant.isEmpty()) {
+            return Optional.empty();
+        }
+        String model = GpuNames.model(name);
+        List<String> known =
+                gpus.get()
+                        .filter(gpu -> gpu.type().equals(model))
+                        .map(GpuSpec::variant)
+                        .filter(one -> !one.isEmpty())
+                        .distinct()
+                        .toList();
+        return known.size() > 1 && known.contains(variant)
+                ? Optional.of(model + "-" + variant)
+                : Optional.empty();
+    }
+
+    /// One name can have several shapes, and the request counts as the smallest, so that all serve
+    /// it. A name that no node reports is left to the leader, which lists those that it has.
+    GpuRequest mig(String profile, List<String> types) {
+        if (!MigProfile.isName(profile)) {
+            return GpuRequest.mig(profile, types);
+        }
+        int size =
+                gpus.get()
+                        .filter(gpu -> gpu.mig() && gpu.isOneOf(types))
+                        .flatMap(gpu -> gpu.migProfiles().stream())
+                        .filter(shape -> shape.name().equals(profile))
+                        .mapToInt(MigProfile::memorySlices)
+                        .min()
+                        .orElseGet(() ->
+                                MigProfile.named(profile)
+                                        .map(MigProfile::memorySlices)
+                                        .orElse(profile.charAt(0) - '0'));
+        return GpuRequest.mig(profile, size, types);
+    }
+}
