@@ -18,6 +18,7 @@ import io.stoker.model.WorkerExit;
 import io.stoker.model.WorkerImage;
 import io.stoker.model.WorkerRequest;
 import io.stoker.model.WorkerState;
+import io.stoker.model.health.Finding;
 import io.stoker.model.recovery.Recovery;
 import io.stoker.model.recovery.Recovery.Strategy;
 import java.util.List;
@@ -110,6 +111,29 @@ class RecoveryTest {
         assertThat(recovery.options().getFirst().lostGpuSeconds())
                 .as("8 GPUs stand for 10 s, and 2 GPUs copy for 10 s")
                 .isEqualTo(100);
+    }
+
+    @Test
+    void aFreeNodeAtRiskIsTheLastChoiceAlsoInTheSameRack() {
+        cluster("auto", 4);
+        t.ask(new Command.SetPolicy(t.now, t.state().policy().withHealth("act"), "ada"));
+        long job = run(RIGID);
+        int near = join("r0");
+        int far = join("far");
+        t.step(
+                new Input.HealthReported(
+                        near, List.of(new Finding(0, "", Finding.Kind.NVLINK, "down"))));
+        t.pass(10_000);
+
+        lose(1);
+        stopSurvivors(job);
+        assertThat(places(job)).containsExactly(0, far, 2, 3);
+
+        t.startAll(job);
+        t.pass(3_600_000);
+        lose(2);
+        stopSurvivors(job);
+        assertThat(places(job)).containsExactly(0, far, near, 3);
     }
 
     @Test

@@ -6,6 +6,9 @@ import io.stoker.control.check.Invariants;
 import io.stoker.control.state.ClusterState;
 import io.stoker.control.state.StateRestorer;
 import io.stoker.model.Command;
+import io.stoker.model.ElasticRules;
+import io.stoker.model.Event;
+import io.stoker.model.FeatureLevel;
 import io.stoker.model.JobImage;
 import io.stoker.model.JobSpec;
 import io.stoker.model.JobState;
@@ -19,9 +22,12 @@ import io.stoker.model.WorkerImage;
 import io.stoker.model.WorkerRequest;
 import io.stoker.model.WorkerState;
 import io.stoker.model.health.Finding;
+import io.stoker.scheduler.job.RunningGang;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Two racks of six nodes, a to f and g to l, with two GPUs each.
 class SparesTest {
@@ -39,13 +45,15 @@ class SparesTest {
     }
 
     private long submit(int workers, int spares) {
-        return theatre.submit(
-                JobSpec.named("train")
-                        .withRealm(Realm.SIMULATED)
-                        .withWorkers(workers)
-                        .withWorker(WorkerRequest.gpus(2))
-                        .withTopology(
-                                TopologyRules.NONE.withRequired(Level.RACK).withSpares(spares)));
+        return theatre.submit(spec(workers, spares));
+    }
+
+    private static JobSpec spec(int workers, int spares) {
+        return JobSpec.named("train")
+                .withRealm(Realm.SIMULATED)
+                .withWorkers(workers)
+                .withWorker(WorkerRequest.gpus(2))
+                .withTopology(TopologyRules.NONE.withRequired(Level.RACK).withSpares(spares));
     }
 
     private List<Integer> places(long job) {
@@ -196,5 +204,143 @@ class SparesTest {
 
         assertThat(restored.digest()).isEqualTo(theatre.state().digest());
         assertThat(Invariants.check(restored)).isEmpty();
+    }
+
+    private void warnOf(int node) {
+        theatre.step(
+                new Input.HealthReported(
+                        node, List.of(new Finding(0, "", Finding.Kind.NVLINK, "down"))));
+        theatre.pass(10_000);
+    }
+
+    private void policy(PolicySpec policy) {
+        theatre.ask(new Command.SetPolicy(theatre.now, policy, "ada"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"off", "auto"})
+    void aHeldSpareThatHasComeToBeAtRiskIsUsedLast(String recovery) {
+        theatre.ask(new Command.RaiseFeatureLevel(theatre.now, FeatureLevel.NEWEST));
+        policy(PolicySpec.DEFAULT.withHealth("act").withRecovery(recovery));
+        long job = submit(3, 2);
+        theatre.startAll(job);
+        List<Integer> before = places(job);
+        warnOf(before.get(3));
+
+        lose(before.get(1));
+        endOldWorkers(job);
+
+        assertThat(places(job))
+                .containsExactly(before.get(0), before.get(4), before.get(2), before.get(3));
+        assertThat(theatre.events).filteredOn(Event.RecoveryChosen.class::isInstance).hasSize(1);
+        assertConsistent();
+    }
+
+    @Test
+    void sparesAvoidRiskAlsoBesideAPreferredDomain() {
+        policy(PolicySpec.DEFAULT.withHealth("act"));
+        warnOf(nodes.get(2));
+
+        long job =
+                theatre.submit(
+                        spec(2, 2)
+                                .withTopology(
+                                        TopologyRules.NONE
+                                                .withRequired(Level.BLOCK)
+                                                .withPreferred(Level.RACK, 0)
+                                                .withSpares(2)));
+
+        assertThat(places(job).subList(2, 4)).doesNotContain(nodes.get(2));
+    }
+
+    private long elastic(int workers, int max, int spares) {
+        long job =
+                theatre.submit(spec(workers, spares).withElastic(new ElasticRules(1, max, 1, 0)));
+        theatre.startAll(job);
+        return job;
+    }
+
+    private List<WorkerState> states(long job) {
+        return theatre.job(job).attempts().getLast().workers().stream()
+                .map(WorkerImage::state)
+                .toList();
+    }
+
+    private void assertConsistent() {
+        ClusterState restored = StateRestorer.restore(theatre.state().image());
+        assertThat(Invariants.check(theatre.state())).isEmpty();
+        assertThat(Invariants.check(restored)).isEmpty();
+        assertThat(restored.digest()).isEqualTo(theatre.state().digest());
+        long epoch = theatre.epochOf(1);
+        RunningGang original = theatre.state().scheduling().running().find(epoch).orElseThrow();
+        RunningGang copy = restored.scheduling().running().find(epoch).orElseThrow();
+        assertThat(copy.members()).isEqualTo(original.members());
+        assertThat(copy.nextRank()).isEqualTo(original.nextRank());
+    }
+
+    @Test
+    void anElasticGangGrowsAndShrinksAroundItsSpares() {
+        long job = elastic(2, 4, 2);
+
+        theatre.ask(new Command.ScaleJob(theatre.now, job, 4, "ada"));
+        for (int rank : List.of(4, 5)) {
+            theatre.ask(
+                    new Command.ReportWorkerStarted(theatre.now, job, theatre.epochOf(job), rank));
+        }
+        assertThat(states(job))
+                .containsExactly(
+                        WorkerState.RUNNING,
+                        WorkerState.RUNNING,
+                        WorkerState.SPARE,
+                        WorkerState.SPARE,
+                        WorkerState.RUNNING,
+                        WorkerState.RUNNING);
+        assertThat(theatre.job(job).attempts().getLast().size()).isEqualTo(4);
+        lose(places(job).get(3));
+        assertConsistent();
+
+        theatre.ask(new Command.ScaleJob(theatre.now, job, 1, "ada"));
+        assertThat(states(job))
+                .containsExactly(
+                        WorkerState.RUNNING,
+                        WorkerState.STOPPING,
+                        WorkerState.SPARE,
+                        WorkerState.SPARE,
+                        WorkerState.STOPPING,
+                        WorkerState.STOPPING);
+        endOldWorkers(job);
+        assertConsistent();
+
+        int spare = places(job).get(2);
+        lose(places(job).getFirst());
+        assertThat(places(job)).containsExactly(spare);
+        assertConsistent();
+    }
+
+    @Test
+    void aGrownGangReplacesALostRankWithItsSpareAndKeepsAnotherPlace() {
+        policy(PolicySpec.DEFAULT.withElastic(true));
+        long job = elastic(3, 5, 1);
+        List<Integer> before = places(job);
+        assertThat(before).hasSize(6);
+
+        lose(before.get(1));
+        endOldWorkers(job);
+
+        assertThat(places(job))
+                .containsExactly(before.get(0), before.get(3), before.get(2), before.get(4));
+        assertThat(states(job).getLast()).isEqualTo(WorkerState.SPARE);
+        assertConsistent();
+    }
+
+    @Test
+    void anElasticGangTakesWorkersBeforeSpares() {
+        policy(PolicySpec.DEFAULT.withElastic(true));
+        submit(6, 0);
+        submit(2, 0);
+
+        long job = elastic(4, 4, 1);
+
+        assertThat(states(job)).hasSize(4).containsOnly(WorkerState.RUNNING);
     }
 }

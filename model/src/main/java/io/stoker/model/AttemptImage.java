@@ -33,7 +33,10 @@ public record AttemptImage(
 
     /// {@return how many workers its gang has; at its end, how many it had then}
     public int size() {
-        return (int) workers.stream().filter(WorkerImage::member).count();
+        return (int)
+                workers.stream()
+                        .filter(one -> one.member() && one.state() != WorkerState.SPARE)
+                        .count();
     }
 
     /// {@return worker-milliseconds that its gang had behind it by then: of each worker since the
@@ -41,6 +44,9 @@ public record AttemptImage(
     public long workerMillis(long at) {
         long done = 0;
         for (WorkerImage worker : workers) {
+            if (worker.state() == WorkerState.SPARE) {
+                continue;
+            }
             long until = worker.leftAt() == 0 ? at : Math.min(worker.leftAt(), at);
             done += Math.max(0, until - Math.max(worker.joinedAt(), startedAt));
         }

@@ -28,7 +28,8 @@ public final class FeatureLevel {
     /// Services, node pools, failure risk, automatic drains, and the MIG profiles of further GPUs.
     public static final int SERVICES = 5;
 
-    /// Simulated jobs can be asked to save. Drivers name MIG profiles and GPU variants.
+    /// Simulated jobs can be asked to save. Drivers name MIG profiles and GPU variants. Elastic
+    /// gangs hold spares, and failure risk chooses among held spares.
     public static final int SIXTH = 6;
 
     /// The newest level that this version understands.
@@ -125,6 +126,9 @@ public final class FeatureLevel {
     }
 
     private static int of(JobSpec job) {
+        if (job.elastic().active() && job.topology().spares() > 0) {
+            return SIXTH;
+        }
         int level = of(job.worker().gpus());
         for (Role role : job.roles()) {
             level = Math.max(level, of(role.worker().gpus()));

@@ -165,10 +165,10 @@ public record JobSpec(
                     "topology.segment: expected no roles beside it, found %d"
                             .formatted(roles.size()));
         }
-        if (topology.spares() > 0 && (!roles.isEmpty() || elastic.active())) {
+        if (topology.spares() > 0 && !roles.isEmpty()) {
             throw new IllegalArgumentException(
-                    "topology.spares: expected neither roles nor elastic beside it, found %s"
-                            .formatted(elastic.active() ? "elastic" : "roles"));
+                    "topology.spares: expected no roles beside it, found %d"
+                            .formatted(roles.size()));
         }
         launch.requireFor(elastic.active(), roles);
         if (elastic.active() && topology.exclusive().isPresent()) {
@@ -227,7 +227,8 @@ public record JobSpec(
     /// allowed one where a person chose the size}
     public boolean mayStartWith(int size) {
         if (elastic.wantedWorkers() > 0) {
-            return allowsSize(size);
+            return allowsSize(size > workers && size <= places() ? workers : size)
+                    && (topology.spares() == 0 || size <= places());
         }
         return size >= workers ? size <= places() : allowsSize(size);
     }
@@ -240,8 +241,7 @@ public record JobSpec(
                 && elastic.allows(size)
                 && (topology.segmentWorkers() == 0 || size % topology.segmentWorkers() == 0)
                 && topology.exclusive().isEmpty()
-                && topology.apartKey().isEmpty()
-                && topology.spares() == 0;
+                && topology.apartKey().isEmpty();
     }
 
     /// {@return the largest size that its running gang may have, at most this; 0 when it may have

@@ -139,11 +139,10 @@ final class AttemptDecisions {
         if (job == null
                 || attempt == null
                 || attempt.epoch() != c.epoch()
-                || c.rank() < 0
-                || c.rank() >= attempt.workers().size()) {
+                || !attempt.hasWorker(c.rank())) {
             return Decision.refused(new Rejection.StaleEpoch(c.jobId(), c.epoch()));
         }
-        if (attempt.workers().get(c.rank()).state() != WorkerState.ORDERED) {
+        if (attempt.at(c.rank()).state() != WorkerState.ORDERED) {
             return Decision.nothing("job %d rank %d started already".formatted(job.id(), c.rank()));
         }
         var events = new ArrayList<Event>(2);
@@ -157,13 +156,10 @@ final class AttemptDecisions {
     static Decision exited(ClusterState state, Command.ReportWorkerExited c) {
         Job job = state.jobs().get(c.jobId());
         Attempt attempt = job == null ? null : job.attemptOf(c.epoch());
-        if (job == null
-                || attempt == null
-                || c.rank() < 0
-                || c.rank() >= attempt.workers().size()) {
+        if (job == null || attempt == null || !attempt.hasWorker(c.rank())) {
             return Decision.refused(new Rejection.StaleEpoch(c.jobId(), c.epoch()));
         }
-        Worker worker = attempt.workers().get(c.rank());
+        Worker worker = attempt.at(c.rank());
         if (worker.exited()) {
             return Decision.nothing("job %d rank %d ended already".formatted(job.id(), c.rank()));
         }

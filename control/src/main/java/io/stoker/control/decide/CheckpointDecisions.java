@@ -25,8 +25,7 @@ public final class CheckpointDecisions {
         if (job == null
                 || attempt == null
                 || attempt.number() != job.attemptCount()
-                || c.rank() < 0
-                || c.rank() >= attempt.workers().size()) {
+                || !attempt.hasWorker(c.rank())) {
             return Decision.refused(new Rejection.StaleEpoch(c.jobId(), c.epoch()));
         }
         Checkpoints known = job.checkpoints();

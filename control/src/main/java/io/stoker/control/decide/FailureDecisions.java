@@ -220,8 +220,7 @@ final class FailureDecisions {
         if (job == null
                 || attempt == null
                 || attempt.epoch() != c.epoch()
-                || c.rank() < 0
-                || c.rank() >= attempt.workers().size()) {
+                || !attempt.hasWorker(c.rank())) {
             return Decision.refused(new Rejection.StaleEpoch(c.jobId(), c.epoch()));
         }
         return Decision.done(

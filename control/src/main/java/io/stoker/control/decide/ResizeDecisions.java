@@ -73,7 +73,7 @@ public final class ResizeDecisions {
         }
         int mark = state.free().mark();
         try {
-            int rank = attempt.workers().size();
+            int rank = attempt.nextRank();
             for (Allocation joining : resize.joining()) {
                 Node node = state.node(joining.nodeId());
                 if (joining.rank() != rank++
@@ -123,8 +123,8 @@ public final class ResizeDecisions {
     /// {@return the members that leave when so many do, ascending}
     static List<Integer> highest(Attempt attempt, int count) {
         var ranks = new ArrayList<Integer>(count);
-        for (int rank = attempt.workers().size() - 1; rank >= 0 && ranks.size() < count; rank--) {
-            if (!attempt.workers().get(rank).left()) {
+        for (int rank = attempt.nextRank() - 1; rank >= 0 && ranks.size() < count; rank--) {
+            if (attempt.hasWorker(rank) && !attempt.at(rank).left()) {
                 ranks.addFirst(rank);
             }
         }

@@ -6,10 +6,11 @@ import io.stoker.control.state.Job;
 import io.stoker.control.state.Worker;
 import io.stoker.model.Allocation;
 import io.stoker.model.Event;
+import io.stoker.model.FeatureLevel;
 import io.stoker.model.GangPlacement;
+import io.stoker.model.JobSpec;
 import io.stoker.model.RecoveryCommand.RecoverJob;
 import io.stoker.model.Rejection;
-import io.stoker.model.WorkerState;
 import io.stoker.scheduler.reservation.Claims;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -23,6 +24,8 @@ import org.jspecify.annotations.Nullable;
 /// left stay where they are, those on the failed node move to spares. More nodes that fail before
 /// the gang starts again take more spares. When there are too few, nothing is kept and the gang
 /// waits in its queue.
+///
+/// The spares of an elastic gang that has shrunk become workers, until it has `workers` again.
 ///
 /// Example: workers 0 to 3 on nodes a to d, two spares on e and f. Nodes b and c fail: the next
 /// attempt has a, e, f, d.
@@ -60,13 +63,14 @@ final class SpareDecisions {
         if (job.spec().topology().spares() == 0 || attempt == null || job.claimed()) {
             return;
         }
-        var places = new ArrayList<Allocation>();
-        for (Worker worker : attempt.all()) {
-            if (worker.state() != WorkerState.SPARE || worker.holding()) {
-                places.add(worker.allocation());
-            }
-        }
-        List<Allocation> next = next(state, job, places, failedNode);
+        List<Allocation> members =
+                attempt.workers().stream()
+                        .filter(one -> !one.left())
+                        .map(Worker::allocation)
+                        .toList();
+        List<Allocation> spares =
+                attempt.spares().stream().filter(Worker::holding).map(Worker::allocation).toList();
+        List<Allocation> next = next(state, job, members, spares, failedNode);
         if (next != null) {
             events.add(new Event.GangClaimed(job.id(), next));
         }
@@ -85,7 +89,10 @@ final class SpareDecisions {
         }
         var events = new ArrayList<Event>();
         events.add(new Event.RecoveryChosen(job.id(), c.epoch(), c.recovery()));
-        if (!c.workers().isEmpty()) {
+        if (state.featureLevel() >= FeatureLevel.SIXTH && reorders(state, c)) {
+            events.add(new Event.ClaimDropped(job.id(), ClaimDecisions.REORDERED));
+            events.add(new Event.GangClaimed(job.id(), c.workers()));
+        } else if (!c.workers().isEmpty()) {
             var place = new GangPlacement(job.id(), c.workers());
             Decision claim =
                     ClaimDecisions.admit(
@@ -100,6 +107,26 @@ final class SpareDecisions {
         return Decision.done(events, job.id());
     }
 
+    /// {@return whether the leader only gives other ranks to the places that the job has claimed}
+    /// Only the leader knows the risk of nodes.
+    private static boolean reorders(ClusterState state, RecoverJob c) {
+        List<Allocation> kept =
+                state.scheduling()
+                        .claims()
+                        .of(c.jobId())
+                        .map(Claims.Claim::workers)
+                        .orElse(List.of());
+        var places = new ArrayList<Allocation>();
+        kept.forEach(place -> places.add(place.withRank(0)));
+        int rank = 0;
+        for (Allocation place : c.workers()) {
+            if (place.rank() != rank++ || !places.remove(place.withRank(0))) {
+                return false;
+            }
+        }
+        return rank > 0 && places.isEmpty();
+    }
+
     /// {@return what becomes of a kept place that can not be taken any more; empty when it is given
     /// up}
     static List<Event> again(ClusterState state, Claims.Claim broken) {
@@ -110,34 +137,41 @@ final class SpareDecisions {
                 || state.queuePaused(job.spec().queue())) {
             return List.of();
         }
-        List<Allocation> next = next(state, job, broken.workers(), -1);
+        List<Allocation> next = next(state, job, broken.workers(), List.of(), -1);
         return next == null ? List.of() : List.of(new Event.GangClaimed(job.id(), next));
     }
 
     /// {@return the places with those that can not be used replaced by spares; null when there are
     /// too few}
     private static @Nullable List<Allocation> next(
-            ClusterState state, Job job, List<Allocation> places, int failedNode) {
-        var spares = new ArrayList<Allocation>();
-        for (Allocation place : places) {
-            if (place.rank() >= job.spec().workers() && usable(state, job, place, failedNode)) {
-                spares.add(place);
-            }
-        }
-        var next = new ArrayList<Allocation>(places.size());
-        for (Allocation place : places.subList(0, job.spec().workers())) {
+            ClusterState state,
+            Job job,
+            List<Allocation> members,
+            List<Allocation> held,
+            int failedNode) {
+        JobSpec spec = job.spec();
+        int size = Math.min(members.size(), spec.workers());
+        // An attempt begins with at most `workers`, so members beyond those count as spares.
+        var spares = new ArrayList<>(held);
+        spares.addAll(members.subList(size, members.size()));
+        spares.removeIf(place -> !usable(state, job, place, failedNode));
+        var next = new ArrayList<Allocation>(size + spares.size());
+        for (Allocation place : members.subList(0, size)) {
             if (usable(state, job, place, failedNode)) {
-                next.add(place);
+                next.add(place.withRank(next.size()));
             } else if (spares.isEmpty()) {
                 return null;
             } else {
-                next.add(ranked(spares.removeFirst(), place.rank()));
+                next.add(spares.removeFirst().withRank(next.size()));
             }
         }
         for (Allocation left : spares) {
-            next.add(ranked(left, next.size()));
+            next.add(left.withRank(next.size()));
         }
-        return next;
+        while (!next.isEmpty() && !spec.mayStartWith(next.size())) {
+            next.removeLast();
+        }
+        return next.isEmpty() ? null : next;
     }
 
     private static boolean usable(ClusterState state, Job job, Allocation place, int failedNode) {
@@ -145,9 +179,5 @@ final class SpareDecisions {
                 && ClaimDecisions.standing(state, job, place)
                 && ClaimDecisions.coverable(
                         state, place.nodeId(), List.of(), 0, Collections.emptySet());
-    }
-
-    private static Allocation ranked(Allocation place, int rank) {
-        return place.withRank(rank);
     }
 }

@@ -169,7 +169,7 @@ public final class DispatchLoop implements Loop {
         }
         Muster muster = Muster.of(state, attempt);
         for (int rank : changed) {
-            Worker worker = attempt.workers().get(rank);
+            Worker worker = attempt.at(rank);
             if (worker.left()) {
                 stop(at, worker, state, actions);
             } else {

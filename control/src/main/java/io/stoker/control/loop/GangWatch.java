@@ -106,8 +106,7 @@ public final class GangWatch implements Loop {
         Attempt attempt = liveAttempt(state, worker.jobId());
         if (attempt == null
                 || attempt.epoch() != worker.epoch()
-                || worker.rank() < 0
-                || worker.rank() >= attempt.workers().size()) {
+                || !attempt.hasWorker(worker.rank())) {
             return;
         }
         Pace pace =

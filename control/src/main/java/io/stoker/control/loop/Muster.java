@@ -35,11 +35,13 @@ record Muster(Order.Gang gang, Order.Recovery recovery) {
         List<Integer> ranks = List.of();
         if (attempt.workers().size() > 1) {
             names = new ArrayList<>(attempt.size());
-            ranks = new ArrayList<>(attempt.left() == 0 ? 0 : attempt.size());
+            boolean gaps =
+                    attempt.left() > 0 || attempt.workers().getLast().rank() >= attempt.size();
+            ranks = new ArrayList<>(gaps ? attempt.size() : 0);
             for (Worker worker : attempt.workers()) {
                 if (!worker.left()) {
                     names.add(nameOf(state, worker.allocation().nodeId()));
-                    if (attempt.left() > 0) {
+                    if (gaps) {
                         ranks.add(worker.rank());
                     }
                 }

@@ -75,7 +75,8 @@ public final class SchedulingLoop implements Loop {
     }
 
     private void observe(long at, Event event, ClusterState state, Actions actions) {
-        if (state.policy().recovers() && interruptions.observe(event, state)) {
+        if ((state.policy().recovers() || Interruptions.steers(state))
+                && interruptions.observe(event, state)) {
             markDirty(at, actions);
         }
         if (!dirty

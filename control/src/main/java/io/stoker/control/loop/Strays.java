@@ -33,9 +33,8 @@ public final class Strays {
         Job job = state.jobs().get(worker.jobId());
         Attempt attempt = job == null ? null : job.attemptOf(worker.epoch());
         return attempt != null
-                && worker.rank() >= 0
-                && worker.rank() < attempt.workers().size()
-                && attempt.workers().get(worker.rank()).holding()
-                && attempt.workers().get(worker.rank()).allocation().nodeId() == nodeId;
+                && attempt.hasWorker(worker.rank())
+                && attempt.at(worker.rank()).holding()
+                && attempt.at(worker.rank()).allocation().nodeId() == nodeId;
     }
 }

@@ -1,11 +1,13 @@
 package io.stoker.control.recovery;
 
+import io.stoker.control.decide.ClaimDecisions;
 import io.stoker.control.state.ClusterState;
 import io.stoker.control.state.Job;
 import io.stoker.control.state.Worker;
 import io.stoker.model.Allocation;
 import io.stoker.model.Cause;
 import io.stoker.model.Event;
+import io.stoker.model.FeatureLevel;
 import io.stoker.model.JobKind;
 import io.stoker.model.RecoveryCommand.RecoverJob;
 import io.stoker.model.health.NodeFaults;
@@ -35,14 +37,25 @@ public final class Interruptions {
         return jobs.isEmpty();
     }
 
+    /// {@return whether failure risk chooses among the spares that gangs hold}
+    public static boolean steers(ClusterState state) {
+        return state.featureLevel() >= FeatureLevel.SIXTH && !state.free().risky().isEmpty();
+    }
+
     /// {@return whether the event leaves a job that needs a choice} A claim that a further failure
     /// ends needs a new one.
     public boolean observe(Event event, ClusterState state) {
         return switch (event) {
             case Event.JobRequeued e ->
                     interrupted(state, e.jobId()) != null && jobs.add(e.jobId());
+            case Event.GangClaimed e ->
+                    !state.policy().recovers()
+                            && interrupted(state, e.jobId()) != null
+                            && jobs.add(e.jobId());
             case Event.ClaimDropped e ->
-                    interrupted(state, e.jobId()) != null && jobs.add(e.jobId());
+                    !e.reason().equals(ClaimDecisions.REORDERED)
+                            && interrupted(state, e.jobId()) != null
+                            && jobs.add(e.jobId());
             default -> false;
         };
     }
@@ -58,7 +71,9 @@ public final class Interruptions {
             }
         }
         jobs.clear();
-        return Reassignment.plan(state.scheduling(), state.policy(), gangs, now).stream()
+        return Reassignment.plan(state.scheduling(), state.policy(), gangs, now, steers(state))
+                .stream()
+                .filter(one -> state.policy().recovers() || !one.workers().isEmpty())
                 .map(one ->
                         new RecoverJob(
                                 now,
@@ -71,7 +86,12 @@ public final class Interruptions {
 
     private static @Nullable Job interrupted(ClusterState state, long jobId) {
         Job job = state.jobs().get(jobId);
-        if (job == null || job.attempts().isEmpty() || !state.policy().recovers()) {
+        if (job == null
+                || job.attempts().isEmpty()
+                || !state.policy().recovers()
+                        && !(job.claimed()
+                                && job.spec().topology().spares() > 0
+                                && steers(state))) {
             return null;
         }
         Cause cause = job.attempts().getLast().cause();

@@ -19,7 +19,8 @@ public final class Attempt {
     final long placedAt;
     final List<Worker> workers;
 
-    /// Room that is kept beside the gang; their ranks follow those of its workers.
+    /// Room that is kept beside the gang; their ranks follow those of the workers that it was
+    /// placed with, and workers that join later follow them.
     final List<Worker> spares;
 
     long startedAt;
@@ -45,6 +46,17 @@ public final class Attempt {
     long resizedAt;
 
     Attempt(Job job, int number, long epoch, long placedAt, List<Allocation> allocations) {
+        this(job, number, epoch, placedAt, allocations, allocations.size());
+    }
+
+    /// @param placed how many of the places it began with; the others joined
+    Attempt(
+            Job job,
+            int number,
+            long epoch,
+            long placedAt,
+            List<Allocation> allocations,
+            int placed) {
         this.number = number;
         this.epoch = epoch;
         this.placedAt = placedAt;
@@ -53,7 +65,9 @@ public final class Attempt {
         this.spares = keepsSpares ? new ArrayList<>() : List.of();
         for (Allocation allocation : allocations) {
             Worker worker = new Worker(job, this, allocation);
-            if (keepsSpares && allocation.rank() >= job.spec.workers()) {
+            if (keepsSpares
+                    && allocation.rank() >= job.spec.workers()
+                    && allocation.rank() < placed) {
                 worker.state = WorkerState.SPARE;
                 spares.add(worker);
             } else {
@@ -69,8 +83,23 @@ public final class Attempt {
     }
 
     /// {@return the worker or spare of this rank}
-    Worker at(int rank) {
-        return rank < workers.size() ? workers.get(rank) : spares.get(rank - workers.size());
+    public Worker at(int rank) {
+        if (spares.isEmpty() || rank < spares.getFirst().rank()) {
+            return workers.get(rank);
+        }
+        return rank <= spares.getLast().rank()
+                ? spares.get(rank - spares.getFirst().rank())
+                : workers.get(rank - spares.size());
+    }
+
+    /// {@return the rank of the next worker that joins}
+    public int nextRank() {
+        return workers.size() + spares.size();
+    }
+
+    /// {@return whether this is the rank of a worker, not of a spare or of nobody}
+    public boolean hasWorker(int rank) {
+        return rank >= 0 && rank < nextRank() && !at(rank).spare();
     }
 
     /// {@return workers and spares, in rank order}
@@ -79,7 +108,7 @@ public final class Attempt {
             return workers();
         }
         var all = new ArrayList<>(workers);
-        all.addAll(spares);
+        all.addAll(spares.getFirst().rank(), spares);
         return all;
     }
 

@@ -18,7 +18,7 @@ final class CheckpointEvolver {
                 job.checkpoints.with(
                         new Checkpoints.Heard(
                                 e.epoch(), e.rank(), e.number(), at, e.why(), e.report()),
-                        attempt.workers.get(e.rank()).allocation.nodeId());
+                        attempt.at(e.rank()).allocation.nodeId());
         if (e.complete()) {
             long begunAt = job.checkpoints.newest().orElseThrow().begunAt();
             SavedWork.reported(job, attempt, begunAt);

@@ -4,6 +4,7 @@ import io.stoker.control.bounds.Invariant;
 import io.stoker.model.Allocation;
 import io.stoker.model.AttemptImage;
 import io.stoker.model.Event;
+import io.stoker.model.JobSpec;
 import io.stoker.model.WorkerState;
 import io.stoker.scheduler.running.RunningJobs;
 import java.util.ArrayList;
@@ -22,7 +23,7 @@ final class ResizeEvolver {
         Job job = attempt.workers.getFirst().job;
         for (Allocation joining : e.joining()) {
             Invariant.require(
-                    joining.rank() == attempt.workers.size(),
+                    joining.rank() == attempt.nextRank(),
                     "I2: job %d: rank %d joins out of turn",
                     e.jobId(),
                     joining.rank());
@@ -43,7 +44,7 @@ final class ResizeEvolver {
                 e.jobId(),
                 e.epoch());
         for (int rank : e.leaving()) {
-            Worker worker = attempt.workers.get(rank);
+            Worker worker = attempt.at(rank);
             Invariant.require(
                     !worker.left() && !worker.exited(),
                     "I2: job %d: rank %d cannot leave",
@@ -76,11 +77,16 @@ final class ResizeEvolver {
             }
         }
         attempt.resizedAt = resizedAt;
+        JobSpec spec = attempt.workers.getFirst().job.spec;
+        if (spec.elastic().active() && spec.topology().spares() > 0) {
+            running.spares(
+                    attempt.epoch, spec.workers() + attempt.spares.size(), attempt.nextRank());
+        }
         if (resizedAt != 0) {
             running.resized(
                     attempt.epoch,
                     resizedAt,
-                    attempt.workers.size(),
+                    attempt.nextRank(),
                     leaving,
                     attempt.image().workerMillis(resizedAt));
         }

@@ -178,11 +178,14 @@ public final class StateRestorer {
 
     private static void addAttempt(ClusterState state, Job job, AttemptImage image) {
         List<Allocation> allocations = new ArrayList<>(image.workers().size());
+        int placed = 0;
         for (WorkerImage worker : image.workers()) {
             allocations.add(worker.allocation());
+            placed += worker.joinedAt() == 0 ? 1 : 0;
         }
         var attempt =
-                new Attempt(job, image.number(), image.epoch(), image.placedAt(), allocations);
+                new Attempt(
+                        job, image.number(), image.epoch(), image.placedAt(), allocations, placed);
         attempt.startedAt = image.startedAt();
         attempt.endedAt = image.endedAt();
         attempt.cause = image.cause().orElse(null);

@@ -144,7 +144,7 @@ public final class ElasticGrowth {
 
     private List<Allocation> place(Growing one, int step) {
         Shape.Key key =
-                Shape.Key.of(one.spec, one.gang.job().avoidNodes(), false).withWorkers(step);
+                Shape.Key.of(one.spec, one.gang.job().avoidNodes(), false).withoutSpares(step);
         Allocation beside = one.gang.members().getFirst();
         Optional<Level> required = one.spec.topology().required();
         if (required.isPresent()) {

@@ -25,6 +25,11 @@ public final class RunningGang {
     private long expectedEndAt;
     int nextRank;
 
+    /// Spares of an elastic gang have the ranks from its job's `workers` up to this one, exclusive.
+    private int sparesEnd;
+
+    private int heldSpares;
+
     /// Whether a member has ended: the gang is on its way out.
     boolean finishing;
 
@@ -51,7 +56,20 @@ public final class RunningGang {
         this.held = workers;
         this.entered = entered;
         this.nextRank = workers.isEmpty() ? 0 : workers.getLast().rank() + 1;
+        if (job.spec().topology().spares() > 0 && job.spec().elastic().active()) {
+            sparesEndAt(nextRank);
+        }
         expectEnd();
+    }
+
+    /// Its spares have ranks below this one; later ranks joined it as workers.
+    public void sparesEndAt(int rank) {
+        sparesEnd = rank;
+        heldSpares = (int) held.stream().filter(place -> spare(place.rank())).count();
+    }
+
+    private boolean spare(int rank) {
+        return rank < sparesEnd && rank >= job.spec().workers();
     }
 
     /// A worker joined it.
@@ -64,6 +82,7 @@ public final class RunningGang {
     /// @return whether it held anything
     public boolean gaveBack(int rank) {
         if (held.size() == 1 && held.getFirst().rank() == rank) {
+            heldSpares = 0;
             held = List.of();
             shared = true;
             return true;
@@ -71,6 +90,7 @@ public final class RunningGang {
         for (int i = 0; i < held.size(); i++) {
             if (held.get(i).rank() == rank) {
                 own().remove(i);
+                heldSpares -= spare(rank) ? 1 : 0;
                 return true;
             }
         }
@@ -126,7 +146,7 @@ public final class RunningGang {
 
     /// {@return how many workers it has; those told to leave do not count}
     public int size() {
-        return held.size() - leaving.size();
+        return held.size() - leaving.size() - heldSpares;
     }
 
     /// {@return the rank of the next worker that joins it: no rank is used twice}
@@ -136,9 +156,11 @@ public final class RunningGang {
 
     /// {@return what its members hold, in rank order, without those that leave}
     public List<Allocation> members() {
-        return leaving.isEmpty()
+        return leaving.isEmpty() && heldSpares == 0
                 ? held
-                : held.stream().filter(worker -> !leaving.contains(worker.rank())).toList();
+                : held.stream()
+                        .filter(worker -> !leaving.contains(worker.rank()) && !spare(worker.rank()))
+                        .toList();
     }
 
     /// {@return what those hold that were told to leave}

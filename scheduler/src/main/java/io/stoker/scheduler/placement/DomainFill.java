@@ -127,7 +127,13 @@ final class DomainFill {
             own.add(places[rank].nodeId());
         }
         int[] others = Arrays.stream(domain.nodes()).filter(node -> !own.contains(node)).toArray();
-        int placed = fillNodes(others, part, gang.workers(), rules.spares());
+        int placed = 0;
+        if (!free.risky().isEmpty()) {
+            Set<Integer> risky = new LinkedHashSet<>(free.risky());
+            int[] safe = Arrays.stream(others).filter(node -> !risky.contains(node)).toArray();
+            placed = fillNodes(safe, part, gang.workers(), rules.spares());
+        }
+        placed += fillNodes(others, part, gang.workers() + placed, rules.spares() - placed);
         placed += fillNodes(domain.nodes(), part, gang.workers() + placed, rules.spares() - placed);
         return placed == rules.spares();
     }

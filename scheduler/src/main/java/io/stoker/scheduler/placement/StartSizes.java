@@ -16,6 +16,9 @@ import java.util.Optional;
 /// starts with its `workers`, like any other gang, unless a person chose its size: it then starts
 /// as if the policy said so, and not with more than that.
 ///
+/// Workers come before spares: such a gang takes its spares only if all of them fit beside
+/// `workers`.
+///
 /// Worked example: `workers` 8, elastic from 2 to 16 by 2. With five GPUs free it starts with four
 /// workers; with one free it waits; with 20 free it starts with eight, and may grow later.
 public final class StartSizes {
@@ -37,7 +40,7 @@ public final class StartSizes {
 
     /// {@return the shape with the fewest workers that it starts with}
     public Shape.Key leastOf(Shape.Key gang) {
-        return flexible(gang) ? gang.withWorkers(least(gang)) : gang;
+        return flexible(gang) ? gang.withoutSpares(least(gang)) : gang;
     }
 
     /// {@return thousandths of a GPU that a job holds when it starts with so many workers}
@@ -68,9 +71,17 @@ public final class StartSizes {
             return placer.place(job.job().jobId(), gang, target);
         }
         int size = most(spec, target);
+        if (spec.topology().spares() > 0
+                && size == spec.workers()
+                && spec.totalGpuMilli() <= gate.room(spec)) {
+            Placer.Outcome whole = placer.place(job.job().jobId(), gang, target);
+            if (!whole.workers().isEmpty()) {
+                return whole;
+            }
+        }
         while (size > 0) {
             Placer.Outcome outcome =
-                    placer.place(job.job().jobId(), gang.withWorkers(size), target);
+                    placer.place(job.job().jobId(), gang.withoutSpares(size), target);
             if (!outcome.workers().isEmpty()) {
                 return outcome;
             }
@@ -80,7 +91,7 @@ public final class StartSizes {
             }
             size = next;
         }
-        return placer.place(job.job().jobId(), gang.withWorkers(least(gang)), target);
+        return placer.place(job.job().jobId(), leastOf(gang), target);
     }
 
     /// What is free and what the limits leave bound the size from above.

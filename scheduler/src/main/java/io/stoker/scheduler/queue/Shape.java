@@ -165,6 +165,16 @@ public final class Shape extends IndexedHeap.Item<Shape> {
         }
 
         public Key withWorkers(int size) {
+            // An elastic gang takes spares only beside its full size.
+            return with(size, size != workers && elastic.active());
+        }
+
+        /// {@return the shape of so many workers and no spares}
+        public Key withoutSpares(int size) {
+            return with(size, true);
+        }
+
+        private Key with(int size, boolean dropSpares) {
             return new Key(
                     realm,
                     size,
@@ -172,7 +182,7 @@ public final class Shape extends IndexedHeap.Item<Shape> {
                     queue,
                     user,
                     avoidNodes,
-                    topology,
+                    dropSpares && topology.spares() > 0 ? topology.withSpares(0) : topology,
                     roles,
                     array,
                     elastic,

@@ -19,13 +19,16 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The first stage: what one gang could do with the room that is free, and at what cost.
-/// Replacements come from the rack of the lost rank where it has room. Serves one transaction, in
-/// which room only shrinks.
+/// Replacements come from the rack of the lost rank where it has room, and from nodes at risk last.
+/// Serves one transaction, in which room only shrinks.
 final class Candidates {
     /// Assumed time to fetch a rank's checkpoint within a rack, and from another one.
     private static final double RACK_COPY_SECONDS = 10;
@@ -35,12 +38,16 @@ final class Candidates {
     private final FreeIndex free;
     private final Placer placer;
     private final PolicySpec policy;
+    private final Set<Integer> risky;
     private final Map<Kind, Room> rooms = new LinkedHashMap<>();
 
     private record Kind(Realm realm, WorkerRequest request) {}
 
     /// Nodes that had room for one kind of worker when it was first asked for.
-    private record Room(List<Integer> all, Map<Integer, List<Integer>> byRack) {}
+    ///
+    /// @param atRisk those with a high failure risk, which the other lists leave out
+    private record Room(
+            List<Integer> all, Map<Integer, List<Integer>> byRack, List<Integer> atRisk) {}
 
     /// @param survivors for each member, whether its place is kept for it
     record Gang(Interrupted from, List<Boolean> survivors) {
@@ -76,6 +83,7 @@ final class Candidates {
         this.free = free;
         this.placer = placer;
         this.policy = policy;
+        this.risky = new TreeSet<>(free.risky());
     }
 
     /// {@return waiting, which is always possible, then what else is}
@@ -148,7 +156,10 @@ final class Candidates {
             return null;
         }
         for (List<Integer> nodes :
-                List.of(room.byRack().getOrDefault(rack(lost), List.of()), room.all())) {
+                List.of(
+                        room.byRack().getOrDefault(rack(lost), List.of()),
+                        room.all(),
+                        room.atRisk())) {
             for (int i = 0; i < nodes.size(); i++) {
                 int node = nodes.get((offset + i) % nodes.size());
                 if (table.on(node) > 0
@@ -168,9 +179,11 @@ final class Candidates {
 
     private Room room(Kind kind) {
         RoomTable table = free.rooms(kind.realm(), kind.request());
-        var room = new Room(new ArrayList<>(), new TreeMap<>());
+        var room = new Room(new ArrayList<>(), new TreeMap<>(), new ArrayList<>());
         for (int node = 0; node < free.nodeLimit(); node++) {
-            if (table.on(node) > 0) {
+            if (table.on(node) > 0 && risky.contains(node)) {
+                room.atRisk().add(node);
+            } else if (table.on(node) > 0) {
                 room.all().add(node);
                 room.byRack()
                         .computeIfAbsent(
@@ -187,7 +200,9 @@ final class Candidates {
         List<Allocation> kept = gang.kept();
         int mark = free.mark();
         kept.forEach(free::vacate);
-        Shape.Key key = Shape.Key.of(spec, job.avoidNodes(), false).withWorkers(gang.size());
+        // Placement avoids risk only for large gangs; here it would undercut the spares that do.
+        List<Integer> avoided = Stream.concat(job.avoidNodes().stream(), risky.stream()).toList();
+        Shape.Key key = Shape.Key.of(spec, avoided, false).withWorkers(gang.size());
         List<Allocation> workers =
                 placer.look(job.jobId(), key, free.target(spec.realm(), spec.worker().gpus()));
         free.rollback(mark);
@@ -230,8 +245,27 @@ final class Candidates {
     }
 
     /// {@return the cost of a place that the gang has already}
-    Candidate claimed(Gang gang, List<Allocation> workers) {
-        return new Candidate(Strategy.SPARE, cost(gang, workers), List.of(), List.of());
+    ///
+    /// @param reorder whether a replacement on a risky node changes places with a spare that is
+    ///   left
+    Candidate claimed(Gang gang, List<Allocation> claim, boolean reorder) {
+        var next = new ArrayList<>(claim);
+        int size = Math.min(gang.spec().workers(), next.size());
+        int spare = size;
+        for (int rank = 0; reorder && rank < size; rank++) {
+            Allocation place = next.get(rank);
+            boolean survivor =
+                    rank < gang.survivors().size() && gang.place(rank).withRank(rank).equals(place);
+            while (spare < next.size() && risky.contains(next.get(spare).nodeId())) {
+                spare++;
+            }
+            if (!survivor && spare < next.size() && risky.contains(place.nodeId())) {
+                next.set(rank, next.get(spare).withRank(rank));
+                next.set(spare, place.withRank(spare));
+            }
+        }
+        return new Candidate(
+                Strategy.SPARE, cost(gang, next), next.equals(claim) ? List.of() : next, List.of());
     }
 
     private static double restartSeconds(Gang gang) {

@@ -29,7 +29,7 @@ public final class Reassignment {
 
     private Reassignment() {}
 
-    /// @param workers the place to claim; empty when the job waits or has a claim already
+    /// @param workers the place to claim; empty when the job waits or keeps its claim as it is
     public record Choice(long jobId, Recovery recovery, List<Allocation> workers) {}
 
     private record Entry(Gang gang, List<Candidate> alone, double weight, double gain) {}
@@ -37,6 +37,17 @@ public final class Reassignment {
     /// {@return a choice for each gang; the state is left as it was}
     public static List<Choice> plan(
             SchedulerState state, PolicySpec policy, List<Interrupted> interrupted, long now) {
+        return plan(state, policy, interrupted, now, false);
+    }
+
+    /// @param reorder whether a claim's ranks may change, so that no held spare at risk becomes a
+    ///   worker
+    public static List<Choice> plan(
+            SchedulerState state,
+            PolicySpec policy,
+            List<Interrupted> interrupted,
+            long now,
+            boolean reorder) {
         FreeIndex free = state.free();
         int mark = free.mark();
         var gate = new QueueGate(state.running(), now, false);
@@ -59,7 +70,7 @@ public final class Reassignment {
                 choices.add(
                         choice(
                                 gang,
-                                candidates.claimed(gang, claim.get().workers()),
+                                candidates.claimed(gang, claim.get().workers(), reorder),
                                 candidates.of(gang)));
             } else if (!admits(gate, gang, state.running().tenants().anyQuota())) {
                 choices.add(choice(gang, Candidates.waiting(gang), List.of()));

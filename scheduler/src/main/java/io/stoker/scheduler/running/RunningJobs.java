@@ -204,6 +204,19 @@ public final class RunningJobs {
                 });
     }
 
+    /// An elastic gang that may hold spares was placed before this index was made.
+    ///
+    /// @param sparesEnd one past the highest rank of a spare
+    /// @param nextRank one past the highest rank it ever had
+    public void spares(long epoch, int sparesEnd, int nextRank) {
+        change(
+                epoch,
+                gang -> {
+                    gang.sparesEndAt(sparesEnd);
+                    gang.setNextRank(nextRank);
+                });
+    }
+
     /// One of its members ended: its size does not change any more.
     public void finishing(long epoch) {
         change(epoch, gang -> gang.setFinishing(true));

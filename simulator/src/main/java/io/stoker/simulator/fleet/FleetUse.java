@@ -1,5 +1,6 @@
 package io.stoker.simulator.fleet;
 
+import java.util.Optional;
 import java.util.OptionalDouble;
 
 /// What the GPUs of a fleet have used since it was made.
@@ -7,7 +8,21 @@ import java.util.OptionalDouble;
 /// @param joules energy
 /// @param carbonGrams carbon dioxide of it, where the grid's intensity is known
 /// @param wearHours hours that they have aged, as at 60 °C, where heat is simulated
-public record FleetUse(double joules, OptionalDouble carbonGrams, OptionalDouble wearHours) {
+/// @param reloaded checkpoints that were read, where their copies are simulated
+public record FleetUse(
+        double joules,
+        OptionalDouble carbonGrams,
+        OptionalDouble wearHours,
+        Optional<Reloaded> reloaded) {
+
+    /// @param fullGigabytes all parts that resuming workers read
+    /// @param crossRackGigabytes those of them that came from another rack
+    public record Reloaded(double fullGigabytes, double crossRackGigabytes) {}
+
+    /// Without copies of checkpoints.
+    public FleetUse(double joules, OptionalDouble carbonGrams, OptionalDouble wearHours) {
+        this(joules, carbonGrams, wearHours, Optional.empty());
+    }
 
     /// Energy alone.
     public static FleetUse ofJoules(double joules) {

@@ -347,7 +347,8 @@ public final class SimulatedFleet implements Fleet {
         return new FleetUse(
                 joules(at),
                 physics.carbon().isPresent() ? OptionalDouble.of(grams) : OptionalDouble.empty(),
-                physics.heat().isPresent() ? OptionalDouble.of(wearHours) : OptionalDouble.empty());
+                physics.heat().isPresent() ? OptionalDouble.of(wearHours) : OptionalDouble.empty(),
+                workers.reloaded());
     }
 
     /// {@return what an attempt's time goes into beside its work, once its whole gang runs}

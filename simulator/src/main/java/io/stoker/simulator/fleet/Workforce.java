@@ -39,6 +39,7 @@ final class Workforce {
     private final FleetPort port;
     private final List<SimulatedNode> nodes;
     private final Pacing pacing;
+    private final Optional<Reloads> reloads;
 
     /// By epoch, of gangs whose workers do not work for themselves.
     private final Map<Long, SharedWork> shared = new LinkedHashMap<>();
@@ -56,9 +57,14 @@ final class Workforce {
             List<SimulatedNode> nodes) {
         this.pacing = new Pacing(model.physics(), specs, nodes, pool);
         this.model = model;
+        this.reloads = model.physics().reload().map(Reloads::new);
         this.timers = timers;
         this.port = port;
         this.nodes = nodes;
+    }
+
+    Optional<FleetUse.Reloaded> reloaded() {
+        return reloads.map(Reloads::total);
     }
 
     /// {@return how many live}
@@ -235,6 +241,9 @@ final class Workforce {
         long now = timers.now();
         long startMillis =
                 model.startupMillis() + pacing.startMillis(worker, order.spec().workers(), now);
+        if (reloads.isPresent()) {
+            startMillis += reloads.get().start(order, node.spec, worker.keptMillis > 0);
+        }
         if ((worker.gpuMask & node.brokenGpus) != 0) {
             startMillis = Math.max(startMillis, FAILS_AFTER_MILLIS);
         }
@@ -328,6 +337,9 @@ final class Workforce {
             return;
         }
         left(node, worker, order.cause().withNotice());
+        if (order.cause() == Cause.RESIZED) {
+            reloads.ifPresent(all -> all.left(order.jobId(), order.epoch(), order.rank()));
+        }
         if (worker.started) {
             worker.work.ifPresent(
                     work -> work.stops(worker, isSlow(node, worker), timers.now(), this::endsAt));
@@ -399,6 +411,9 @@ final class Workforce {
         }
         if (worker.exit.cause() == Cause.SUCCESS) {
             checkpoints.forget(worker.jobId);
+            if (reloads.isPresent()) {
+                reloads.get().forget(worker.jobId);
+            }
         } else {
             left(node, worker, false);
         }

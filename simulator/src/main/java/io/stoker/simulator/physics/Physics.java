@@ -11,13 +11,15 @@ import java.util.Optional;
 /// @param startUp what starting costs beyond the process
 /// @param carbon what their energy emits
 /// @param late nodes that join later
+/// @param reload what fetching a checkpoint costs a rank that moves
 public record Physics(
         Optional<GangSpeed> speed,
         Optional<SaveCost> saving,
         Optional<Heat> heat,
         StartUp startUp,
         Optional<CarbonIntensity> carbon,
-        LateNodes late) {
+        LateNodes late,
+        Optional<Reload> reload) {
 
     /// None of them.
     public static final Physics NONE =
@@ -29,28 +31,43 @@ public record Physics(
                     Optional.empty(),
                     LateNodes.NONE);
 
+    /// Checkpoints are fetched in no time.
+    public Physics(
+            Optional<GangSpeed> speed,
+            Optional<SaveCost> saving,
+            Optional<Heat> heat,
+            StartUp startUp,
+            Optional<CarbonIntensity> carbon,
+            LateNodes late) {
+        this(speed, saving, heat, startUp, carbon, late, Optional.empty());
+    }
+
+    public Physics withReload(Reload value) {
+        return new Physics(speed, saving, heat, startUp, carbon, late, Optional.of(value));
+    }
+
     public Physics withSpeed(GangSpeed value) {
-        return new Physics(Optional.of(value), saving, heat, startUp, carbon, late);
+        return new Physics(Optional.of(value), saving, heat, startUp, carbon, late, reload);
     }
 
     public Physics withSaving(SaveCost value) {
-        return new Physics(speed, Optional.of(value), heat, startUp, carbon, late);
+        return new Physics(speed, Optional.of(value), heat, startUp, carbon, late, reload);
     }
 
     public Physics withHeat(Heat value) {
-        return new Physics(speed, saving, Optional.of(value), startUp, carbon, late);
+        return new Physics(speed, saving, Optional.of(value), startUp, carbon, late, reload);
     }
 
     public Physics withStartUp(StartUp value) {
-        return new Physics(speed, saving, heat, value, carbon, late);
+        return new Physics(speed, saving, heat, value, carbon, late, reload);
     }
 
     public Physics withCarbon(CarbonIntensity value) {
-        return new Physics(speed, saving, heat, startUp, Optional.of(value), late);
+        return new Physics(speed, saving, heat, startUp, Optional.of(value), late, reload);
     }
 
     public Physics withLate(LateNodes value) {
-        return new Physics(speed, saving, heat, startUp, carbon, value);
+        return new Physics(speed, saving, heat, startUp, carbon, value, reload);
     }
 
     /// {@return whether any of them changes how long gangs start or run}

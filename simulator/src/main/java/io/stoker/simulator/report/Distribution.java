@@ -27,7 +27,7 @@ public record Distribution(int count, double mean, double p50, double p90, doubl
                 rank(sorted, 0.99));
     }
 
-    private static double rank(double[] sorted, double share) {
+    static double rank(double[] sorted, double share) {
         int place = (int) StrictMath.ceil(share * sorted.length) - 1;
         return sorted[Math.clamp(place, 0, sorted.length - 1)];
     }

@@ -52,6 +52,12 @@ final class JobLine {
     /// What the live attempt saved on request.
     RequestedSaves requested = RequestedSaves.NONE;
 
+    /// When a failure ended its attempt, [#NEVER] once it runs again.
+    long interruptedAt = NEVER;
+
+    /// Seconds from each such end until the whole gang ran again.
+    List<Double> recoveries = List.of();
+
     /// Whether its deadline was promised.
     boolean promised;
 
@@ -85,6 +91,28 @@ final class JobLine {
         this.checkpoint = spec.checkpoint();
     }
 
+    void attemptEnded(long at, Cause why) {
+        if (interruptedAt == NEVER
+                && (why == Cause.NODE || why == Cause.GPU || why == Cause.NETWORK)) {
+            interruptedAt = at;
+        }
+    }
+
+    void started(long at) {
+        state = JobState.RUNNING;
+        runningSince = at;
+        if (firstStartedAt == NEVER) {
+            firstStartedAt = at;
+        }
+        if (interruptedAt != NEVER) {
+            if (recoveries.isEmpty()) {
+                recoveries = new ArrayList<>();
+            }
+            recoveries.add((at - interruptedAt) / 1_000.0);
+            interruptedAt = NEVER;
+        }
+    }
+
     void holds(HeldGang gang) {
         held =
                 held.isEmpty()
@@ -104,6 +132,11 @@ final class JobLine {
     /// {@return whether a gang of this job may have so many places, those of spares among them}
     boolean mayHave(int size) {
         return size >= workers && size <= places || elastic.active() && elastic.allows(size);
+    }
+
+    /// {@return how many of the places that a gang starts with are spares}
+    int spares(int size) {
+        return places > workers ? Math.max(0, size - workers) : 0;
     }
 
     /// {@return whether nobody runs on the place of this rank}
@@ -163,7 +196,10 @@ final class JobLine {
         private Optional<Resized> resized = Optional.empty();
         int stillHeld;
 
-        HeldGang(long epoch, List<Allocation> workers) {
+        private final int spares;
+
+        HeldGang(long epoch, List<Allocation> workers, int spares) {
+            this.spares = spares;
             this.epoch = epoch;
             this.workers = workers;
             this.stillHeld = workers.size();
@@ -200,7 +236,9 @@ final class JobLine {
         }
 
         int size() {
-            return workers.size() - resized.map(ranks -> ranks.left().cardinality()).orElse(0);
+            return workers.size()
+                    - spares
+                    - resized.map(ranks -> ranks.left().cardinality()).orElse(0);
         }
     }
 }

@@ -225,6 +225,35 @@ public final class Measures {
         return tally.requeues();
     }
 
+    /// {@return seconds from the end of an attempt by a failure of a node, a GPU or the network
+    /// until the job's whole gang ran again, which this share of recoveries took at most}
+    public OptionalDouble recoverySeconds(double share) {
+        double[] sorted =
+                tally.jobs().stream()
+                        .flatMap(line -> line.recoveries.stream())
+                        .mapToDouble(Double::doubleValue)
+                        .sorted()
+                        .toArray();
+        return sorted.length == 0
+                ? OptionalDouble.empty()
+                : OptionalDouble.of(Distribution.rank(sorted, share));
+    }
+
+    /// {@return how often a job ran again after such a failure}
+    public long recoveries() {
+        return tally.jobs().stream().mapToLong(line -> line.recoveries.size()).sum();
+    }
+
+    /// {@return jobs that had not run again after such a failure when the run ended}
+    public long jobsUnrecovered() {
+        return tally.jobs().stream().filter(line -> line.interruptedAt != JobLine.NEVER).count();
+    }
+
+    /// {@return checkpoints that were read, where their copies are simulated}
+    public Optional<FleetUse.Reloaded> reloaded() {
+        return use.reloaded();
+    }
+
     public long nodeLosses() {
         return tally.nodeLosses();
     }

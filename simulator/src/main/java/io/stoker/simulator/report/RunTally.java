@@ -214,7 +214,7 @@ public final class RunTally extends Totals implements Observer {
         for (Allocation allocation : e.workers()) {
             hold(line, allocation);
         }
-        line.holds(new JobLine.HeldGang(e.epoch(), e.workers()));
+        line.holds(new JobLine.HeldGang(e.epoch(), e.workers(), line.spares(e.workers().size())));
         line.attempts++;
         line.state = JobState.SCHEDULED;
         gangsPlaced++;
@@ -258,12 +258,8 @@ public final class RunTally extends Totals implements Observer {
                 line.id,
                 line.state);
         settle(at);
-        line.state = JobState.RUNNING;
-        line.runningSince = at;
+        line.started(at);
         line.requested = RequestedSaves.NONE;
-        if (line.firstStartedAt == JobLine.NEVER) {
-            line.firstStartedAt = at;
-        }
         runningJobs++;
         line.ranArea = 0;
         line.runningMilli = 0;
@@ -296,6 +292,7 @@ public final class RunTally extends Totals implements Observer {
                 line.state);
         settle(at);
         stopRunning(at, line, e.cause());
+        line.attemptEnded(at, e.cause());
         preemptions += e.cause() == Cause.PREEMPTED ? 1 : 0;
         migrations += e.cause() == Cause.MIGRATED ? 1 : 0;
     }

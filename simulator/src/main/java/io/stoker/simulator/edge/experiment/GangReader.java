@@ -38,12 +38,19 @@ final class GangReader {
 
     private GangReader() {}
 
-    /// Complains when there is something to read.
-    static void refuse(Section fields, String why) {
-        for (String key : List.of("topology", "roles")) {
-            if (fields.tree(key).isPresent()) {
-                throw new ExperimentException(fields.at(key), key + ": " + why);
-            }
+    /// Refuses what generated elastic jobs cannot have.
+    static void checkElastic(Section fields) {
+        if (fields.tree("roles").isPresent()) {
+            throw new ExperimentException(
+                    fields.at("roles"), "roles: expected no elasticShare beside it");
+        }
+        TopologyRules rules = rules(fields);
+        if (rules.segmentWorkers() > 0
+                || rules.exclusive().isPresent()
+                || !rules.apartKey().isEmpty()) {
+            throw new ExperimentException(
+                    fields.at("topology"),
+                    "topology: expected no elasticShare beside segment, exclusive or apart");
         }
     }
 

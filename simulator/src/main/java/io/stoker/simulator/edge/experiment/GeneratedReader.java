@@ -84,7 +84,7 @@ final class GeneratedReader {
     static ArrivalSource read(Tree.Entries section, int gpusPerNode) {
         Section fields = Section.of(section, KEYS);
         if (fields.text("elasticShare").isPresent()) {
-            GangReader.refuse(fields, "expected no elasticShare beside it");
+            GangReader.checkElastic(fields);
         }
         for (String key : List.of("roles", "array")) {
             if (fields.tree(key).isPresent()) {

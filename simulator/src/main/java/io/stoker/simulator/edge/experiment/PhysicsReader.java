@@ -4,6 +4,7 @@ import io.stoker.simulator.edge.trace.TraceFolder;
 import io.stoker.simulator.physics.Heat;
 import io.stoker.simulator.physics.LateNodes;
 import io.stoker.simulator.physics.Physics;
+import io.stoker.simulator.physics.Reload;
 import io.stoker.simulator.physics.StartUp;
 import java.nio.file.Path;
 import java.util.List;
@@ -19,6 +20,7 @@ import java.util.stream.Stream;
 /// heat: {inlet: 27, top: 4, swing: 3, limit: 85}     # °C: air, top of racks, day, die
 /// image: {size: 20, bandwidth: 1, different: 10}     # 1e9 bytes, 1e9 bytes a second
 /// rendezvous: 3ms                               # for each GPU of a gang
+/// reload: {size: 10, rack: 8, remote: 2}        # 1e9 bytes a GPU, 1e9 bytes a second
 /// carbon: surf-2022                             # see CarbonReader
 /// late: {nodes: 16, after: 1h, every: 1m}       # the last nodes of the cluster join later
 /// ```
@@ -30,14 +32,15 @@ final class PhysicsReader {
 
     /// Those, and what else an experiment's world has.
     static final List<String> KEYS =
-            Stream.concat(MACHINE_KEYS.stream(), Stream.of("carbon", "late")).toList();
+            Stream.concat(MACHINE_KEYS.stream(), Stream.of("carbon", "late", "reload")).toList();
 
     private PhysicsReader() {}
 
     /// @param folder what files are relative to
     /// @param nodes how many the cluster has
     static Physics read(Section fields, TraceFolder traces, Path folder, int nodes) {
-        Physics machines = machines(fields, traces).withLate(late(fields, nodes));
+        Physics plain = machines(fields, traces).withLate(late(fields, nodes));
+        Physics machines = reload(fields).map(plain::withReload).orElse(plain);
         return CarbonReader.read(fields, traces, folder).map(machines::withCarbon).orElse(machines);
     }
 
@@ -65,6 +68,16 @@ final class PhysicsReader {
                         throw new ExperimentException(own.mark(), "heat." + tooWarm.getMessage());
                     }
                 });
+    }
+
+    private static Optional<Reload> reload(Section fields) {
+        return fields.section("reload", List.of("size", "rack", "remote"), "{size: 10}")
+                .map(own ->
+                        new Reload(
+                                own.gigabytes("size", false)
+                                        .orElseThrow(() -> missing(own, "reload", "size")),
+                                own.gigabytesPerSecond("rack").orElse(8),
+                                own.gigabytesPerSecond("remote").orElse(2)));
     }
 
     private static StartUp startUp(Section fields) {

@@ -1,5 +1,6 @@
 package io.stoker.simulator.edge.experiment;
 
+import io.stoker.simulator.fleet.FleetUse;
 import io.stoker.simulator.pool.PoolResult;
 import io.stoker.simulator.report.Distribution;
 import io.stoker.simulator.report.Measures;
@@ -131,6 +132,16 @@ public record Result(
         all.put("restarts", OptionalDouble.of(measures.restarts()));
         all.put("nodeLosses", OptionalDouble.of(measures.nodeLosses()));
         all.put("nodeDownRatio", measures.nodeDownRatio());
+        all.put("recoveries", OptionalDouble.of(measures.recoveries()));
+        all.put("jobsUnrecovered", OptionalDouble.of(measures.jobsUnrecovered()));
+        all.put("recoverySeconds.p50", measures.recoverySeconds(0.5));
+        all.put("recoverySeconds.p95", measures.recoverySeconds(0.95));
+        all.put(
+                "reloadGigabytes",
+                number(measures.reloaded().map(FleetUse.Reloaded::fullGigabytes)));
+        all.put(
+                "crossRackGigabytes",
+                number(measures.reloaded().map(FleetUse.Reloaded::crossRackGigabytes)));
         all.put("energyKwh", measures.energyKwh());
         all.put("costDollars", measures.costDollars());
         all.put("carbonKg", measures.carbonKg());
