@@ -16,6 +16,7 @@ import io.stoker.api.explain.SchedulingPlan;
 import io.stoker.api.health.ClusterHealth;
 import io.stoker.api.health.NodeHealth;
 import io.stoker.api.health.RackHealth;
+import io.stoker.api.history.UsageReport;
 import io.stoker.api.node.Gpu;
 import io.stoker.api.policy.Policy;
 import io.stoker.api.pool.AutoscalerStatus;
@@ -198,6 +199,17 @@ public record StokerClient(ServerClient connection) {
     /// Downloads a backup, which has the cluster's secrets in it.
     public <T> T backup(ServerClient.BodyReader<T> reader) {
         return connection.get(api("backup").path(), reader);
+    }
+
+    /// Downloads a backup without the history, which also works while that database is away.
+    public <T> T backupWithoutHistory(ServerClient.BodyReader<T> reader) {
+        return connection.get(api("backup").path() + "?history=false", reader);
+    }
+
+    /// {@return GPU time, energy, carbon and cost} The query takes `by`, `since`, `until`, `zone`,
+    /// `user` and `queue`.
+    public Reply<UsageReport> usage(Query query) {
+        return api("usage").with(query).get(UsageReport.class);
     }
 
     /// Downloads the state that planning sees, in the format of a snapshot.

@@ -36,6 +36,7 @@ import io.stoker.cli.verb.job.WhyVerb;
 import io.stoker.cli.verb.tool.CompletionVerb;
 import io.stoker.cli.verb.tool.ConfigVerb;
 import io.stoker.cli.verb.tool.VersionVerb;
+import io.stoker.cli.verb.usage.UsageVerb;
 import io.stoker.dist.verb.admin.AgentVerb;
 import io.stoker.dist.verb.admin.AuditVerb;
 import io.stoker.dist.verb.admin.BackupVerb;
@@ -108,6 +109,7 @@ public final class Verbs {
                 new PolicyVerb(),
                 QueueVerb.verb(),
                 PowerVerb.verb(),
+                new UsageVerb(),
                 ReservationVerb.verb(),
                 new NodeAction(true),
                 new NodeAction(false),

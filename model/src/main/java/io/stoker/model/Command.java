@@ -20,6 +20,7 @@ public sealed interface Command
                 Command.AccessCommand,
                 Command.ClusterCommand,
                 IssuerUserCommand,
+                PriceCommand,
                 RightSizeCommand,
                 RecoveryCommand,
                 DecommissionCommand,

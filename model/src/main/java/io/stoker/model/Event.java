@@ -22,6 +22,7 @@ public sealed interface Event
                 IssuerUserEvent,
                 DecommissionEvent,
                 PoolEvent,
+                PriceEvent,
                 ServiceEvent {
 
     /// {@return what the event is about}

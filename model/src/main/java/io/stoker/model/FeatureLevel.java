@@ -29,7 +29,8 @@ public final class FeatureLevel {
     public static final int SERVICES = 5;
 
     /// Simulated jobs can be asked to save. Drivers name MIG profiles and GPU variants. Elastic
-    /// gangs hold spares, and failure risk chooses among held spares.
+    /// gangs hold spares, and failure risk chooses among held spares. Prices, and the cost of each
+    /// job.
     public static final int SIXTH = 6;
 
     /// The newest level that this version understands.
@@ -105,6 +106,7 @@ public final class FeatureLevel {
             case Command.SetWitnesses _, Command.AnnounceStop _, Command.LoseWorkers _ -> WITNESSES;
             case IssuerUserCommand.LinkIssuerUser _, IssuerUserCommand.UnlinkIssuerUser _ ->
                     ISSUER_USERS;
+            case PriceCommand.SetRate _ -> SIXTH;
             case ServiceCommand.PutService _,
                     DecommissionCommand.DecommissionNode _,
                     DecommissionCommand.CancelDecommission _,

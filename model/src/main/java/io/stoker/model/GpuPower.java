@@ -1,5 +1,7 @@
 package io.stoker.model;
 
+import io.stoker.model.cost.Holding;
+
 /// What a GPU of a type draws.
 ///
 /// ```
@@ -46,5 +48,20 @@ public record GpuPower(int idleWatts, int peakWatts) {
     /// @param statedWatts what its job says that such a GPU draws, 0 for the type's peak
     public int loadWatts(int statedWatts) {
         return Math.max(0, (statedWatts == 0 ? peakWatts : statedWatts) - idleWatts);
+    }
+
+    /// {@return GPUs that are held from a time on, with what they are estimated to draw}
+    ///
+    /// @param statedWatts what the job says that each GPU draws, 0 for the type's peak
+    public static Holding holding(String type, long gpuMilli, int statedWatts, long fromAt) {
+        int each = statedWatts == 0 ? of(type).peakWatts() : statedWatts;
+        return new Holding(type, gpuMilli, each * (gpuMilli / 1_000.0), fromAt);
+    }
+
+    /// {@return what a worker holds on its node, by the type of its first GPU}
+    public static Holding holding(Allocation allocation, NodeSpec node, long fromAt) {
+        int gpu = Long.numberOfTrailingZeros(allocation.gpuMask());
+        String type = gpu < node.gpus().size() ? node.gpus().get(gpu).type() : "";
+        return holding(type, allocation.gpuMilli(), allocation.powerWatts(), fromAt);
     }
 }

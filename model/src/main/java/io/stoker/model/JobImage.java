@@ -1,5 +1,6 @@
 package io.stoker.model;
 
+import io.stoker.model.cost.Cost;
 import java.util.List;
 import java.util.Optional;
 
@@ -28,6 +29,8 @@ import java.util.Optional;
 /// @param promise what was promised about its deadline
 /// @param checkpoints what it has saved
 /// @param retriesSince when the first of its retries was, where they count within a window; else 0
+/// @param cost of the GPU time that it has released, with that of its tasks; booked from feature
+///   level 6 on
 public record JobImage(
         long id,
         JobSpec spec,
@@ -51,11 +54,64 @@ public record JobImage(
         Optional<ArrayImage> tasks,
         Optional<Promise> promise,
         Checkpoints checkpoints,
-        long retriesSince) {
+        long retriesSince,
+        Cost cost) {
     public JobImage {
         claim = List.copyOf(claim);
         attempts = List.copyOf(attempts);
         avoidNodes = List.copyOf(avoidNodes);
+    }
+
+    /// A job without a booked cost.
+    public JobImage(
+            long id,
+            JobSpec spec,
+            JobState state,
+            String heldBy,
+            long submittedAt,
+            long queuedAt,
+            long pausedUntil,
+            int retries,
+            int requeues,
+            List<AttemptImage> attempts,
+            List<Integer> avoidNodes,
+            long firstStartedAt,
+            long finishedAt,
+            Optional<Cause> cause,
+            int exitCode,
+            String message,
+            GpuTime account,
+            long keptMillis,
+            List<Allocation> claim,
+            Optional<ArrayImage> tasks,
+            Optional<Promise> promise,
+            Checkpoints checkpoints,
+            long retriesSince) {
+        this(
+                id,
+                spec,
+                state,
+                heldBy,
+                submittedAt,
+                queuedAt,
+                pausedUntil,
+                retries,
+                requeues,
+                attempts,
+                avoidNodes,
+                firstStartedAt,
+                finishedAt,
+                cause,
+                exitCode,
+                message,
+                account,
+                keptMillis,
+                claim,
+                tasks,
+                promise,
+                checkpoints,
+                retriesSince,
+                Cost.ZERO);
     }
 
     /// {@return the newest attempt, when it still lives}
@@ -95,6 +151,61 @@ public record JobImage(
                 tasks,
                 promise,
                 checkpoints,
-                retriesSince);
+                retriesSince,
+                cost);
+    }
+
+    /// The state's digest is made of this text, so a job without a cost keeps the text that it had
+    /// before feature level 6.
+    @Override
+    public String toString() {
+        return "JobImage[id="
+                + id
+                + ", spec="
+                + spec
+                + ", state="
+                + state
+                + ", heldBy="
+                + heldBy
+                + ", submittedAt="
+                + submittedAt
+                + ", queuedAt="
+                + queuedAt
+                + ", pausedUntil="
+                + pausedUntil
+                + ", retries="
+                + retries
+                + ", requeues="
+                + requeues
+                + ", attempts="
+                + attempts
+                + ", avoidNodes="
+                + avoidNodes
+                + ", firstStartedAt="
+                + firstStartedAt
+                + ", finishedAt="
+                + finishedAt
+                + ", cause="
+                + cause
+                + ", exitCode="
+                + exitCode
+                + ", message="
+                + message
+                + ", account="
+                + account
+                + ", keptMillis="
+                + keptMillis
+                + ", claim="
+                + claim
+                + ", tasks="
+                + tasks
+                + ", promise="
+                + promise
+                + ", checkpoints="
+                + checkpoints
+                + ", retriesSince="
+                + retriesSince
+                + (cost.equals(Cost.ZERO) ? "" : ", cost=" + cost)
+                + "]";
     }
 }

@@ -9,10 +9,12 @@ import io.stoker.model.FeatureLevel;
 import io.stoker.model.IssuerUserCommand;
 import io.stoker.model.NodeSpec;
 import io.stoker.model.PoolCommand;
+import io.stoker.model.PriceCommand;
 import io.stoker.model.RecoveryCommand.RecoverJob;
 import io.stoker.model.RightSizeCommand;
 import io.stoker.model.RunningWorker;
 import io.stoker.model.ServiceCommand;
+import io.stoker.protocol.cost.CostCodec;
 import io.stoker.protocol.proto.BatchRecord;
 import io.stoker.protocol.proto.CommandRecord;
 import io.stoker.protocol.proto.SimilarJobsRecord;
@@ -282,6 +284,7 @@ public final class CommandCodec {
                                     .setBy(c.by()));
             case Command.PutPowerBudget c -> record.setPutPowerBudget(PowerCodec.encode(c));
             case Command.DeletePowerBudget c -> record.setDeletePowerBudget(PowerCodec.encode(c));
+            case PriceCommand.SetRate c -> record.setSetRate(CostCodec.encode(c));
             case IssuerUserCommand c -> IssuerUserCodec.encode(c, record);
             case DecommissionCommand c -> DecommissionCodec.encode(c, record);
             case RecoverJob c -> record.setRecoverJob(PlanCodec.encode(c));
@@ -379,6 +382,7 @@ public final class CommandCodec {
                         FailureCodec.decode(record.getAt(), record.getReportStraggler());
                 case PUT_POWER_BUDGET, DELETE_POWER_BUDGET -> PowerCodec.command(record);
                 case CREATE_TOKEN, REVOKE_TOKEN, SET_SIGNING_KEY -> AccessCodec.command(record);
+                case SET_RATE -> CostCodec.decode(record.getAt(), record.getSetRate());
                 case LINK_ISSUER_USER, UNLINK_ISSUER_USER -> IssuerUserCodec.decode(record);
                 case DECOMMISSION_NODE, CANCEL_DECOMMISSION -> DecommissionCodec.decode(record);
                 case RECOVER_JOB -> PlanCodec.decode(record.getAt(), record.getRecoverJob());

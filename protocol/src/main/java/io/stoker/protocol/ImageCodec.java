@@ -14,6 +14,8 @@ import io.stoker.model.Promise;
 import io.stoker.model.StateImage.KeyImage;
 import io.stoker.model.WorkerImage;
 import io.stoker.model.WorkerState;
+import io.stoker.model.cost.Cost;
+import io.stoker.protocol.cost.CostCodec;
 import io.stoker.protocol.proto.AttemptRecord;
 import io.stoker.protocol.proto.FaultRecord;
 import io.stoker.protocol.proto.GpuTimeRecord;
@@ -60,6 +62,9 @@ final class ImageCodec {
         job.cause().ifPresent(cause -> record.setCause(RecordCodec.encode(cause)));
         job.tasks().ifPresent(tasks -> record.setTasks(ArrayCodec.encode(tasks, featureLevel)));
         job.promise().ifPresent(promise -> record.setPromise(encode(promise)));
+        if (!job.cost().equals(Cost.ZERO)) {
+            record.setCost(CostCodec.encode(job.cost()));
+        }
         if (!job.checkpoints().equals(Checkpoints.NONE)) {
             record.setCheckpoints(CheckpointCodec.encode(job.checkpoints()));
         }
@@ -102,7 +107,8 @@ final class ImageCodec {
                         : Optional.empty(),
                 record.hasPromise() ? Optional.of(decode(record.getPromise())) : Optional.empty(),
                 CheckpointCodec.decode(record.getCheckpoints()),
-                record.getRetriesSince());
+                record.getRetriesSince(),
+                record.hasCost() ? CostCodec.decode(record.getCost()) : Cost.ZERO);
     }
 
     private static PromiseRecord encode(Promise promise) {

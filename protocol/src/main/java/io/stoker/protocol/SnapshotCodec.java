@@ -18,6 +18,7 @@ import io.stoker.model.PolicySpec;
 import io.stoker.model.Pool;
 import io.stoker.model.PowerBudget;
 import io.stoker.model.QueueSpec;
+import io.stoker.model.RateImage;
 import io.stoker.model.Reliability;
 import io.stoker.model.ReservationImage;
 import io.stoker.model.Resource;
@@ -27,7 +28,9 @@ import io.stoker.model.SigningKey;
 import io.stoker.model.StateImage;
 import io.stoker.model.StateImage.KeyImage;
 import io.stoker.model.UsageImage;
+import io.stoker.model.cost.Rate;
 import io.stoker.model.health.NodeFaults;
+import io.stoker.protocol.cost.CostCodec;
 import io.stoker.protocol.health.NodeFaultsCodec;
 import io.stoker.protocol.proto.EndRecord;
 import io.stoker.protocol.proto.FinishedRecord;
@@ -120,6 +123,7 @@ public final class SnapshotCodec {
                     PieceRecord.newBuilder().setDecommission(DecommissionCodec.encode(one));
             case NodeFaults faults ->
                     PieceRecord.newBuilder().setNodeFaults(NodeFaultsCodec.encode(faults));
+            case RateImage(Rate rate) -> PieceRecord.newBuilder().setRate(CostCodec.encode(rate));
             case Pool pool -> PieceRecord.newBuilder().setPool(PoolCodec.encode(pool));
             case Service service ->
                     PieceRecord.newBuilder().setService(ServiceCodec.encode(service));
@@ -162,6 +166,35 @@ public final class SnapshotCodec {
             } catch (IllegalArgumentException refused) {
                 throw WordsCodec.refusal(where, refused);
             }
+        }
+    }
+
+    /// {@return one job as bytes, as the history stores it}
+    public static byte[] encodeJob(JobImage job) {
+        return ImageCodec.encode(job, FeatureLevel.NEWEST).toByteArray();
+    }
+
+    /// {@return the job in bytes of [#encodeJob]}
+    public static JobImage decodeJob(byte[] bytes) throws MalformedException {
+        try {
+            return ImageCodec.decode(
+                    io.stoker.protocol.proto.JobRecord.parseFrom(bytes), new JobSeries());
+        } catch (InvalidProtocolBufferException garbage) {
+            throw new MalformedException("job", "found " + CommandCodec.reason(garbage), garbage);
+        }
+    }
+
+    /// {@return one fault as bytes, as the history stores it}
+    public static byte[] encodeFault(FaultImage fault) {
+        return ImageCodec.encode(fault).toByteArray();
+    }
+
+    /// {@return the fault in bytes of [#encodeFault]}
+    public static FaultImage decodeFault(byte[] bytes) throws MalformedException {
+        try {
+            return ImageCodec.decode(io.stoker.protocol.proto.FaultRecord.parseFrom(bytes));
+        } catch (InvalidProtocolBufferException garbage) {
+            throw new MalformedException("fault", "found " + CommandCodec.reason(garbage), garbage);
         }
     }
 
@@ -338,6 +371,7 @@ public final class SnapshotCodec {
                 case DECOMMISSION ->
                         resources.add(DecommissionCodec.decode(piece.getDecommission()));
                 case NODE_FAULTS -> resources.add(NodeFaultsCodec.decode(piece.getNodeFaults()));
+                case RATE -> resources.add(new RateImage(CostCodec.decode(piece.getRate())));
                 case POOL -> resources.add(PoolCodec.decode(piece.getPool()));
                 case SERVICE -> resources.add(ServiceCodec.decode(piece.getService()));
                 case LOAD_HISTORY -> resources.add(ServiceCodec.decode(piece.getLoadHistory()));

@@ -26,6 +26,7 @@ import io.stoker.model.NodeSpec;
 import io.stoker.model.Plan;
 import io.stoker.model.PolicySpec;
 import io.stoker.model.PowerBudget;
+import io.stoker.model.PriceCommand;
 import io.stoker.model.QueueSpec;
 import io.stoker.model.Realm;
 import io.stoker.model.ReservationSpec;
@@ -41,6 +42,8 @@ import io.stoker.model.WorkerExit;
 import io.stoker.model.WorkerRequest;
 import io.stoker.model.Workflow;
 import io.stoker.model.Workload;
+import io.stoker.model.cost.Curve;
+import io.stoker.model.cost.Rate;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -240,6 +243,13 @@ final class Examples {
                         AT, new IssuerUser("ada", "https://login.example.org", "17")));
         all.putAll(ServiceExamples.commands(AT));
         all.putAll(PoolExamples.commands(AT));
+        all.put(
+                "SetRate",
+                new PriceCommand.SetRate(
+                        AT,
+                        "gpu:H100",
+                        new Rate.Period(AT, Optional.of(new Curve(0, 3_600_000, 2.5, 1.25))),
+                        "root"));
         all.put("UnlinkIssuerUser", new IssuerUserCommand.UnlinkIssuerUser(AT, "ada", "root"));
         all.put("DeletePowerBudget", new Command.DeletePowerBudget(AT, Level.CLUSTER, "", "ada"));
         all.put(

@@ -26,6 +26,8 @@ import io.stoker.model.ScheduleSpec;
 import io.stoker.model.SigningKey;
 import io.stoker.model.TimeRules;
 import io.stoker.model.WorkerExit;
+import io.stoker.model.cost.Curve;
+import io.stoker.model.cost.Rate;
 import java.util.List;
 import java.util.Optional;
 
@@ -227,5 +229,13 @@ abstract class RandomCluster extends RandomJobs {
                 one(ScheduleSpec.Overlap.values()),
                 draws.happens(0.5),
                 plain);
+    }
+
+    Rate.Period period() {
+        return new Rate.Period(
+                number(),
+                maybe(() ->
+                        new Curve(
+                                number(), 1 + draws.below(9_000), draws.below(9_000) / 8.0, 0.1)));
     }
 }

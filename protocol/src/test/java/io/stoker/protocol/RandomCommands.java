@@ -9,6 +9,7 @@ import io.stoker.model.IssuerUserCommand;
 import io.stoker.model.JobSpec;
 import io.stoker.model.Level;
 import io.stoker.model.Plan;
+import io.stoker.model.PriceCommand;
 import io.stoker.model.Resize;
 import io.stoker.model.SaveReason;
 import io.stoker.model.Workflow;
@@ -28,7 +29,7 @@ final class RandomCommands extends RandomCluster {
 
     private Command command() {
         long at = number();
-        return switch (draws.below(55)) {
+        return switch (draws.below(56)) {
             case 0 -> new Command.SubmitJob(at, job(), maybe(this::key));
             case 1 -> new Command.CancelJob(at, number(), text(0, 9), text(0, 30));
             case 2 -> new Command.HoldJob(at, number(), text(0, 9));
@@ -98,6 +99,7 @@ final class RandomCommands extends RandomCluster {
                             at, new IssuerUser("ada", "https://a", "" + number()));
             case 53 -> List.copyOf(ServiceExamples.commands(at).values()).get(draws.below(7));
             case 54 -> List.copyOf(PoolExamples.commands(at).values()).get(draws.below(9));
+            case 55 -> new PriceCommand.SetRate(at, text(1, 9), period(), text(0, 9));
             case 52 -> new IssuerUserCommand.UnlinkIssuerUser(at, text(1, 9), text(0, 9));
             default -> new Command.SetGenerator(at, generator(), text(0, 9));
         };

@@ -16,6 +16,7 @@ import io.stoker.model.NodeLease;
 import io.stoker.model.NodeState;
 import io.stoker.model.Places;
 import io.stoker.model.Promise;
+import io.stoker.model.RateImage;
 import io.stoker.model.Reliability;
 import io.stoker.model.ReservationImage;
 import io.stoker.model.SaveReason;
@@ -24,6 +25,8 @@ import io.stoker.model.StateImage;
 import io.stoker.model.UsageImage;
 import io.stoker.model.WorkerImage;
 import io.stoker.model.WorkerState;
+import io.stoker.model.cost.Cost;
+import io.stoker.model.cost.Rate;
 import java.util.stream.Stream;
 
 /// Random images of a cluster's whole state, edges included, from a seed.
@@ -91,7 +94,13 @@ final class RandomStates extends RandomCluster {
                                                                 : ServiceExamples.HISTORY)
                                                         : PoolExamples.RESOURCES.get(
                                                                 draws.below(3)))
-                                                : new IssuerUser("ada", "https://a", "" + number()))
+                                                : draws.happens(0.5)
+                                                        ? new RateImage(
+                                                                new Rate(
+                                                                        text(1, 9),
+                                                                        list(3, this::period)))
+                                                        : new IssuerUser(
+                                                                "ada", "https://a", "" + number()))
                                         : new NodeLease(
                                                 whole(),
                                                 number(),
@@ -125,7 +134,10 @@ final class RandomStates extends RandomCluster {
                 maybe(this::arrayImage),
                 maybe(this::promise),
                 checkpoints(),
-                number());
+                number(),
+                draws.happens(0.5)
+                        ? Cost.ZERO
+                        : new Cost(number(), number(), number(), number(), number(), number()));
     }
 
     private Checkpoints checkpoints() {

@@ -1,6 +1,7 @@
 package io.stoker.raft;
 
 import io.stoker.model.StateImage;
+import io.stoker.model.edge.AtomicFile;
 import io.stoker.protocol.MalformedException;
 import io.stoker.protocol.SnapshotCodec;
 import io.stoker.raft.api.JournalException;
@@ -12,10 +13,13 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.security.DigestInputStream;
 import java.security.DigestOutputStream;
 import java.security.MessageDigest;
@@ -33,7 +37,7 @@ import org.apache.ratis.server.storage.StorageImplUtils;
 /// The state of a whole cluster in one file, and a new cluster that begins with it.
 ///
 /// ```
-/// "stoker backup 1\n" | snapshot, as SnapshotCodec writes it | SHA-256 of all before
+/// "stoker backup 1\n" | snapshot of SnapshotCodec | history, if any | SHA-256 of all before
 /// ```
 public final class Backup {
 
@@ -49,9 +53,52 @@ public final class Backup {
 
     /// Writes a backup.
     public static void write(StateImage image, OutputStream out) throws IOException {
+        write(image, _ -> {}, out);
+    }
+
+    /// Writes what follows the snapshot, and leaves the stream open.
+    @FunctionalInterface
+    public interface HistorySource {
+        void write(OutputStream out) throws IOException;
+    }
+
+    /// Copies the history of a backup that [#read] has accepted into a new file.
+    ///
+    /// @return false when the backup has none
+    public static boolean copyHistory(Path file, Path target) throws IOException, JournalException {
+        try (FileChannel source = FileChannel.open(file)) {
+            InputStream in = new BufferedInputStream(Channels.newInputStream(source), 1 << 16);
+            in.skipNBytes(MAGIC.length);
+            SnapshotCodec.read(in);
+            long length = in.transferTo(OutputStream.nullOutputStream()) - DIGEST_BYTES;
+            if (length == 0) {
+                return false;
+            }
+            Files.createDirectories(target.toAbsolutePath().getParent());
+            AtomicFile.secret(target)
+                    .writeDurably(unfinished -> {
+                        try (FileChannel copy =
+                                FileChannel.open(unfinished, StandardOpenOption.WRITE)) {
+                            long end = source.size() - DIGEST_BYTES;
+                            for (long at = end - length; at < end; ) {
+                                at += source.transferTo(at, end - at, copy);
+                            }
+                        }
+                    });
+            return true;
+        } catch (MalformedException unreadable) {
+            throw new JournalException(
+                    "%s cannot be read: %s".formatted(file, unreadable.getMessage()), unreadable);
+        }
+    }
+
+    /// Writes a backup with the history of its cluster.
+    public static void write(StateImage image, HistorySource history, OutputStream out)
+            throws IOException {
         DigestOutputStream digested = new DigestOutputStream(out, SnapshotFiles.sha256());
         digested.write(MAGIC);
         SnapshotCodec.write(image, digested);
+        history.write(digested);
         digested.on(false);
         digested.write(digested.getMessageDigest().digest());
         digested.flush();

@@ -33,6 +33,16 @@ public enum Setting {
             "",
             Kind.TEXT,
             "journal, logs and jobs' files; default $XDG_DATA_HOME/stoker"),
+    HISTORY(
+            "history",
+            "",
+            Kind.DATABASE,
+            "database of ended jobs and usage: jdbc:postgresql://HOST/DATABASE?user=NAME, or off; default SQLite in the data directory"),
+    HISTORY_RETENTION(
+            "historyRetention",
+            "400d",
+            Kind.RETENTION,
+            "how long the history keeps ended jobs, faults and hourly sums; daily sums stay"),
     SERVER(
             "server",
             "",
@@ -285,7 +295,9 @@ public enum Setting {
         HOSTS,
         URL,
         BACKFILL,
-        PREEMPTION
+        PREEMPTION,
+        DATABASE,
+        RETENTION
     }
 
     /// {@return its name in a file, such as `log.level`}

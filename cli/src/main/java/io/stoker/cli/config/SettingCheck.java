@@ -2,6 +2,7 @@ package io.stoker.cli.config;
 
 import io.stoker.cli.output.Spans;
 import io.stoker.scheduler.state.Policies;
+import io.stoker.spec.document.DatabaseUrls;
 import io.stoker.spec.document.Quantities;
 import io.stoker.spec.document.Suggestions;
 import java.net.Inet6Address;
@@ -63,6 +64,19 @@ final class SettingCheck {
             case PLACE -> oneOf(value, Policies.placementNames());
             case LEVEL -> oneOf(value, List.of("trace", "debug", "info", "warn", "error"));
             case LOG_FORMAT -> oneOf(value, List.of("text", "json"));
+            case DATABASE -> {
+                if (!value.matches("(?s)|off|jdbc:(postgresql|sqlite):.+")) {
+                    throw new IllegalArgumentException(
+                            "expected off, jdbc:postgresql://HOST/DATABASE or jdbc:sqlite:FILE, found "
+                                    + DatabaseUrls.withoutPassword(value));
+                }
+            }
+            case RETENTION -> {
+                if (Quantities.durationMillis(value).orElse(0) < 86_400_000) {
+                    throw new IllegalArgumentException(
+                            "expected a time of at least one day, such as 400d, found " + value);
+                }
+            }
             case TEXT -> text(value);
             case RATE -> quantity(Quantities.networkMbps(value), "a rate such as 100Gbit", value);
             case SIZE -> quantity(Quantities.memoryMib(value), "a size such as 2TiB", value);

@@ -54,6 +54,8 @@ public final class SettingsLoader {
             case ADDRESSES -> "HOST:PORT,...";
             case GPUS, COUNT -> "N";
             case SPAN -> "TIME";
+            case DATABASE -> "URL";
+            case RETENTION -> "TIME";
             case TEXT -> setting == Setting.DATA_DIR ? "DIR" : "TEXT";
             case TRUTH, PROFILE, ORDER, PLACE, LEVEL, LOG_FORMAT, SHARING, TLS -> "NAME";
             case BACKFILL, PREEMPTION -> "NAME";

@@ -38,6 +38,9 @@ public final class PagedListing<T> implements Consumer<Items<T>> {
     public void accept(Items<T> page) {
         List<Json> items = page.json().at("items").items();
         total = Math.max(total, page.total());
+        if (!begun && !page.json().at("metadata.warning").text().isEmpty()) {
+            session.say("warning: " + page.json().at("metadata.warning").text());
+        }
         switch (format) {
             case TABLE, WIDE -> {
                 if (rows.size() >= TABLE_ROWS) {

@@ -54,7 +54,14 @@ public final class ListVerb<T> extends NamedVerb {
         for (Filter filter : filters) {
             switch (filter) {
                 case NODES -> Options.words(spec, "[NODE...]", "Only GPUs of these nodes.");
-                case OPEN -> Options.flag(spec, "Only open faults.", "--open");
+                case OPEN -> {
+                    Options.flag(spec, "Only open faults.", "--open");
+                    Options.text(
+                            spec,
+                            "TIME",
+                            "Faults since this time, such as 2026-11-01 or 30d, also from the history.",
+                            "--since");
+                }
                 case REALM -> Options.text(spec, "REALM", "real or simulated.", "--realm");
             }
         }
@@ -69,6 +76,12 @@ public final class ListVerb<T> extends NamedVerb {
                 Query.NONE
                         .with("node", nodes.isEmpty() ? null : String.join(",", nodes))
                         .with("state", arguments.has("--open") ? "open" : null)
+                        .with("since", arguments.textOrNull("--since"))
+                        .with(
+                                "zone",
+                                arguments.has("--since")
+                                        ? java.time.ZoneId.systemDefault().getId()
+                                        : null)
                         .with("realm", arguments.textOrNull("--realm"))
                         .with("q", arguments.textOrNull("--grep"));
         Items<T> items = source.list(Servers.client(arguments, session), query, MAX_ITEMS);

@@ -1,5 +1,6 @@
 package io.stoker.control.decide;
 
+import io.stoker.control.cost.PriceDecisions;
 import io.stoker.control.pool.decide.PoolDecisions;
 import io.stoker.control.state.ClusterState;
 import io.stoker.model.Command;
@@ -8,6 +9,7 @@ import io.stoker.model.Event;
 import io.stoker.model.IssuerUserCommand;
 import io.stoker.model.PolicySpec;
 import io.stoker.model.PoolCommand;
+import io.stoker.model.PriceCommand;
 import io.stoker.model.RecoveryCommand.RecoverJob;
 import io.stoker.model.Rejection;
 import io.stoker.model.RightSizeCommand;
@@ -73,6 +75,7 @@ public final class Decider {
             case Command.CreateReservation c -> ReservationDecisions.create(state, c);
             case Command.DeleteReservation c -> ReservationDecisions.delete(state, c);
             case Command.TurnReservation c -> ReservationDecisions.turn(state, c);
+            case PriceCommand.SetRate c -> Decision.done(List.of(PriceDecisions.set(state, c)), 0);
             case IssuerUserCommand c -> IssuerUserDecisions.decide(state, c);
             case DecommissionCommand.DecommissionNode c -> NodeDecisions.decommission(state, c);
             case DecommissionCommand.CancelDecommission c ->

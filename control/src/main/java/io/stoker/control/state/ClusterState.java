@@ -1,5 +1,7 @@
 package io.stoker.control.state;
 
+import io.stoker.control.account.Accountant;
+import io.stoker.control.account.Booking;
 import io.stoker.control.bounds.SharedParts;
 import io.stoker.control.digest.StateDigest;
 import io.stoker.model.AccessImage;
@@ -20,6 +22,7 @@ import io.stoker.model.SigningKey;
 import io.stoker.model.StateImage;
 import io.stoker.model.StateImage.KeyImage;
 import io.stoker.model.Subject;
+import io.stoker.model.cost.Prices;
 import io.stoker.scheduler.capacity.FreeIndex;
 import io.stoker.scheduler.job.Endings;
 import io.stoker.scheduler.placement.EmptyCluster;
@@ -86,6 +89,10 @@ public final class ClusterState {
     final PoolTable.Decommissions decommissions = new PoolTable.Decommissions();
     final ServiceTable.Histories loadHistories = new ServiceTable.Histories();
     final NodeTally.Histories faultHistories = new NodeTally.Histories();
+    final Ledger.Rates rates = new Ledger.Rates();
+
+    /// Not part of the state: forks and simulations have none.
+    transient @Nullable Accountant accountant;
 
     /// The one list of resource kinds. Its order is that of the image, so a new kind goes last.
     final List<ResourceTable<?, ?>> tables =
@@ -99,7 +106,8 @@ public final class ClusterState {
                     pools,
                     decommissions,
                     loadHistories,
-                    faultHistories);
+                    faultHistories,
+                    rates);
 
     Optional<SigningKey> signingKey = Optional.empty();
     int featureLevel = FeatureLevel.FIRST;
@@ -504,5 +512,23 @@ public final class ClusterState {
 
     public NodeTally.Histories faultHistories() {
         return faultHistories;
+    }
+
+    public Prices prices() {
+        return rates.prices;
+    }
+
+    /// Sets who is told of every booking and of every job's end from now on.
+    public void reportTo(Accountant listener) {
+        accountant = listener;
+    }
+
+    /// {@return what workers hold now and have not been charged for, as bookings until `at`}
+    public List<Booking> openBookings(long at) {
+        List<Booking> open = new ArrayList<>();
+        for (Node node : nodes()) {
+            node.holders().forEach(worker -> open.add(Ledger.booking(node, worker, at, 0)));
+        }
+        return open;
     }
 }

@@ -10,6 +10,7 @@ import io.stoker.model.JobSpec;
 import io.stoker.model.JobState;
 import io.stoker.model.NodeState;
 import io.stoker.model.PoolEvent;
+import io.stoker.model.PriceEvent;
 import io.stoker.model.ServiceEvent;
 import io.stoker.model.StateImage.KeyImage;
 import io.stoker.model.WorkerState;
@@ -185,6 +186,9 @@ public final class Evolver {
                 state.leases.remove(node.id);
                 state.faultHistories.remove(node.id);
                 state.nodesByName.remove(node.spec.name());
+                if (state.accountant != null) {
+                    state.accountant.nodeRemoved(node.id, node.spec.name());
+                }
             }
             case Event.FaultOpened e -> {
                 state.tally.failed(node(state, e.nodeId()).spec, e.fault());
@@ -228,6 +232,7 @@ public final class Evolver {
             }
             case IssuerUserEvent e -> state.issuerUsers.evolve(state, e);
             case DecommissionEvent e -> state.decommissions.evolve(state, e);
+            case PriceEvent.RateSet e -> state.rates.evolve(state, e);
             case PoolEvent e -> state.pools.evolve(state, e);
             case ServiceEvent e -> state.services.evolve(state, e);
             case Event.ScheduleEvent e -> state.schedules.evolve(e);
@@ -295,7 +300,10 @@ public final class Evolver {
         attempt.message = e.message();
         job.draining += attempt.holding;
         ArrayEvolver.attemptEnded(job);
-        Ledger.settleLeavers(job, attempt);
+        Ledger.settleLeavers(state, job, attempt);
+        if (state.accountant != null) {
+            state.accountant.attemptEnded(job.id, attempt.image());
+        }
         state.waits.refresh(job);
         state.scheduling.running().ending(attempt.epoch, at);
         for (Worker worker : attempt.workers) {
@@ -341,6 +349,7 @@ public final class Evolver {
         unclaim(state, job);
         state.waits.remove(job);
         state.waits.refresh(job);
+        Ledger.reportIfOver(state, job);
         if (job.state == JobState.COMPLETED && job.tasks == null) {
             state.pending.learn(job.progress().attainedGpuMillis());
         }

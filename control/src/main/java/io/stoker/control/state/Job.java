@@ -13,6 +13,7 @@ import io.stoker.model.JobState;
 import io.stoker.model.PreemptionRules;
 import io.stoker.model.Promise;
 import io.stoker.model.Realm;
+import io.stoker.model.cost.Cost;
 import io.stoker.scheduler.job.PendingJob;
 import io.stoker.scheduler.job.Progress;
 import java.util.ArrayList;
@@ -52,6 +53,7 @@ public final class Job {
     int exitCode;
     String message = "";
     GpuTime account = GpuTime.ZERO;
+    Cost cost = Cost.ZERO;
     @Nullable Promise promise;
     Checkpoints checkpoints = Checkpoints.NONE;
 
@@ -222,7 +224,8 @@ public final class Job {
                 Optional.ofNullable(tasks).map(ArrayProgress::image),
                 Optional.ofNullable(promise),
                 checkpoints,
-                retriesSince);
+                retriesSince,
+                cost);
     }
 
     /// {@return whether a return to the queue is the first retry of a window}

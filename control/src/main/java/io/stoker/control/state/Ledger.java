@@ -1,9 +1,20 @@
 package io.stoker.control.state;
 
+import io.stoker.control.account.Booking;
 import io.stoker.control.bounds.Invariant;
 import io.stoker.model.Cause;
+import io.stoker.model.FeatureLevel;
+import io.stoker.model.GpuPower;
 import io.stoker.model.GpuTime;
 import io.stoker.model.JobKind;
+import io.stoker.model.JobSpec;
+import io.stoker.model.PriceEvent;
+import io.stoker.model.RateImage;
+import io.stoker.model.cost.Cost;
+import io.stoker.model.cost.Holding;
+import io.stoker.model.cost.Prices;
+import io.stoker.model.cost.Rate;
+import java.util.List;
 
 /// Who holds which GPU, and for how long. [#hold] and [#release] are the only doors to the free
 /// index for workers, so invariants I1 (no share is held twice) and I6 (every GPU-second is
@@ -36,11 +47,54 @@ final class Ledger {
         GpuTime held = timeOf(job, worker, at);
         job.account = job.account.plus(held);
         ArrayEvolver.released(job, worker.attempt, held);
+        book(state, worker, at, held.held() - held.useful());
+        reportIfOver(state, job);
+        if (job.array != null) {
+            reportIfOver(state, job.array);
+        }
+    }
+
+    private static void book(ClusterState state, Worker worker, long at, long wasted) {
+        boolean costs = state.featureLevel >= FeatureLevel.SIXTH;
+        if (!costs && state.accountant == null) {
+            return;
+        }
+        Booking booking = booking(nodeOf(state, worker), worker, at, wasted);
+        if (costs) {
+            Cost cost = state.prices().cost(booking.holding(), at);
+            Job job = worker.job;
+            job.cost = job.cost.plus(cost);
+            if (job.array != null) {
+                job.array.cost = job.array.cost.plus(cost);
+            }
+        }
+        if (state.accountant != null) {
+            state.accountant.booked(booking);
+        }
+    }
+
+    static Booking booking(Node node, Worker worker, long until, long wasted) {
+        long from = worker.joinedAt == 0 ? worker.attempt.placedAt : worker.joinedAt;
+        JobSpec spec = worker.job.spec;
+        return new Booking(
+                spec.user(),
+                spec.queue(),
+                GpuPower.holding(worker.allocation, node.spec, from),
+                until,
+                wasted,
+                true,
+                worker.attempt.number == 1 && worker.rank() == 0);
+    }
+
+    static void reportIfOver(ClusterState state, Job job) {
+        if (state.accountant != null && job.over()) {
+            state.accountant.jobOver(job.image(List.of()));
+        }
     }
 
     /// Books the run time of workers that left their gang and are gone: only the attempt's end says
     /// what it was worth. To be called when that is known, before the rest of the gang is released.
-    static void settleLeavers(Job job, Attempt attempt) {
+    static void settleLeavers(ClusterState state, Job job, Attempt attempt) {
         if (attempt.left == 0) {
             return;
         }
@@ -50,6 +104,24 @@ final class Ledger {
                 long run = milli * (worker.leftAt - ranFrom(worker));
                 long kept = survives(job, attempt.cause) ? run : saved(worker, worker.leftAt);
                 job.account = job.account.plus(new GpuTime(run, 0, kept, run - kept, 0));
+                if (state.accountant != null && run > kept) {
+                    // The worker's node may have been removed since it left.
+                    Node node = state.node(worker.allocation.nodeId());
+                    Holding held =
+                            node == null
+                                    ? GpuPower.holding("", milli, 0, ranFrom(worker))
+                                    : GpuPower.holding(
+                                            worker.allocation, node.spec, ranFrom(worker));
+                    state.accountant.booked(
+                            new Booking(
+                                    job.spec.user(),
+                                    job.spec.queue(),
+                                    held,
+                                    worker.leftAt,
+                                    run - kept,
+                                    false,
+                                    false));
+                }
             }
         }
     }
@@ -108,5 +180,31 @@ final class Ledger {
         Node node = state.node(worker.allocation.nodeId());
         return Invariant.present(
                 node, "I1: node %d of job %d is gone", worker.allocation.nodeId(), worker.job.id);
+    }
+
+    /// Prices and carbon intensity by name.
+    static final class Rates extends ResourceTable<String, RateImage> {
+        Prices prices = Prices.NONE;
+
+        Rates() {
+            super(RateImage.class, RateImage.KIND);
+        }
+
+        @Override
+        String key(String id) {
+            return id;
+        }
+
+        @Override
+        void store(ClusterState state, RateImage rate) {
+            super.store(state, rate);
+            prices = new Prices(values().stream().map(RateImage::rate).toList());
+        }
+
+        void evolve(ClusterState state, PriceEvent.RateSet e) {
+            Rate before =
+                    getOrDefault(e.name(), new RateImage(new Rate(e.name(), List.of()))).rate();
+            store(state, new RateImage(before.with(e.period())));
+        }
     }
 }

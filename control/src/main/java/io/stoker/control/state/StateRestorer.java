@@ -123,6 +123,7 @@ public final class StateRestorer {
         job.exitCode = image.exitCode();
         job.message = image.message();
         job.account = image.account();
+        job.cost = image.cost();
         job.promise = image.promise().orElse(null);
         job.keptMillis = image.keptMillis();
         job.checkpoints = image.checkpoints();

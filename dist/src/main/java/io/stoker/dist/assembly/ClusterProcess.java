@@ -69,6 +69,7 @@ public final class ClusterProcess implements AutoCloseable {
         parts.keep(PoolRunner.start(shell, () -> controller.shell().term() != 0));
         Metrics metrics = parts.keep(Metrics.of(shell, Version.NUMBER));
         controller.endpoint().register(metrics.registry());
+
         Optional<FaultInjector> injector = fleet.map(FaultInjector.class::cast);
         AdminToken.ensureKey(shell);
         boolean open = settings.truth(Setting.INSECURE_LOOPBACK);
@@ -226,7 +227,10 @@ public final class ClusterProcess implements AutoCloseable {
                             new ControllerProcess.Config(
                                     journal,
                                     agents.socketAddress(),
-                                    ShellConfig.DEFAULT.withBrain(brain(settings)),
+                                    ShellConfig.DEFAULT
+                                            .withBrain(brain(settings))
+                                            .withHistory(
+                                                    DaemonSettings.history(settings, plan.data())),
                                     settings.millis(Setting.HEARTBEAT),
                                     Integer.parseInt(settings.text(Setting.AGGREGATE_FROM)),
                                     guard.door(Setting.AGENTS),

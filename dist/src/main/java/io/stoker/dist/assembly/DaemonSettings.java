@@ -7,8 +7,10 @@ import io.stoker.cli.config.Setting;
 import io.stoker.cli.config.Settings;
 import io.stoker.cli.core.CliFailure;
 import io.stoker.server.access.IssuerConfig;
+import io.stoker.server.history.HistoryConfig;
 import io.stoker.spec.document.Quantities;
 import java.net.URI;
+import java.nio.file.Path;
 import java.util.Optional;
 
 /// Settings in the types of the agent and the server, which the module `cli` does not know.
@@ -62,5 +64,18 @@ final class DaemonSettings {
         } catch (IllegalArgumentException wrong) {
             throw CliFailure.usage(String.valueOf(wrong.getMessage()));
         }
+    }
+
+    /// {@return where a controller keeps its history; empty when that is off}
+    static Optional<HistoryConfig> history(Settings settings, Path data) {
+        String url = settings.text(Setting.HISTORY);
+        return url.equals("off")
+                ? Optional.empty()
+                : Optional.of(
+                        HistoryConfig.of(
+                                url,
+                                data,
+                                Quantities.durationMillis(settings.text(Setting.HISTORY_RETENTION))
+                                        .orElseThrow()));
     }
 }

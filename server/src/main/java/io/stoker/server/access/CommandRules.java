@@ -8,6 +8,7 @@ import io.stoker.model.IssuerUserCommand;
 import io.stoker.model.JobImage;
 import io.stoker.model.JobSpec;
 import io.stoker.model.PoolCommand;
+import io.stoker.model.PriceCommand;
 import io.stoker.model.QueueSpec;
 import io.stoker.model.RecoveryCommand.RecoverJob;
 import io.stoker.model.ReplicaTemplate;
@@ -76,6 +77,7 @@ final class CommandRules {
             case Command.CreateToken c -> token(who, c.token());
             case Command.RevokeToken c -> revoke(who, c.id(), c.at());
             case IssuerUserCommand.UnlinkIssuerUser _,
+                    PriceCommand _,
                     DecommissionCommand _,
                     Command.DeleteQueue _,
                     Command.DrainNode _,

@@ -123,7 +123,7 @@ public final class GuardedController implements Controller {
         Identity who = caller.identity();
         JobImage job =
                 all.views()
-                        .job(jobId)
+                        .anyJob(jobId)
                         .filter(one -> who.uses(one.spec().queue()))
                         .orElseThrow(() ->
                                 new NotAllowedException(

@@ -18,6 +18,7 @@ import io.stoker.model.PendingReason;
 import io.stoker.model.PolicySpec;
 import io.stoker.model.PoolEvent;
 import io.stoker.model.PowerBudget;
+import io.stoker.model.PriceEvent;
 import io.stoker.model.QueueSpec;
 import io.stoker.model.ReplicaTemplate;
 import io.stoker.model.Resource;
@@ -29,6 +30,7 @@ import io.stoker.model.Subject;
 import io.stoker.model.Workload;
 import io.stoker.scheduler.CycleReport;
 import io.stoker.scheduler.running.QueueUse;
+import io.stoker.server.history.HistoryReader;
 import io.stoker.server.view.AccessBook;
 import io.stoker.server.view.CheckpointCopies;
 import io.stoker.server.view.DecisionId;
@@ -121,6 +123,7 @@ final class GuardedViews implements Views {
                     Event.ReservationEvent _,
                     DecommissionEvent _,
                     PoolEvent _,
+                    PriceEvent _,
                     Event.PowerEvent _,
                     Event.ClusterEvent _ ->
                     true;
@@ -134,6 +137,11 @@ final class GuardedViews implements Views {
     @Override
     public Optional<JobImage> job(long id) {
         return all.job(id).filter(this::sees).map(this::shown);
+    }
+
+    @Override
+    public Optional<HistoryReader> history() {
+        return all.history().map(reader -> reader.within(caller.identity().queues()));
     }
 
     @Override

@@ -27,6 +27,7 @@ import io.stoker.server.api.explain.EstimateRoutes;
 import io.stoker.server.api.gateway.GatewayHub;
 import io.stoker.server.api.gateway.GatewayRoutes;
 import io.stoker.server.api.health.HealthRoutes;
+import io.stoker.server.api.history.HistoryRoutes;
 import io.stoker.server.api.job.JobRoutes;
 import io.stoker.server.api.job.ScheduleRoutes;
 import io.stoker.server.api.job.ServiceRoutes;
@@ -148,6 +149,7 @@ public final class HttpFaces implements AutoCloseable {
                         new NodeRoutes(asking, events),
                         new PoolRoutes(asking, caller),
                         new FaultRoutes(asking, injector),
+                        new HistoryRoutes(guarded),
                         new HealthRoutes(guarded.views()),
                         new ClusterRoutes(guarded, cluster, events, config.version()),
                         new StateRoutes(guarded),

@@ -57,7 +57,7 @@ public final class Bodies {
     public static JobFile.Accepted file(Tree body, Request request, long now, Views views) {
         JobFile.Result result = JobFile.parse(body, defaults(request, now, views));
         return switch (result) {
-            case JobFile.Accepted accepted -> accepted;
+            case JobFile.Accepted accepted -> OldDependencies.resolve(accepted, views, now);
             case JobFile.Refused refused ->
                     throw new ProblemException(Problem.ofFields(refused.problems()));
         };

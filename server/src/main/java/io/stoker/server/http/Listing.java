@@ -25,6 +25,7 @@ public final class Listing {
     private final int limit;
     private final Optional<String> position;
     private final Optional<Projection> projection;
+    private Optional<String> warning = Optional.empty();
 
     private Listing(int limit, Optional<String> position, Optional<Projection> projection) {
         this.limit = limit;
@@ -58,6 +59,12 @@ public final class Listing {
                 "continue", "expected the token of the page before, found " + token);
     }
 
+    /// Says in the reply what the list lacks.
+    public Listing warning(Optional<String> text) {
+        warning = text;
+        return this;
+    }
+
     public int limit() {
         return limit;
     }
@@ -72,7 +79,7 @@ public final class Listing {
     }
 
     /// {@return how many entries the pages before held}
-    int offset() {
+    public int offset() {
         return (int) Math.min(Integer.MAX_VALUE, after("at:", 0));
     }
 
@@ -118,15 +125,17 @@ public final class Listing {
 
     /// {@return the page of a list that is there as a whole}
     public <T> Reply page(String kind, long index, List<T> all, Function<T, Record> shape) {
+        return page(kind, index, all, all.size(), shape);
+    }
+
+    /// {@return the page of a list of `total` entries, of which the first are there}
+    public <T> Reply page(
+            String kind, long index, List<T> all, long total, Function<T, Record> shape) {
         int from = Math.min(offset(), all.size());
         int to = Math.min(all.size(), from + limit);
         Optional<String> next = to < all.size() ? Optional.of(token("at:" + to)) : Optional.empty();
         return envelope(
-                kind,
-                index,
-                all.subList(from, to),
-                shape,
-                new Rest(next, all.size() - to, all.size()));
+                kind, index, all.subList(from, to), shape, new Rest(next, total - to, total));
     }
 
     /// What lies beyond a page.
@@ -144,7 +153,8 @@ public final class Listing {
                         rest.next().orElse(null),
                         rest.remaining(),
                         rest.total(),
-                        Long.toString(index));
+                        Long.toString(index),
+                        warning.orElse(null));
         return reply(new Page<>(V1, kind, metadata, page.stream().map(shape).toList()));
     }
 

@@ -103,6 +103,7 @@ public enum ProblemCode {
             409,
             "The fault cannot be injected",
             "Only simulated nodes take faults on purpose: `stoker demo` has some."),
+    HISTORY_OFF(409, "This controller keeps no history", "Start it without `--history off`."),
     STATE_TOO_LARGE(
             409,
             "The state is too large to be sent",
@@ -177,6 +178,10 @@ public enum ProblemCode {
             503,
             "Whether it was done is not known",
             "Look, then ask again. A submission with an `Idempotency-Key` can be repeated at once."),
+    HISTORY_UNAVAILABLE(
+            503,
+            "The history database cannot be used",
+            "Waiting and running jobs are not affected. The controller retries every second, and its log has the cause."),
     NOT_LEADER(503, "Another member leads", "Ask another member, or this one after `Retry-After`."),
     NOT_READY(
             503,

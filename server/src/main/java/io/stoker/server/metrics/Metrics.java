@@ -29,6 +29,7 @@ public final class Metrics implements AutoCloseable {
     private Metrics(Controller controller, String version) {
         jobs = new JobMetrics(registry, controller.views());
         gauges = new ClusterGauges(registry);
+        HistoryMetrics.register(registry, controller.views());
         PoolMetrics.register(registry, controller.views());
         HealthMetrics.register(registry, controller.views());
         scaling = new ScalingMeters(registry);

@@ -45,6 +45,9 @@ public final class JournalLink implements JournalPort {
         var link = new JournalLink(RatisJournal.open(config, new Listener(shell)), clock, refusals);
         link.journal.compareClocks(clock);
         shell.attach(link);
+        shell.history()
+                .ifPresent(
+                        history -> history.start(link.membership().status().cluster().toString()));
         link.journal.offerLevelIfAlone();
         return link;
     }
@@ -112,7 +115,7 @@ public final class JournalLink implements JournalPort {
 
         @Override
         public CompletableFuture<StateImage> image() {
-            return shell.image();
+            return shell.imageForSnapshot();
         }
 
         @Override

@@ -18,6 +18,8 @@ import io.stoker.model.Order;
 import io.stoker.model.StateImage;
 import io.stoker.raft.api.JournalException;
 import io.stoker.scheduler.explain.PlanNotes;
+import io.stoker.server.history.History;
+import io.stoker.server.history.Recorder;
 import io.stoker.server.port.Controller;
 import io.stoker.server.port.JobSignals;
 import io.stoker.server.port.JournalPort;
@@ -39,6 +41,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -67,12 +70,14 @@ public final class LiveShell implements Controller, FleetInbox, AutoCloseable {
     private final CopyOnWriteArrayList<LeadListener> leadListeners = new CopyOnWriteArrayList<>();
     private final CompletableFuture<Throwable> broken = new CompletableFuture<>();
     private final ViewStore views;
+    private final Optional<History> history;
+    private final @Nullable Recorder recorder;
     private final LeaderLookout lookout;
     private final Thread thread;
     private volatile boolean stopping;
     private volatile JournalPort journal = new NoJournalYet();
     private volatile NodeLogs logs = NodeLogs.NONE;
-    private volatile LongFunction<Optional<StateImage>> history = _ -> Optional.empty();
+    private volatile LongFunction<Optional<StateImage>> stateBefore = _ -> Optional.empty();
 
     // Owned by the brain's thread from here on.
     private final ControllerCore core;
@@ -96,6 +101,9 @@ public final class LiveShell implements Controller, FleetInbox, AutoCloseable {
                         new Host());
         this.views = new ViewStore();
         this.views.reset(core.state(), core.state().image());
+        this.history = config.history().map(one -> new History(one, clock::millis, this::read));
+        this.recorder = history.map(History::recorder).orElse(null);
+        history.ifPresent(one -> views.history(one.reader()));
         this.lookout = new LeaderLookout(views, this::members);
         this.thread = Thread.ofPlatform().name("stoker-brain").daemon(true).unstarted(this::run);
     }
@@ -118,8 +126,8 @@ public final class LiveShell implements Controller, FleetInbox, AutoCloseable {
     }
 
     /// Sets where the state before a command comes from, should that command throw.
-    void recoverWith(LongFunction<Optional<StateImage>> stateBefore) {
-        history = stateBefore;
+    void recoverWith(LongFunction<Optional<StateImage>> source) {
+        stateBefore = source;
     }
 
     /// Adds nodes that the shell can order about. A fleet that is also [NodeLogs] serves its nodes'
@@ -160,6 +168,17 @@ public final class LiveShell implements Controller, FleetInbox, AutoCloseable {
         var image = new CompletableFuture<StateImage>();
         inbox.add(new Message.ImageWanted(image));
         return image;
+    }
+
+    /// {@return the state for a snapshot, once the history has had time to store its commands}
+    CompletableFuture<StateImage> imageForSnapshot() {
+        return history.isEmpty()
+                ? image()
+                : image().thenCompose(image -> history.get().stored(image).thenApply(_ -> image));
+    }
+
+    public Optional<History> history() {
+        return history;
     }
 
     /// This controller leads from now on, or no longer.
@@ -336,6 +355,9 @@ public final class LiveShell implements Controller, FleetInbox, AutoCloseable {
                 views.scaling(now, core::scaling);
                 views.health(core.health());
                 views.flush(core.state(), core.leading());
+                if (recorder != null) {
+                    recorder.turn(core.state(), core.leading());
+                }
                 core.flush();
             }
         } catch (InterruptedException stopped) {
@@ -371,6 +393,9 @@ public final class LiveShell implements Controller, FleetInbox, AutoCloseable {
             case Message.Restored m -> {
                 core.restore(m.image());
                 views.reset(core.state(), m.image());
+                if (recorder != null) {
+                    recorder.restored(core.state());
+                }
                 appliedIndex = core.state().appliedIndex();
                 m.done().complete(null);
             }
@@ -430,7 +455,13 @@ public final class LiveShell implements Controller, FleetInbox, AutoCloseable {
             var committed =
                     new Input.Committed(m.firstIndex() + i, m.commands().get(i), m.requestIds()[i]);
             try {
+                if (recorder != null) {
+                    recorder.begin(core.state());
+                }
                 core.tell(now, committed);
+                if (recorder != null) {
+                    recorder.end(core.state());
+                }
             } catch (Invariant.CommandFailure bug) {
                 skip(now, committed, bug);
             }
@@ -446,8 +477,12 @@ public final class LiveShell implements Controller, FleetInbox, AutoCloseable {
                 failed.index(),
                 failed.command().getClass().getSimpleName(),
                 bug);
-        StateImage before = history.apply(failed.index()).orElseThrow(() -> bug);
+        StateImage before = stateBefore.apply(failed.index()).orElseThrow(() -> bug);
         core.skip(now, failed, before, bug);
+        if (recorder != null) {
+            recorder.begin(core.state());
+            recorder.end(core.state());
+        }
     }
 
     private final class Host implements ControllerCore.Host {
@@ -472,7 +507,12 @@ public final class LiveShell implements Controller, FleetInbox, AutoCloseable {
                     }
                 }
                 case Effect.Send e -> send(e.order());
-                case Effect.Publish e -> views.publish(e.index(), e.at(), e.event(), core.state());
+                case Effect.Publish e -> {
+                    views.publish(e.index(), e.at(), e.event(), core.state());
+                    if (recorder != null) {
+                        recorder.published(e.event(), core.state());
+                    }
+                }
                 case Effect.Explain e -> views.explain(e.report());
                 case Effect.Recorded e -> views.decisions().record(e, core.state().policy());
                 case Effect.Answer _, Effect.WakeAt _ -> {}
@@ -520,6 +560,7 @@ public final class LiveShell implements Controller, FleetInbox, AutoCloseable {
             Thread.currentThread().interrupt();
         }
         fleets.forEach(Fleet::close);
+        history.ifPresent(History::close);
     }
 
     /// Stands in until the journal is open: nothing can be appended yet.

@@ -1,6 +1,8 @@
 package io.stoker.server.shell;
 
 import io.stoker.control.BrainConfig;
+import io.stoker.server.history.HistoryConfig;
+import java.util.Optional;
 
 /// How a live shell runs.
 ///
@@ -12,7 +14,22 @@ public record ShellConfig(
         BrainConfig brain,
         int mostWaitingRequests,
         int mostCommandsPerEntry,
-        int mostEntriesInFlight) {
+        int mostEntriesInFlight,
+        Optional<HistoryConfig> history) {
+
+    /// Without a history.
+    public ShellConfig(
+            BrainConfig brain,
+            int mostWaitingRequests,
+            int mostCommandsPerEntry,
+            int mostEntriesInFlight) {
+        this(
+                brain,
+                mostWaitingRequests,
+                mostCommandsPerEntry,
+                mostEntriesInFlight,
+                Optional.empty());
+    }
 
     /// The brain's defaults, 20,000 waiting requests, 1,000 commands an entry, 4 entries in flight.
     public static final ShellConfig DEFAULT =
@@ -21,6 +38,11 @@ public record ShellConfig(
     /// {@return the same with another pace of the brain}
     public ShellConfig withBrain(BrainConfig value) {
         return new ShellConfig(
-                value, mostWaitingRequests, mostCommandsPerEntry, mostEntriesInFlight);
+                value, mostWaitingRequests, mostCommandsPerEntry, mostEntriesInFlight, history);
+    }
+
+    public ShellConfig withHistory(Optional<HistoryConfig> value) {
+        return new ShellConfig(
+                brain, mostWaitingRequests, mostCommandsPerEntry, mostEntriesInFlight, value);
     }
 }

@@ -3,7 +3,11 @@ package io.stoker.server.slurm;
 import io.stoker.model.ArrayRules;
 import io.stoker.model.ArrayTask;
 import io.stoker.model.JobImage;
+import io.stoker.server.history.HistoryReader;
+import io.stoker.server.history.JobColumn;
+import io.stoker.server.history.JobQuery;
 import io.stoker.server.view.Views;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -17,7 +21,13 @@ import java.util.stream.Stream;
 
 /// Finds jobs by Slurm's ids: `12`, `12_7`, `12_[1-3,7]`, `12_*`, each also with a step such as
 /// `.batch`.
-record JobIds(Views views) {
+record JobIds(Views views, boolean old) {
+
+    /// For jobs of the state alone.
+    JobIds(Views views) {
+        this(views, false);
+    }
+
     private static final Pattern ID =
             Pattern.compile(
                     "(\\d{1,18})(?:_(\\*|\\d{1,9}|\\[[\\d,:%-]+]))?(\\.(?:\\d+|batch|extern))?");
@@ -46,7 +56,7 @@ record JobIds(Views views) {
         if (!id.matches()) {
             throw invalid(text);
         }
-        Optional<JobImage> job = views.job(Long.parseLong(id.group(1)));
+        Optional<JobImage> job = job(Long.parseLong(id.group(1)));
         String indices = id.group(2);
         if (job.isEmpty() || indices == null || indices.equals("*")) {
             return job.stream().toList();
@@ -63,7 +73,7 @@ record JobIds(Views views) {
         return IntStream.range(0, wanted.count())
                 .map(place -> array.get().placeOf(wanted.indexAt(place)))
                 .filter(place -> place >= 0)
-                .mapToObj(place -> views.job(ArrayTask.numberOf(job.get().id(), place)))
+                .mapToObj(place -> job(ArrayTask.numberOf(job.get().id(), place)))
                 .flatMap(Optional::stream)
                 .toList();
     }
@@ -80,9 +90,12 @@ record JobIds(Views views) {
             }
         }
         if (!arrays.isEmpty()) {
-            views.jobs().stream()
-                    .filter(job -> arrays.contains(SlurmWords.arrayId(job)))
-                    .forEach(job -> rows.put(job.id(), job));
+            (old
+                            ? withHistory(views.jobs(), JobQuery.ALL.in(JobColumn.ARRAY_ID, arrays))
+                            : views.jobs())
+                    .stream()
+                            .filter(job -> arrays.contains(SlurmWords.arrayId(job)))
+                            .forEach(job -> rows.put(job.id(), job));
         }
         return rows.values().stream().filter(SlurmWords::stillOne).toList();
     }
@@ -96,6 +109,34 @@ record JobIds(Views views) {
         return SlurmWords.waitingPlaces(row)
                 .mapToObj(place -> views.job(ArrayTask.numberOf(row.id(), place)))
                 .flatMap(Optional::stream);
+    }
+
+    private Optional<JobImage> job(long id) {
+        return old ? views.anyJob(id) : views.job(id);
+    }
+
+    /// {@return the same as [#rows], with jobs that only the history has}
+    List<JobImage> rowsWithHistory(List<String> ids) {
+        return new JobIds(views, true).rows(ids);
+    }
+
+    /// {@return these jobs and those that the history has for a query, by id}
+    Collection<JobImage> withHistory(Collection<JobImage> jobs, JobQuery query) {
+        if (views.olderJobs().isEmpty()) {
+            return jobs;
+        }
+        Map<Long, JobImage> all = new TreeMap<>();
+        jobs.forEach(job -> all.put(job.id(), job));
+        HistoryReader history = views.olderJobs().get();
+        long count = history.count(query);
+        if (count > MAX_TASKS) {
+            throw new IllegalArgumentException(
+                    "expected at most %d ended jobs, found %d; narrow the list with --starttime, --endtime or --user"
+                            .formatted(MAX_TASKS, count));
+        }
+        history.jobs(query, JobColumn.ID, false, MAX_TASKS)
+                .forEach(job -> all.putIfAbsent(job.id(), job));
+        return all.values();
     }
 
     private static void requireFew(int count) {

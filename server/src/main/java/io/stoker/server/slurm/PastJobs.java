@@ -1,6 +1,10 @@
 package io.stoker.server.slurm;
 
 import io.stoker.model.JobImage;
+import io.stoker.server.history.Gap;
+import io.stoker.server.history.JobColumn;
+import io.stoker.server.history.JobQuery;
+import io.stoker.server.port.ScriptCommands;
 import io.stoker.server.view.Views;
 import io.stoker.spec.document.Suggestions;
 import io.stoker.spec.sbatch.SlurmTimes;
@@ -35,7 +39,24 @@ record PastJobs(Views views, long now) {
     /// @param options by their long names
     /// @param user who asks: without other wishes his own jobs are shown
     /// @throws IllegalArgumentException that says what is wrong with the options
-    String text(Map<String, String> options, String user) {
+    ScriptCommands.Reply answer(Map<String, String> options, String user) {
+        String text = text(options, user);
+        long from = time(options, "starttime").orElse(midnight());
+        String gaps =
+                options.containsKey("jobs")
+                        ? ""
+                        : views.olderJobs()
+                                .flatMap(history ->
+                                        Gap.describe(
+                                                history.gaps(
+                                                        from,
+                                                        time(options, "endtime").orElse(now))))
+                                .map(note -> "sacct: warning: " + note + "\n")
+                                .orElse("");
+        return new ScriptCommands.Reply.Answer(0, text, gaps);
+    }
+
+    private String text(Map<String, String> options, String user) {
         Map<String, Function<JobImage, String>> fields =
                 new AccountingFields(views, now, options).all();
         if (options.containsKey("helpformat")) {
@@ -159,14 +180,31 @@ record PastJobs(Views views, long now) {
         var ids = new JobIds(views);
         Stream<JobImage> jobs =
                 named
-                        ? ids.rows(JobIds.split(List.of(options.getOrDefault("jobs", "")))).stream()
-                        : views.jobs().stream().filter(SlurmWords::stillOne);
+                        ? ids
+                                .rowsWithHistory(
+                                        JobIds.split(List.of(options.getOrDefault("jobs", ""))))
+                                .stream()
+                        : ids
+                                .withHistory(
+                                        views.jobs(),
+                                        stored(options, anyUser ? "" : user).since(from).until(to))
+                                .stream()
+                                .filter(SlurmWords::stillOne);
         jobs =
                 jobs.filter(job -> anyUser || job.spec().user().equalsIgnoreCase(user))
                         .filter(job -> job.submittedAt() <= to)
                         .filter(job -> job.finishedAt() == 0 || job.finishedAt() >= from)
                         .filter(filter(options, user, from, to));
         return (options.containsKey("array") ? jobs.flatMap(ids::tasks) : jobs).toList();
+    }
+
+    /// Narrows what is read from the history; the filters below decide.
+    private static JobQuery stored(Map<String, String> options, String onlyUser) {
+        List<String> users =
+                onlyUser.isEmpty() ? JobFilter.list(options, "user") : List.of(onlyUser);
+        return users.size() == 1
+                ? JobQuery.ALL.is(JobColumn.USER_NAME, users.getFirst(), true)
+                : JobQuery.ALL;
     }
 
     /// With a time window, `--state` means the state during that time.

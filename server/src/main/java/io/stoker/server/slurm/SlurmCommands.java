@@ -5,7 +5,10 @@ import io.stoker.model.JobImage;
 import io.stoker.model.JobSpec;
 import io.stoker.model.JobState;
 import io.stoker.server.access.NotAllowedException;
+import io.stoker.server.history.HistoryUnavailableException;
 import io.stoker.server.http.Bodies;
+import io.stoker.server.http.OldDependencies;
+import io.stoker.server.http.ProblemException;
 import io.stoker.server.http.Reply;
 import io.stoker.server.port.Controller;
 import io.stoker.server.port.ScriptCommands;
@@ -48,9 +51,8 @@ public final class SlurmCommands implements ScriptCommands {
                         case "squeue" -> printed(new JobLines(views, now).text(question));
                         case "sinfo" -> printed(new NodeLines(views).text(question.options()));
                         case "sacct" ->
-                                printed(
-                                        new PastJobs(views, now)
-                                                .text(question.options(), question.user()));
+                                new PastJobs(views, now)
+                                        .answer(question.options(), question.user());
                         case "scancel" -> new Scancel(views, question, actions).answer();
                         case "scontrol" -> new Scontrol(views, now, question, actions).answer();
                         case "sbatch" -> sbatch(question);
@@ -59,7 +61,11 @@ public final class SlurmCommands implements ScriptCommands {
             return reply instanceof Reply.Answer answer
                     ? new Reply.Answer(answer.code(), answer.output(), notes + answer.errors())
                     : reply;
-        } catch (Refused | NotAllowedException | IllegalArgumentException refused) {
+        } catch (Refused
+                | NotAllowedException
+                | HistoryUnavailableException
+                | ProblemException
+                | IllegalArgumentException refused) {
             String errors = question.command() + ": error: " + refused.getMessage() + "\n";
             return new Reply.Answer(1, "", errors);
         }
@@ -180,7 +186,8 @@ public final class SlurmCommands implements ScriptCommands {
                         () -> Bodies.gpuTypes(controller.views()),
                         () -> Bodies.gpus(controller.views()));
         return switch (JobFile.parse(script.file(), defaults)) {
-            case JobFile.Accepted accepted -> accepted.spec();
+            case JobFile.Accepted accepted ->
+                    OldDependencies.resolve(accepted.spec(), controller.views(), controller.now());
             case JobFile.Refused refused ->
                     throw new Refused(
                             refused.problems().stream()

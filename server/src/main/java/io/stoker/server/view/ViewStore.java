@@ -7,19 +7,14 @@ import io.stoker.control.scale.ScalingStatus;
 import io.stoker.control.size.Recommendation;
 import io.stoker.control.state.ClusterState;
 import io.stoker.model.AccessImage;
-import io.stoker.model.Allocation;
-import io.stoker.model.AttemptImage;
-import io.stoker.model.DependencyRules;
 import io.stoker.model.Event;
 import io.stoker.model.FaultImage;
 import io.stoker.model.FeatureLevel;
 import io.stoker.model.GeneratorSpec;
 import io.stoker.model.JobImage;
-import io.stoker.model.JobState;
 import io.stoker.model.NodeImage;
 import io.stoker.model.PendingReason;
 import io.stoker.model.PolicySpec;
-import io.stoker.model.Pool;
 import io.stoker.model.PowerBudget;
 import io.stoker.model.QueueSpec;
 import io.stoker.model.Resource;
@@ -27,9 +22,9 @@ import io.stoker.model.Service;
 import io.stoker.model.ServiceEvent;
 import io.stoker.model.StateImage;
 import io.stoker.model.Subject;
-import io.stoker.model.WorkerImage;
 import io.stoker.scheduler.CycleReport;
 import io.stoker.scheduler.running.QueueUse;
+import io.stoker.server.history.HistoryReader;
 import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -80,6 +75,7 @@ public final class ViewStore implements Views {
     private volatile HealthStatus health = HealthStatus.OFF;
     private volatile int featureLevel = FeatureLevel.FIRST;
     private volatile boolean ready;
+    private volatile Optional<HistoryReader> history = Optional.empty();
 
     // Owned by the brain's thread.
     private long scalingAt;
@@ -378,7 +374,17 @@ public final class ViewStore implements Views {
 
     @Override
     public Optional<String> formerNodeName(int nodeId) {
-        return Optional.ofNullable(formerNodes.get(nodeId));
+        return Optional.ofNullable(formerNodes.get(nodeId))
+                .or(() -> history.flatMap(one -> one.removedNode(nodeId)));
+    }
+
+    public void history(HistoryReader reader) {
+        history = Optional.of(reader);
+    }
+
+    @Override
+    public Optional<HistoryReader> history() {
+        return history;
     }
 
     @Override
@@ -501,68 +507,7 @@ public final class ViewStore implements Views {
 
     @Override
     public PendingReason reason(JobImage job) {
-        if (job.tasks().isPresent() && !job.state().terminal()) {
-            // An array waits for what its first waiting task waits for.
-            return WaitingTask.firstOf(job)
-                    .map(this::reason)
-                    .orElseGet(PendingReason.NotEvaluated::new);
-        }
-        if (job.state() != JobState.PENDING) {
-            return new PendingReason.NotEvaluated();
-        }
-        if (!job.heldBy().isEmpty()) {
-            return new PendingReason.Held(job.heldBy());
-        }
-        if (job.pausedUntil() != 0) {
-            boolean backoff = job.cause().isPresent();
-            return new PendingReason.Paused(backoff, job.pausedUntil());
-        }
-        DependencyRules dependencies = job.spec().dependencies();
-        if (!dependencies.isNone()) {
-            return dependencies.neverSatisfied(condition -> awaited(job, condition))
-                    ? new PendingReason.DependencyNeverSatisfied(dependencies)
-                    : new PendingReason.Dependency(dependencies);
-        }
-        if (!job.claim().isEmpty()) {
-            int nodes = (int) job.claim().stream().mapToInt(Allocation::nodeId).distinct().count();
-            return moving.reason(job, this::job)
-                    .orElseGet(() ->
-                            new PendingReason.PreemptionInProgress(job.claim().size(), nodes));
-        }
-        int stopping = stopping(job);
-        if (stopping > 0) {
-            return new PendingReason.StillStopping(stopping);
-        }
-        for (Pool pool : pools()) {
-            Optional<PendingReason> resuming = pool.reasonFor(job.id());
-            if (resuming.isPresent()) {
-                return resuming.get();
-            }
-        }
-        QueueSpec queue = queues.get(job.spec().queue());
-        if (queue != null && queue.paused()) {
-            return new PendingReason.QueuePaused(queue.name());
-        }
-        return lastCycle
-                .flatMap(cycle -> cycle.reasonFor(job.id(), job.spec(), job.avoidNodes()))
-                .orElseGet(PendingReason.NotEvaluated::new);
-    }
-
-    private static int stopping(JobImage job) {
-        int holding = 0;
-        for (AttemptImage attempt : job.attempts()) {
-            holding += (int) attempt.workers().stream().filter(WorkerImage::holding).count();
-        }
-        return holding;
-    }
-
-    /// {@return where a job stands that another waits for; by index, where tasks of the same index
-    /// stand}
-    private Optional<JobState> awaited(JobImage job, DependencyRules.Condition condition) {
-        Optional<JobImage> other = job(condition.jobId());
-        return condition.kind() == DependencyRules.Kind.AFTERCORR
-                ? other.map(array -> WaitingTask.stateOfSameIndex(array, job))
-                : other.map(JobImage::state);
+        return new WaitReasons(this, moving, queues).reason(job);
     }
 
     @Override

@@ -25,6 +25,7 @@ import io.stoker.model.ServiceStatus;
 import io.stoker.model.Subject;
 import io.stoker.scheduler.CycleReport;
 import io.stoker.scheduler.running.QueueUse;
+import io.stoker.server.history.HistoryReader;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
@@ -45,6 +46,20 @@ public interface Views {
     /// {@return the job, when it is known}
     Optional<JobImage> job(long id);
 
+    /// {@return the history, unless it is turned off} It asks a database: not for the brain's or
+    /// the agents' threads.
+    Optional<HistoryReader> history();
+
+    /// {@return the history, when it may have jobs that have left the state}
+    default Optional<HistoryReader> olderJobs() {
+        return history().filter(HistoryReader::hasMoreJobs);
+    }
+
+    /// {@return the job from the state or from the history}
+    default Optional<JobImage> anyJob(long id) {
+        return job(id).or(() -> olderJobs().flatMap(history -> history.job(id)).map(this::shown));
+    }
+
     /// {@return the job as it may be shown to who asks, whose programs and environments stay his
     /// own}
     default JobImage shown(JobImage job) {
@@ -61,14 +76,16 @@ public interface Views {
 
     /// {@return the number of the job with this `task_id`, or of the array task `ARRAY_INDEX`}
     default OptionalLong jobNamed(String name) {
-        Optional<JobImage> own = jobByExternalId(name);
+        Optional<JobImage> own =
+                jobByExternalId(name)
+                        .or(() -> olderJobs().flatMap(history -> history.jobByTaskId(name)));
         if (own.isPresent() || !name.matches("\\d{1,18}_\\d{1,9}")) {
             return own.map(job -> OptionalLong.of(job.id())).orElseGet(OptionalLong::empty);
         }
         String[] parts = name.split("_");
         long arrayId = Long.parseLong(parts[0]);
         int place =
-                job(arrayId)
+                anyJob(arrayId)
                         .flatMap(job -> job.spec().array())
                         .map(array -> array.placeOf(Integer.parseInt(parts[1])))
                         .orElse(-1);
@@ -226,7 +243,7 @@ public interface Views {
         return recommendation(Subject.of(Subject.JOB, jobId));
     }
 
-    /// {@return the name of a node that was removed while this controller ran}
+    /// {@return the name of a node that was removed}
     Optional<String> formerNodeName(int nodeId);
 
     /// {@return which nodes keep which checkpoints}

@@ -13,12 +13,14 @@ import io.stoker.model.Pool;
 import io.stoker.model.PoolEvent;
 import io.stoker.model.PoolSpec;
 import io.stoker.model.PoolStatus;
+import io.stoker.model.PriceEvent;
 import io.stoker.model.QueueSpec;
 import io.stoker.model.Realm;
 import io.stoker.model.Service;
 import io.stoker.model.ServiceEvent;
 import io.stoker.model.ServiceSpec;
 import io.stoker.model.ServiceStatus;
+import io.stoker.model.cost.Rate;
 import io.stoker.server.http.TestCluster;
 import io.stoker.server.view.Views;
 import java.util.List;
@@ -36,6 +38,8 @@ class EventVisibilityTest {
                     new Event.KeyUsed(new Command.IdempotencyKey("ada/k", 1), 1),
                     new Event.QueueDeleted("research/old", "root"),
                     new DecommissionEvent.DecommissionCancelled("n1", "root"),
+                    new PriceEvent.RateSet(
+                            Rate.ENERGY, new Rate.Period(0, Optional.empty()), "root"),
                     new PoolEvent.PoolDeleted(
                             new Pool(
                                     new PoolSpec(

@@ -8,7 +8,10 @@ import io.stoker.model.FaultKind;
 import io.stoker.model.FaultReport;
 import io.stoker.model.IssuerUser;
 import io.stoker.model.IssuerUserCommand;
+import io.stoker.model.PriceCommand;
 import io.stoker.model.Realm;
+import io.stoker.model.cost.Curve;
+import io.stoker.model.cost.Rate;
 import io.stoker.raft.api.Admission;
 import io.stoker.raft.api.JournalMember;
 import io.stoker.raft.api.JournalStatus;
@@ -54,9 +57,27 @@ final class ApiTour {
             new ServiceTour(cluster).run();
             new PoolTour(cluster).run();
             new HealthTour(cluster).run();
+            history();
             calls = cluster.calls;
             streamed = cluster.streamed;
         }
+    }
+
+    private void history() {
+        api.apply(at ->
+                new PriceCommand.SetRate(
+                        at,
+                        Rate.gpu("*"),
+                        new Rate.Period(at, Optional.of(Curve.constant(2))),
+                        "root"));
+        api.run(
+                """
+                GET /api/v1/usage?by=user,gpu-type => /items/0 /gaps
+                GET /api/v1/usage?by=team
+                GET /api/v1/usage?since=2030-01-08&until=2030-01-07
+                GET /api/v1/usage?zone=Mars
+                GET /api/v1/jobs/1/attempts
+                """);
     }
 
     private void setUp() {

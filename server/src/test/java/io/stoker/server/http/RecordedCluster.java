@@ -6,15 +6,18 @@ import io.stoker.model.AccessRole;
 import io.stoker.model.Command;
 import io.stoker.protocol.net.FreePorts;
 import io.stoker.server.access.AccessConfig;
+import io.stoker.server.history.HistoryConfig;
 import io.stoker.server.http.TestServer.Got;
 import io.stoker.server.http.pipeline.HttpConfig;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
+import java.io.UncheckedIOException;
 import java.lang.reflect.RecordComponent;
 import java.net.HttpURLConnection;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -31,8 +34,12 @@ final class RecordedCluster implements AutoCloseable {
     private static final long START = Instant.parse("2030-01-07T08:00:00Z").toEpochMilli();
 
     private final AtomicLong clock = new AtomicLong(START);
+    private final Path data = temporaryFolder();
     final TestCluster cluster =
-            new TestCluster(() -> Instant.ofEpochMilli(clock.get()), this::stamp);
+            new TestCluster(
+                    () -> Instant.ofEpochMilli(clock.get()),
+                    this::stamp,
+                    Optional.of(HistoryConfig.of("", data, 86_400_000)));
     final Door door;
     final String admin;
     final List<Call> calls = new ArrayList<>();
@@ -153,5 +160,13 @@ final class RecordedCluster implements AutoCloseable {
     @Override
     public void close() {
         door.close();
+    }
+
+    private static Path temporaryFolder() {
+        try {
+            return Files.createTempDirectory(Files.createDirectories(Path.of("target")), "history");
+        } catch (IOException failed) {
+            throw new UncheckedIOException(failed);
+        }
     }
 }

@@ -10,6 +10,7 @@ import io.stoker.model.NodeSpec;
 import io.stoker.model.Order;
 import io.stoker.model.Realm;
 import io.stoker.model.WorkerExit;
+import io.stoker.server.history.HistoryConfig;
 import io.stoker.server.port.JournalPort;
 import io.stoker.server.port.Members;
 import io.stoker.server.port.NodeLogs;
@@ -21,6 +22,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -42,8 +44,14 @@ public final class TestCluster implements AutoCloseable {
 
     /// @param stamp changes each command on its way into the journal
     TestCluster(InstantSource clock, UnaryOperator<Command> stamp) {
+        this(clock, stamp, Optional.empty());
+    }
+
+    TestCluster(
+            InstantSource clock, UnaryOperator<Command> stamp, Optional<HistoryConfig> history) {
         this.stamp = stamp;
-        shell = LiveShell.start(ShellConfig.DEFAULT, clock);
+        shell = LiveShell.start(ShellConfig.DEFAULT.withHistory(history), clock);
+        shell.history().ifPresent(one -> one.start("test"));
         shell.attach(new MemoryJournal());
         shell.attach(new TestFleet());
         shell.attach(new TestLogs());

@@ -46,6 +46,13 @@ public final class JobsVerb extends NamedVerb {
                 "--selector");
         Options.text(
                 spec, "TEXT", "Only jobs with this text in name, user, queue or labels.", "--grep");
+        Options.text(
+                spec,
+                "TIME",
+                "Only jobs that had not ended before this time, such as 2026-11-01 or 7d; implies -a.",
+                "--since");
+        Options.text(
+                spec, "TIME", "Only jobs that were submitted by this time; implies -a.", "--until");
         Options.text(spec, "N", "At most N jobs (default 1000).", "--limit");
         Options.output(spec);
         Options.flag(spec, "The same as -o wide.", "-w", "--wide");
@@ -55,12 +62,16 @@ public final class JobsVerb extends NamedVerb {
     @Override
     public int run(Arguments arguments, Session session) {
         String states = arguments.text("--state").orElse("").toUpperCase(Locale.ROOT);
-        String usual = arguments.has("-a") ? null : "active";
+        boolean timed = arguments.has("--since") || arguments.has("--until");
+        String usual = arguments.has("-a") || timed ? null : "active";
         Query filters =
                 Query.NONE
                         .with("state", states.isEmpty() ? usual : states)
                         .with("queue", arguments.textOrNull("-q"))
                         .with("user", arguments.textOrNull("-u"))
+                        .with("since", arguments.textOrNull("--since"))
+                        .with("until", arguments.textOrNull("--until"))
+                        .with("zone", timed ? java.time.ZoneId.systemDefault().getId() : null)
                         .with("realm", arguments.textOrNull("--realm"))
                         .with("labelSelector", arguments.textOrNull("-l"))
                         .with("q", arguments.textOrNull("--grep"));

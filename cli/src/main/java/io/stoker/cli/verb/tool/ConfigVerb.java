@@ -9,6 +9,7 @@ import io.stoker.cli.core.Options;
 import io.stoker.cli.core.Session;
 import io.stoker.cli.core.Verb;
 import io.stoker.cli.output.Listing;
+import io.stoker.spec.document.DatabaseUrls;
 import io.stoker.spec.json.Json;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -62,17 +63,24 @@ public final class ConfigVerb {
             Settings.Value value = settings.value(setting);
             items.add(item(setting, value));
             if (!value.text().isEmpty()) {
-                whole.put(setting.key(), origin ? item(setting, value) : Json.of(value.text()));
+                whole.put(setting.key(), origin ? item(setting, value) : shown(setting, value));
             }
         }
         listing(origin).print(session, Listing.format(arguments), new Json.Obj(whole), items);
         return ExitCode.OK;
     }
 
+    private static Json shown(Setting setting, Settings.Value value) {
+        return Json.of(
+                setting.kind() == Setting.Kind.DATABASE
+                        ? DatabaseUrls.withoutPassword(value.text())
+                        : value.text());
+    }
+
     private static Json item(Setting setting, Settings.Value value) {
         Map<String, Json> members = new LinkedHashMap<>();
         members.put("setting", Json.of(setting.key()));
-        members.put("value", Json.of(value.text()));
+        members.put("value", shown(setting, value));
         members.put("origin", Json.of(value.origin()));
         members.put("variable", Json.of(setting.variable()));
         members.put("meaning", Json.of(setting.meaning()));

@@ -13,6 +13,9 @@ import io.stoker.model.edge.AtomicFile;
 import io.stoker.raft.Backup;
 import io.stoker.raft.JournalReplay;
 import io.stoker.raft.api.JournalException;
+import io.stoker.server.history.HistoryConfig;
+import io.stoker.server.history.HistoryDump;
+import io.stoker.server.history.HistoryUnavailableException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -47,6 +50,11 @@ public final class BackupVerb extends NamedVerb {
                 "DIR",
                 "Data directory of a stopped controller, instead of a running one.",
                 "--data-dir");
+        Options.text(
+                spec,
+                "URL",
+                "off leaves the history out. With --data-dir: its database, if that is not SQLite in the directory.",
+                "--history");
         Options.server(spec);
     }
 
@@ -63,13 +71,17 @@ public final class BackupVerb extends NamedVerb {
             throw CliFailure.usage("%s: there is no such directory".formatted(folder));
         }
         Optional<String> data = arguments.text("--data-dir");
+        String history = arguments.text("--history").orElse("");
         AtomicReference<StateImage> checked = new AtomicReference<>();
         try {
             // Secret, because a backup holds hashes of tokens.
             AtomicFile.secret(file)
                     .writeDurably(unfinished -> {
                         if (data.isPresent()) {
-                            fromJournal(session.path(data.get()), unfinished);
+                            fromJournal(session.path(data.get()), history, unfinished);
+                        } else if (history.equals("off")) {
+                            Servers.client(arguments, session)
+                                    .backupWithoutHistory(body -> fill(unfinished, body));
                         } else {
                             Servers.client(arguments, session)
                                     .backup(body -> fill(unfinished, body));
@@ -96,7 +108,8 @@ public final class BackupVerb extends NamedVerb {
                 Instant.ofEpochMilli(image.lastAt()), Instant.now(), ZoneId.systemDefault());
     }
 
-    private static void fromJournal(Path data, Path file) throws IOException, JournalException {
+    private static void fromJournal(Path data, String history, Path file)
+            throws IOException, JournalException {
         JournalReplay replay = JournalReplay.of(data, (_, _, _) -> {});
         if (!replay.same()) {
             throw new CliFailure(
@@ -104,8 +117,21 @@ public final class BackupVerb extends NamedVerb {
                     "the journal in %s does not lead to the states that it notes; `stoker replay %s` says where"
                             .formatted(data, data));
         }
-        try (OutputStream out = Files.newOutputStream(file)) {
-            Backup.write(replay.state().image(), out);
+        StateImage image = replay.state().image();
+        try (OutputStream out = new java.io.BufferedOutputStream(Files.newOutputStream(file))) {
+            if (history.equals("off")
+                    || history.isEmpty() && !Files.exists(data.resolve("history/history.db"))) {
+                Backup.write(image, out);
+                return;
+            }
+            try (HistoryDump dump =
+                    HistoryDump.of(image, HistoryConfig.of(history, data, Long.MAX_VALUE))) {
+                Backup.write(image, dump::write, out);
+            } catch (HistoryUnavailableException | IllegalArgumentException refused) {
+                throw new CliFailure(
+                        ExitCode.FAILURE,
+                        refused.getMessage() + "; --history off saves the state alone");
+            }
         }
     }
 

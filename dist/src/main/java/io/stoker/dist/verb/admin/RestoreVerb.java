@@ -10,6 +10,7 @@ import io.stoker.dist.logging.Logging;
 import io.stoker.model.StateImage;
 import io.stoker.raft.Backup;
 import io.stoker.raft.api.JournalException;
+import io.stoker.server.history.HistoryConfig;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
@@ -51,6 +52,7 @@ public final class RestoreVerb extends NamedVerb {
         Logging.quiet();
         try {
             StateImage image = Backup.read(file);
+            Backup.copyHistory(file, HistoryConfig.of("", data, Long.MAX_VALUE).restoreFile());
             Backup.restore(image, data.resolve("journal"), System.currentTimeMillis());
             session.out()
                     .printf(

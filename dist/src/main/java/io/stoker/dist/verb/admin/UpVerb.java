@@ -135,6 +135,8 @@ public record UpVerb(Kind kind) implements Verb {
                 Setting.SUSPECT,
                 Setting.LEASE,
                 Setting.AGGREGATE_FROM,
+                Setting.HISTORY,
+                Setting.HISTORY_RETENTION,
                 Setting.POLICY_ORDER,
                 Setting.POLICY_PLACE,
                 Setting.POLICY_BACKFILL,

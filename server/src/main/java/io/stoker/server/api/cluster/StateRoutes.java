@@ -5,17 +5,23 @@ import io.stoker.model.StateImage;
 import io.stoker.protocol.SnapshotCodec;
 import io.stoker.raft.Backup;
 import io.stoker.server.api.resource.ResourceApi;
+import io.stoker.server.history.HistoryDump;
+import io.stoker.server.history.HistoryReader;
 import io.stoker.server.http.Asking;
 import io.stoker.server.http.Problem;
 import io.stoker.server.http.ProblemCode;
 import io.stoker.server.http.ProblemException;
 import io.stoker.server.http.Reply;
+import io.stoker.server.http.Request;
 import io.stoker.server.http.Route;
 import io.stoker.server.port.Controller;
+import java.io.OutputStream;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /// The whole state in one piece: `/api/v1/state` for who runs it ahead on a machine of their own,
 /// `/api/v1/backup` for who wants to have the cluster back. One copy is made at a time, and none of
@@ -45,12 +51,41 @@ public final class StateRoutes implements ResourceApi {
                                 "/api/v1/backup",
                                 "cluster",
                                 "A backup of the cluster with all its secrets, for `stoker restore`",
-                                _ -> copy(Backup::encode))
+                                this::backup)
+                        .query("history", "boolean", "false leaves the history out")
                         .needsClusterWide(AccessRole.ADMIN)
                         .audited());
     }
 
+    private Reply backup(Request request) {
+        boolean without = request.query().value("history").filter("false"::equals).isPresent();
+        Optional<HistoryReader> history = controller.views().history().filter(_ -> !without);
+        if (history.isEmpty()) {
+            return copy(Backup::encode);
+        }
+        HistoryDump dump = oneAtATime(history.get()::dump);
+        return new Reply.Live(
+                200,
+                "application/octet-stream",
+                Map.of(),
+                out -> {
+                    try (dump) {
+                        OutputStream buffered = new java.io.BufferedOutputStream(out, 1 << 16);
+                        Backup.write(dump.image(), dump::write, buffered);
+                    }
+                });
+    }
+
     private Reply copy(Function<StateImage, byte[]> form) {
+        return oneAtATime(() ->
+                new Reply.Full(
+                        200,
+                        "application/octet-stream",
+                        form.apply(Asking.await(controller.image())),
+                        Map.of()));
+    }
+
+    private <T> T oneAtATime(Supplier<T> copy) {
         if (controller.views().jobs().size() > MOST_JOBS) {
             throw new ProblemException(
                     Problem.of(
@@ -63,8 +98,7 @@ public final class StateRoutes implements ResourceApi {
                     Problem.of(ProblemCode.OVERLOADED, "another copy of the state is being made"));
         }
         try {
-            StateImage image = Asking.await(controller.image());
-            return new Reply.Full(200, "application/octet-stream", form.apply(image), Map.of());
+            return copy.get();
         } finally {
             busy.set(false);
         }

@@ -14,6 +14,7 @@ import io.stoker.model.PolicySpec;
 import io.stoker.scheduler.explain.Standing;
 import io.stoker.server.api.job.JobShape;
 import io.stoker.server.api.job.Reasons;
+import io.stoker.server.history.JobTimes;
 import io.stoker.server.http.Json;
 import io.stoker.server.port.Controller;
 import io.stoker.server.view.DecisionId;
@@ -141,10 +142,10 @@ public final class WhyShape {
                     "runs on %s for %.1f s, attempt %d"
                             .formatted(
                                     where,
-                                    JobShape.runMillis(job, now) / 1000.0,
+                                    JobTimes.runMillis(job, now) / 1000.0,
                                     job.attemptCount());
             case COMPLETED ->
-                    "completed after %.1f s".formatted(JobShape.runMillis(job, now) / 1000.0);
+                    "completed after %.1f s".formatted(JobTimes.runMillis(job, now) / 1000.0);
             case FAILED, CANCELLED, TIMED_OUT, DEADLINE_MISSED, REJECTED ->
                     "ended as %s%s"
                             .formatted(

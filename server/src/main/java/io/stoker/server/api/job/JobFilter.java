@@ -2,15 +2,19 @@ package io.stoker.server.api.job;
 
 import io.stoker.model.JobImage;
 import io.stoker.model.JobState;
+import io.stoker.server.history.JobColumn;
+import io.stoker.server.history.JobQuery;
 import io.stoker.server.http.Json;
 import io.stoker.server.http.Problem;
 import io.stoker.server.http.Request;
+import io.stoker.server.http.TimeRange;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -23,29 +27,85 @@ final class JobFilter {
 
     private final List<Predicate<JobImage>> conditions = new ArrayList<>();
 
+    /// The same conditions for the history.
+    private JobQuery stored = JobQuery.ALL;
+
+    private boolean wantsEnded = true;
+
     private JobFilter() {}
 
-    static JobFilter of(Request.Query query) {
+    static JobFilter of(Request.Query query, TimeRange time) {
         JobFilter filter = new JobFilter();
-        query.value("state").ifPresent(text -> filter.conditions.add(states(text)));
+        query.value("state")
+                .ifPresent(text -> {
+                    List<JobState> wanted = states(text);
+                    filter.conditions.add(job -> wanted.contains(job.state()));
+                    filter.wantsEnded = wanted.stream().anyMatch(JobState::terminal);
+                    if (!Arrays.stream(JobState.values())
+                            .filter(JobState::terminal)
+                            .allMatch(wanted::contains)) {
+                        filter.stored =
+                                filter.stored.in(
+                                        JobColumn.STATE,
+                                        wanted.stream().distinct().map(Enum::name).toList());
+                    }
+                });
+        time.since()
+                .ifPresent(at ->
+                        filter.add(
+                                job -> job.finishedAt() == 0 || job.finishedAt() >= at,
+                                filter.stored.since(at)));
+        time.until()
+                .ifPresent(
+                        at -> filter.add(job -> job.submittedAt() <= at, filter.stored.until(at)));
         for (String name : List.of("queue", "user", "realm", "kind")) {
             query.value(name)
                     .ifPresent(text -> {
                         Set<String> wanted = words(text);
                         Function<JobImage, String> field =
                                 FIELDS.getOrDefault("spec." + name, job -> "");
-                        filter.conditions.add(job -> wanted.contains(field.apply(job)));
+                        filter.add(
+                                job -> wanted.contains(field.apply(job)),
+                                filter.stored.in(column("spec." + name), wanted));
                     });
         }
         query.number("array")
                 .ifPresent(id ->
-                        filter.conditions.add(job ->
-                                job.spec().task().filter(t -> t.arrayId() == id).isPresent()));
+                        filter.add(
+                                job -> job.spec().task().filter(t -> t.arrayId() == id).isPresent(),
+                                filter.stored.in(JobColumn.ARRAY_ID, List.of(id == 0 ? -1L : id))));
         query.value("q")
-                .ifPresent(text -> filter.conditions.add(contains(text.toLowerCase(Locale.ROOT))));
+                .map(text -> text.toLowerCase(Locale.ROOT))
+                .ifPresent(text -> filter.add(contains(text), filter.stored.containing(text)));
         query.value("fieldSelector").ifPresent(text -> filter.addFieldSelector(text));
         query.value("labelSelector").ifPresent(text -> filter.addLabelSelector(text));
         return filter;
+    }
+
+    private void add(Predicate<JobImage> condition, JobQuery narrowed) {
+        conditions.add(condition);
+        stored = narrowed;
+    }
+
+    /// {@return the query for the history; empty when no ended job is wanted}
+    Optional<JobQuery> stored() {
+        return wantsEnded ? Optional.of(stored) : Optional.empty();
+    }
+
+    /// {@return where the history has a field that lists are filtered or sorted by}
+    static JobColumn column(String field) {
+        return switch (field) {
+            case "spec.user" -> JobColumn.USER_NAME;
+            case "spec.taskId" -> JobColumn.TASK_ID;
+            case "status.display" -> JobColumn.STATE;
+            case "status.waitSeconds" -> JobColumn.WAIT_MILLIS;
+            case "status.runSeconds" -> JobColumn.RUN_MILLIS;
+            case "status.submittedAt" -> JobColumn.SUBMITTED_AT;
+            case "status.finishedAt" -> JobColumn.FINISHED_AT;
+            default ->
+                    JobColumn.valueOf(
+                            field.substring(field.indexOf('.') + 1).toUpperCase(Locale.ROOT));
+        };
     }
 
     boolean wants(JobImage job) {
@@ -61,7 +121,7 @@ final class JobFilter {
         return Arrays.stream(text.split(",")).map(String::strip).collect(Collectors.toSet());
     }
 
-    private static Predicate<JobImage> states(String text) {
+    private static List<JobState> states(String text) {
         List<JobState> wanted = new ArrayList<>();
         for (String word : words(text)) {
             String name = word.toUpperCase(Locale.ROOT);
@@ -84,7 +144,7 @@ final class JobFilter {
                                                             Arrays.toString(JobState.values()),
                                                             word))));
         }
-        return job -> wanted.contains(job.state());
+        return wanted;
     }
 
     private static Predicate<JobImage> contains(String text) {
@@ -114,7 +174,9 @@ final class JobFilter {
                                 .formatted(String.join(", ", FIELDS.keySet()), term));
             }
             String wanted = sides[1].strip();
-            conditions.add(job -> field.apply(job).equalsIgnoreCase(wanted) != not);
+            add(
+                    job -> field.apply(job).equalsIgnoreCase(wanted) != not,
+                    stored.is(column(sides[0].strip()), wanted, !not));
         }
     }
 
@@ -124,10 +186,14 @@ final class JobFilter {
             String[] sides = term.strip().split(not ? "!=" : "==?", 2);
             String key = sides[0].strip();
             if (sides.length < 2) {
-                conditions.add(job -> job.spec().labels().containsKey(key));
+                add(
+                        job -> job.spec().labels().containsKey(key),
+                        stored.label(key, Optional.empty(), true));
             } else {
                 String wanted = sides[1].strip();
-                conditions.add(job -> wanted.equals(job.spec().labels().get(key)) != not);
+                add(
+                        job -> wanted.equals(job.spec().labels().get(key)) != not,
+                        stored.label(key, Optional.of(wanted), !not));
             }
         }
     }

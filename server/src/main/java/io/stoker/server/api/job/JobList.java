@@ -1,22 +1,35 @@
 package io.stoker.server.api.job;
 
 import io.stoker.model.JobImage;
+import io.stoker.server.history.Gap;
+import io.stoker.server.history.HistoryReader;
+import io.stoker.server.history.HistoryUnavailableException;
+import io.stoker.server.history.JobColumn;
+import io.stoker.server.history.JobQuery;
+import io.stoker.server.history.JobTimes;
 import io.stoker.server.http.Listing;
 import io.stoker.server.http.Problem;
 import io.stoker.server.http.Reply;
 import io.stoker.server.http.Request;
+import io.stoker.server.http.TimeRange;
 import io.stoker.server.view.Views;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /// Cuts pages out of the jobs. Only the jobs of the page are turned into JSON.
 public final class JobList {
+
+    /// Pages of another order than by id are cut from the start of the list each time.
+    private static final int MAX_SORTED = 50_000;
 
     private final Views views;
     private final long now;
@@ -26,30 +39,99 @@ public final class JobList {
         this.now = now;
     }
 
-    /// {@return the page that the query asks for, of the jobs that `also` lets through}
+    /// {@return the page that the query asks for, of the state's jobs that `also` lets through}
     public Reply page(Request.Query query, Predicate<JobImage> also) {
-        Listing listing = Listing.of(query);
-        JobFilter filter = JobFilter.of(query);
-        Predicate<JobImage> wanted = job -> filter.wants(job) && also.test(job);
+        JobFilter filter = JobFilter.of(query, TimeRange.of(query, now));
+        return page(
+                query,
+                new Source(
+                        job -> filter.wants(job) && also.test(job),
+                        Optional.empty(),
+                        JobQuery.ALL,
+                        Optional.empty()));
+    }
+
+    /// {@return the page that the query asks for, of the jobs of the state and the history}
+    Reply page(Request.Query query) {
+        TimeRange time = TimeRange.of(query, now);
+        JobFilter filter = JobFilter.of(query, time);
+        Optional<HistoryReader> history =
+                views.olderJobs().filter(_ -> filter.stored().isPresent());
+        try {
+            Optional<String> gaps =
+                    history.flatMap(one -> Gap.describe(one.gaps(time.sinceAt(), time.untilAt())));
+            return page(
+                    query,
+                    new Source(filter::wants, history, filter.stored().orElse(JobQuery.ALL), gaps));
+        } catch (HistoryUnavailableException away) {
+            return page(
+                    query,
+                    new Source(
+                            filter::wants,
+                            Optional.empty(),
+                            JobQuery.ALL,
+                            Optional.of("older jobs are missing, because " + away.getMessage())));
+        }
+    }
+
+    private Reply page(Request.Query query, Source source) {
+        Listing listing = Listing.of(query).warning(source.warning());
         String sort = query.value("sort").orElse("-metadata.id");
         return switch (sort) {
-            case "-metadata.id" -> byId(listing, wanted, true);
-            case "metadata.id" -> byId(listing, wanted, false);
-            default -> sorted(listing, wanted, sort);
+            case "-metadata.id" -> byId(listing, source, true);
+            case "metadata.id" -> byId(listing, source, false);
+            default -> sorted(listing, source, sort);
         };
     }
 
-    private Reply byId(Listing listing, Predicate<JobImage> wanted, boolean descending) {
-        long after = listing.afterId(descending ? Long.MAX_VALUE : 0);
-        List<JobImage> found =
-                views.jobsAfter(after, descending)
-                        .filter(wanted)
-                        .limit(listing.limit() + 1L)
-                        .toList();
+    /// Where the jobs of a list come from.
+    ///
+    /// @param stored the same conditions as `wanted`, for the history
+    /// @param warning what the list lacks
+    private record Source(
+            Predicate<JobImage> wanted,
+            Optional<HistoryReader> history,
+            JobQuery stored,
+            Optional<String> warning) {
+
+        /// {@return jobs of the state with the first ones of the history, by id} The state is read
+        /// first, so a job that leaves it meanwhile is not lost.
+        NavigableMap<Long, JobImage> merged(
+                Stream<JobImage> ofState, Function<HistoryReader, List<JobImage>> older) {
+            NavigableMap<Long, JobImage> all = new TreeMap<>();
+            ofState.forEach(job -> all.put(job.id(), job));
+            history.map(older).orElse(List.of()).forEach(job -> all.putIfAbsent(job.id(), job));
+            return all;
+        }
+
+        long countStored(JobQuery query) {
+            return history.map(one -> one.count(query)).orElse(0L);
+        }
+
+        boolean onlyInState(JobImage job) {
+            return wanted.test(job) && history.filter(one -> one.stores(job)).isEmpty();
+        }
+    }
+
+    private Reply byId(Listing listing, Source source, boolean descending) {
+        long start = descending ? Long.MAX_VALUE : 0;
+        long after = listing.afterId(start);
+        int size = listing.limit() + 1;
+        JobQuery rest = source.stored().after(after, descending);
+        NavigableMap<Long, JobImage> merged =
+                source.merged(
+                        views.jobsAfter(after, descending).filter(source.wanted()).limit(size),
+                        history -> history.jobs(rest, JobColumn.ID, descending, size));
+        List<JobImage> found = List.copyOf((descending ? merged.descendingMap() : merged).values());
         List<JobImage> page = found.subList(0, Math.min(found.size(), listing.limit()));
-        Listing.Counts counts = listing.counts().orElseGet(() -> count(wanted, after, descending));
+        boolean more = found.size() > page.size();
+        Listing.Counts counts =
+                after == start && !more
+                        ? new Listing.Counts(0, page.size())
+                        : listing.counts()
+                                .orElseGet(() -> count(source, after, descending, after == start));
         // Jobs come and go after they were counted, so only `found` tells whether the list ends.
-        long remaining = found.size() > page.size() ? Math.max(1, counts.after() - page.size()) : 0;
+        long remaining = more ? Math.max(1, counts.after() - page.size()) : 0;
         var passed = new Listing.Counts(counts.before() + page.size(), remaining);
         Optional<String> next =
                 remaining == 0
@@ -63,38 +145,59 @@ public final class JobList {
                 new Listing.Rest(next, remaining, passed.total()));
     }
 
-    private Listing.Counts count(Predicate<JobImage> wanted, long id, boolean descending) {
+    private Listing.Counts count(Source source, long id, boolean descending, boolean first) {
         long total = 0;
         long after = 0;
         for (JobImage job : views.jobs()) {
-            if (wanted.test(job)) {
+            if (source.onlyInState(job)) {
                 total++;
                 if (descending ? job.id() < id : job.id() > id) {
                     after++;
                 }
             }
         }
-        return new Listing.Counts(total - after, after);
+        long stored = source.countStored(source.stored());
+        after += first ? stored : source.countStored(source.stored().after(id, descending));
+        return new Listing.Counts(Math.max(0, total + stored - after), after);
     }
 
-    private Reply sorted(Listing listing, Predicate<JobImage> wanted, String sort) {
+    private Reply sorted(Listing listing, Source source, String sort) {
         boolean down = sort.startsWith("-");
+        String field = down ? sort.substring(1) : sort;
         Map<String, Comparator<JobImage>> orders = orders(now);
-        Comparator<JobImage> order = orders.get(down ? sort.substring(1) : sort);
+        Comparator<JobImage> order = orders.get(field);
         if (order == null) {
             throw Problem.parameter(
                     "sort",
                     "expected metadata.id or one of %s, with - before it for descending, found %s"
                             .formatted(String.join(", ", orders.keySet()), sort));
         }
-        List<JobImage> all = new ArrayList<>();
-        for (JobImage job : views.jobs()) {
-            if (wanted.test(job)) {
-                all.add(job);
-            }
+        long needed = (long) listing.offset() + listing.limit() + 1;
+        if (source.history().isPresent() && needed > MAX_SORTED) {
+            throw Problem.parameter(
+                    "sort",
+                    "expected metadata.id for more than %d ended jobs, found %s; or narrow the list"
+                            .formatted(MAX_SORTED, sort));
         }
+        JobColumn column =
+                field.equals("status.state") ? JobColumn.STATE_ORDER : JobFilter.column(field);
+        List<JobImage> all =
+                new ArrayList<>(
+                        source.merged(
+                                        views.jobs().stream().filter(source.wanted()),
+                                        history ->
+                                                history.jobs(
+                                                        source.stored(),
+                                                        column,
+                                                        down,
+                                                        (int) needed))
+                                .values());
         all.sort(down ? order.reversed() : order);
-        return listing.page("JobList", views.index(), all, shape(listing));
+        long total =
+                source.history().isEmpty()
+                        ? all.size()
+                        : Math.max(all.size(), count(source, 0, false, true).total());
+        return listing.page("JobList", views.index(), all, total, shape(listing));
     }
 
     private Function<JobImage, Record> shape(Listing listing) {
@@ -117,9 +220,9 @@ public final class JobList {
         orders.put("status.state", Comparator.comparing(JobImage::state));
         orders.put(
                 "status.waitSeconds",
-                Comparator.comparingLong(job -> JobShape.waitMillis(job, now)));
+                Comparator.comparingLong(job -> JobTimes.waitMillis(job, now)));
         orders.put(
-                "status.runSeconds", Comparator.comparingLong(job -> JobShape.runMillis(job, now)));
+                "status.runSeconds", Comparator.comparingLong(job -> JobTimes.runMillis(job, now)));
         orders.put("status.submittedAt", Comparator.comparingLong(JobImage::submittedAt));
         orders.put("status.finishedAt", Comparator.comparingLong(JobImage::finishedAt));
         return orders;

@@ -41,7 +41,7 @@ public final class JobNumbers {
         long arrayId = Long.parseLong(task.group(1));
         int index = Integer.parseInt(task.group(2));
         Optional<ArrayRules> array =
-                views.job(arrayId).map(JobImage::spec).flatMap(spec -> spec.array());
+                views.anyJob(arrayId).map(JobImage::spec).flatMap(spec -> spec.array());
         int place = array.map(rules -> rules.placeOf(index)).orElse(-1);
         if (place < 0) {
             throw new ProblemException(
@@ -63,7 +63,7 @@ public final class JobNumbers {
     }
 
     public static JobImage job(long id, Views views) {
-        return views.job(id)
+        return views.anyJob(id)
                 .orElseThrow(() -> new ProblemException(Problem.of(new Rejection.UnknownJob(id))));
     }
 }

@@ -26,6 +26,7 @@ import io.stoker.model.DependencyRules;
 import io.stoker.model.Event;
 import io.stoker.model.JobImage;
 import io.stoker.model.JobSpec;
+import io.stoker.model.Rejection;
 import io.stoker.model.SaveReason;
 import io.stoker.server.api.resource.EventFamily;
 import io.stoker.server.api.resource.EventShape;
@@ -36,6 +37,9 @@ import io.stoker.server.http.Bodies;
 import io.stoker.server.http.Callers;
 import io.stoker.server.http.IdempotencyKeys;
 import io.stoker.server.http.Listing;
+import io.stoker.server.http.OldDependencies;
+import io.stoker.server.http.Problem;
+import io.stoker.server.http.ProblemException;
 import io.stoker.server.http.Reply;
 import io.stoker.server.http.Request;
 import io.stoker.server.http.Route;
@@ -84,6 +88,15 @@ public final class JobRoutes implements ResourceApi {
                         .query("realm", "string", "real or simulated")
                         .query("kind", "string", "training, batch or service")
                         .query("array", "integer", "only tasks of this array that have a record")
+                        .query(
+                                "since",
+                                "string",
+                                "only jobs that had not ended before this time, such as 2026-11-01 or 7d")
+                        .query("until", "string", "only jobs that were submitted by this time")
+                        .query(
+                                "zone",
+                                "string",
+                                "of times without one, such as Europe/Berlin; default UTC")
                         .query(
                                 "fieldSelector",
                                 "string",
@@ -262,7 +275,7 @@ public final class JobRoutes implements ResourceApi {
     }
 
     private Reply list(Request request) {
-        return new JobList(views, controller.now()).page(request.query(), job -> true);
+        return new JobList(views, controller.now()).page(request.query());
     }
 
     private Reply submit(Request request) {
@@ -346,7 +359,13 @@ public final class JobRoutes implements ResourceApi {
     }
 
     private Reply act(long id, LongFunction<Command> commandAt) {
-        job(id);
+        JobImage job = job(id);
+        if (views.job(id).isEmpty()) {
+            throw new ProblemException(
+                    Problem.of(
+                            new Rejection.WrongState(
+                                    id, job.state(), "a job that has ended cannot be changed")));
+        }
         asking.ask(commandAt);
         return Reply.json(new JobShape(views, controller.now()).full(job(id)));
     }
@@ -438,7 +457,10 @@ public final class JobRoutes implements ResourceApi {
                                         "dependencies",
                                         "expected a text such as afterok:12, \"\" for none, or a map");
                             }
-                            return JobFile.dependencies(fields, Bodies.jobNamed(views));
+                            return OldDependencies.resolve(
+                                    JobFile.dependencies(fields, Bodies.jobNamed(views)),
+                                    views,
+                                    controller.now());
                         });
         return act(id, at -> new Command.SetDependencies(at, id, rules, Callers.by(request)));
     }

@@ -23,6 +23,7 @@ import io.stoker.model.Promise;
 import io.stoker.model.WorkerExit;
 import io.stoker.model.WorkerImage;
 import io.stoker.server.api.resource.Names;
+import io.stoker.server.history.JobTimes;
 import io.stoker.server.http.Json;
 import io.stoker.server.view.DecisionId;
 import io.stoker.server.view.Views;
@@ -105,8 +106,8 @@ public final class JobShape {
                 Json.time(job.firstStartedAt()),
                 Json.time(newest(job).map(AttemptImage::startedAt).orElse(0L)),
                 Json.time(job.finishedAt()),
-                waitMillis(job, now) / 1000.0,
-                runMillis(job, now) / 1000.0,
+                JobTimes.waitMillis(job, now) / 1000.0,
+                JobTimes.runMillis(job, now) / 1000.0,
                 nodes.stream().limit(full ? Long.MAX_VALUE : MOST_NAMES).toList(),
                 nodes.size(),
                 onVirtualGpu(job),
@@ -211,35 +212,6 @@ public final class JobShape {
         return job.tasks()
                 .map(tasks -> tasks.left().size() < job.spec().array().orElseThrow().count())
                 .orElse(job.state() == JobState.PENDING);
-    }
-
-    /// {@return how long it has waited, or waited before its newest start}
-    static long waitMillis(JobImage job, long now) {
-        long until = now;
-        if (job.state().terminal()) {
-            until = job.finishedAt();
-        }
-        if (job.state() != JobState.PENDING) {
-            long started =
-                    newest(job)
-                            .map(AttemptImage::startedAt)
-                            .orElse(job.tasks().isPresent() ? job.firstStartedAt() : 0L);
-            until = started != 0 ? started : until;
-        }
-        return Math.max(0, until - job.queuedAt());
-    }
-
-    /// {@return how long its newest attempt has run, or ran}
-    public static long runMillis(JobImage job, long now) {
-        if (job.tasks().isPresent() && job.firstStartedAt() != 0) {
-            return (job.finishedAt() == 0 ? now : job.finishedAt()) - job.firstStartedAt();
-        }
-        Optional<AttemptImage> attempt = newest(job);
-        if (attempt.isEmpty() || attempt.get().startedAt() == 0) {
-            return 0;
-        }
-        long end = attempt.get().endedAt() == 0 ? now : attempt.get().endedAt();
-        return Math.max(0, end - attempt.get().startedAt());
     }
 
     private List<JobStatus.Worker> workers(JobImage job) {

@@ -31,6 +31,7 @@ import io.stoker.server.http.ProblemException;
 import io.stoker.server.http.Reply;
 import io.stoker.server.http.Request;
 import io.stoker.server.http.Route;
+import io.stoker.server.http.TimeRange;
 import io.stoker.server.port.Controller;
 import io.stoker.server.view.Views;
 import io.stoker.spec.document.Fields;
@@ -42,13 +43,16 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Predicate;
 
 /// `/api/v1/faults`.
 public final class FaultRoutes implements ResourceApi {
 
     private static final String TAG = "faults";
+    private static final int MAX_OLD_FAULTS = 10_000;
     private static final Map<String, FaultKind> KINDS = kinds();
 
     private final Asking asking;
@@ -75,6 +79,12 @@ public final class FaultRoutes implements ResourceApi {
                         .paged()
                         .query("state", "string", "open or closed")
                         .query("node", "string", "a node's number or name")
+                        .query(
+                                "since",
+                                "string",
+                                "also from the history: the newest 10,000 that were open since this time")
+                        .query("until", "string", "only those that were opened by this time")
+                        .query("zone", "string", "of times without one; default UTC")
                         .lists(Fault.class),
                 Route.post(
                                 "/api/v1/faults",
@@ -157,6 +167,7 @@ public final class FaultRoutes implements ResourceApi {
         return views.faults().stream()
                 .filter(fault -> fault.id() == id)
                 .findFirst()
+                .or(() -> views.history().flatMap(history -> history.fault(id)))
                 .orElseThrow(
                         () -> new ProblemException(Problem.of(new Rejection.UnknownFault(id))));
     }
@@ -171,7 +182,7 @@ public final class FaultRoutes implements ResourceApi {
         Optional<String> text = query.value("q").map(one -> one.toLowerCase(Locale.ROOT));
         List<FaultImage> wanted =
                 new ArrayList<>(
-                        views.faults().stream()
+                        faults(TimeRange.of(query, controller.now()), node).stream()
                                 .filter(fault ->
                                         state.isEmpty()
                                                 || state.get().equals("open")
@@ -190,6 +201,24 @@ public final class FaultRoutes implements ResourceApi {
                                 .toList());
         Collections.reverse(wanted);
         return Listing.of(query).page("FaultList", views.index(), wanted, this::shape);
+    }
+
+    private List<FaultImage> faults(TimeRange time, Optional<NodeImage> node) {
+        Map<Long, FaultImage> all = new TreeMap<>();
+        if (time.since().isPresent() || time.until().isPresent()) {
+            OptionalInt id =
+                    node.map(one -> OptionalInt.of(one.id())).orElseGet(OptionalInt::empty);
+            views.history()
+                    .ifPresent(history ->
+                            history.faults(time.sinceAt(), time.untilAt(), id, MAX_OLD_FAULTS)
+                                    .forEach(fault -> all.put(fault.id(), fault)));
+        }
+        views.faults().forEach(fault -> all.put(fault.id(), fault));
+        return all.values().stream()
+                .filter(fault ->
+                        fault.openedAt() <= time.untilAt()
+                                && (fault.closedAt() == 0 || fault.closedAt() >= time.sinceAt()))
+                .toList();
     }
 
     private String nodeName(FaultImage fault) {

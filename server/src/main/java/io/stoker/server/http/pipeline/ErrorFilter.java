@@ -1,6 +1,7 @@
 package io.stoker.server.http.pipeline;
 
 import io.stoker.server.access.NotAllowedException;
+import io.stoker.server.history.HistoryUnavailableException;
 import io.stoker.server.http.Problem;
 import io.stoker.server.http.ProblemCode;
 import io.stoker.server.http.ProblemException;
@@ -40,6 +41,11 @@ final class ErrorFilter implements Filter {
     static Optional<Problem> expected(RuntimeException failure) {
         return switch (failure) {
             case ProblemException e -> Optional.of(e.problem());
+            case HistoryUnavailableException e ->
+                    Optional.of(
+                            Problem.of(
+                                    ProblemCode.HISTORY_UNAVAILABLE,
+                                    String.valueOf(e.getMessage())));
             case NotAllowedException e ->
                     Optional.of(Problem.of(ProblemCode.FORBIDDEN, String.valueOf(e.getMessage())));
             default -> Optional.empty();

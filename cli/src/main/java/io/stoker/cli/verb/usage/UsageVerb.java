@@ -1,0 +1,141 @@
+package io.stoker.cli.verb.usage;
+
+import static io.stoker.cli.output.Listing.Column.left;
+import static io.stoker.cli.output.Listing.Column.right;
+
+import io.stoker.api.history.UsageReport;
+import io.stoker.cli.core.Arguments;
+import io.stoker.cli.core.ExitCode;
+import io.stoker.cli.core.NamedVerb;
+import io.stoker.cli.core.Options;
+import io.stoker.cli.core.OutputFormat;
+import io.stoker.cli.core.Session;
+import io.stoker.cli.output.Listing;
+import io.stoker.cli.verb.Servers;
+import io.stoker.client.Query;
+import io.stoker.client.Reply;
+import java.time.ZoneId;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Model.CommandSpec;
+
+/// `stoker usage`: who used what, and what it cost.
+public final class UsageVerb extends NamedVerb {
+
+    public UsageVerb() {
+        super(
+                "usage",
+                Group.CLUSTER,
+                "Show GPU time, energy, carbon and cost by user, queue, GPU type, day or month.",
+                List.of(
+                        "stoker usage --since 30d",
+                        "stoker usage --by queue --since 2026-11 --until 2026-12",
+                        "stoker usage --by month,user -o csv"));
+    }
+
+    @Override
+    public void declare(CommandSpec spec) {
+        Options.text(
+                spec,
+                "GROUPS",
+                "user (default), queue, gpu-type, hour, day or month; several with commas between.",
+                "--by");
+        Options.text(spec, "TIME", "From this time, such as 2026-11, 2026-11-01 or 7d.", "--since");
+        Options.text(spec, "TIME", "Up to this time; default now.", "--until");
+        Options.text(
+                spec, "ZONE", "Time zone of days and months; default this machine's.", "--zone");
+        Options.text(spec, "USER", "Only this user.", "-u", "--user");
+        Options.text(spec, "QUEUE", "Only this queue and those below it.", "-q", "--queue");
+        Options.outputAndServer(spec);
+    }
+
+    @Override
+    public int run(Arguments arguments, Session session) {
+        String by = arguments.text("--by").orElse("user");
+        Reply<UsageReport> reply =
+                Servers.client(arguments, session)
+                        .usage(
+                                Query.NONE
+                                        .with("by", by)
+                                        .with("since", arguments.textOrNull("--since"))
+                                        .with("until", arguments.textOrNull("--until"))
+                                        .with(
+                                                "zone",
+                                                arguments
+                                                        .text("--zone")
+                                                        .orElse(ZoneId.systemDefault().getId()))
+                                        .with("user", arguments.textOrNull("-u"))
+                                        .with("queue", arguments.textOrNull("-q")));
+        UsageReport report = reply.value();
+        OutputFormat format = Listing.format(arguments);
+        List<UsageReport.Item> rows = new ArrayList<>(report.items());
+        if (format.forPeople() && rows.size() > 1) {
+            rows.add(report.total());
+        }
+        if (format.forPeople() && rows.isEmpty()) {
+            session.say("Nothing ran in this time.");
+        } else {
+            listing(by, format.forPeople()).print(session, format, reply.json(), rows);
+        }
+        session.out().flush();
+        for (UsageReport.Gap gap : report.gaps()) {
+            session.say(
+                    "warning: the history has a gap: usage may be missing "
+                            + (gap.from() == null ? "before " : "from " + gap.from() + " to ")
+                            + gap.until());
+        }
+        if (format.forPeople() && report.total().costDollars() == null) {
+            session.say(
+                    String.format(
+                            Locale.ROOT,
+                            "note: %.3f GPU-hours had no price, so their cost is unknown; the rest cost $%.2f. `stoker price set` sets prices.",
+                            report.total().unpricedGpuHours(),
+                            report.total().knownCostDollars()));
+        }
+        return ExitCode.OK;
+    }
+
+    private static Listing<UsageReport.Item> listing(String by, boolean forPeople) {
+        List<Listing.Column<UsageReport.Item>> columns = new ArrayList<>();
+        for (String group : by.toLowerCase(Locale.ROOT).split(",")) {
+            String total = columns.isEmpty() ? "total" : "";
+            columns.add(
+                    left(
+                            group.strip().toUpperCase(Locale.ROOT),
+                            item -> Objects.requireNonNullElse(name(item, group.strip()), total)));
+        }
+        int digits = forPeople ? 2 : 6;
+        String unknown = forPeople ? "unknown" : "";
+        columns.add(right("JOBS", UsageReport.Item::jobs));
+        columns.add(right("GPU-HOURS", item -> number(item.gpuHours(), digits, unknown)));
+        columns.add(right("WASTED %", item -> number(100 * item.wastedRatio(), 1, unknown)));
+        columns.add(right("KWH", item -> number(item.energyKwh(), digits, unknown)));
+        columns.add(right("KG CO2", item -> number(item.carbonKg(), digits, "")));
+        columns.add(right("DOLLARS", item -> number(item.costDollars(), digits, unknown)));
+        columns.add(
+                Listing.Column.<UsageReport.Item>right(
+                                "WASTED DOLLARS",
+                                item -> number(item.wastedDollars(), digits, unknown))
+                        .onlyWide());
+        return new Listing<>(
+                "usage", item -> String.valueOf(columns.getFirst().cell().apply(item)), columns);
+    }
+
+    private static @Nullable String name(UsageReport.Item item, String group) {
+        return switch (group) {
+            case "user" -> item.user();
+            case "queue" -> item.queue();
+            case "hour" -> item.hour();
+            case "day" -> item.day();
+            case "month" -> item.month();
+            default -> item.gpuType();
+        };
+    }
+
+    private static String number(@Nullable Double value, int digits, String unknown) {
+        return value == null ? unknown : String.format(Locale.ROOT, "%." + digits + "f", value);
+    }
+}

@@ -1,0 +1,17 @@
+package io.stoker.control.account;
+
+import io.stoker.model.cost.Holding;
+
+/// GPU time of one worker, with who pays for it.
+///
+/// @param wastedGpuTime the part that gave no result: start-up, lost work and stopping
+/// @param charged false when the time was booked before, and only its waste is new
+/// @param firstOfJob true for one booking of each job that ran, by which jobs are counted
+public record Booking(
+        String user,
+        String queue,
+        Holding holding,
+        long untilAt,
+        long wastedGpuTime,
+        boolean charged,
+        boolean firstOfJob) {}

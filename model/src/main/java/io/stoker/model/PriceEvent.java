@@ -1,0 +1,14 @@
+package io.stoker.model;
+
+import io.stoker.model.cost.Rate;
+
+/// An event of one [Rate].
+public sealed interface PriceEvent extends Event {
+
+    record RateSet(String name, Rate.Period period, String by) implements PriceEvent {
+        @Override
+        public Subject subject() {
+            return Subject.of(RateImage.KIND, name);
+        }
+    }
+}

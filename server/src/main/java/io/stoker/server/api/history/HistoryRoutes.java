@@ -1,0 +1,214 @@
+package io.stoker.server.api.history;
+
+import static io.stoker.api.ApiVersion.V1;
+
+import io.stoker.api.history.PastAttempt;
+import io.stoker.api.history.UsageReport;
+import io.stoker.model.AccessRole;
+import io.stoker.model.GpuTime;
+import io.stoker.model.JobImage;
+import io.stoker.model.PriceEvent;
+import io.stoker.model.cost.Cost;
+import io.stoker.server.api.job.JobNumbers;
+import io.stoker.server.api.resource.EventFamily;
+import io.stoker.server.api.resource.EventText;
+import io.stoker.server.api.resource.ResourceApi;
+import io.stoker.server.history.HistoryReader;
+import io.stoker.server.history.Usage;
+import io.stoker.server.history.UsageQuery;
+import io.stoker.server.http.Json;
+import io.stoker.server.http.Listing;
+import io.stoker.server.http.Problem;
+import io.stoker.server.http.ProblemCode;
+import io.stoker.server.http.ProblemException;
+import io.stoker.server.http.Reply;
+import io.stoker.server.http.Request;
+import io.stoker.server.http.Route;
+import io.stoker.server.http.TimeRange;
+import io.stoker.server.port.Controller;
+import java.time.Instant;
+import java.util.Arrays;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+
+/// `/api/v1/usage`, and all attempts of a job.
+public record HistoryRoutes(Controller controller) implements ResourceApi {
+
+    private static final int MAX_ATTEMPTS = 10_000;
+
+    @Override
+    public List<Route> routes() {
+        return List.of(
+                Route.get(
+                                "/api/v1/usage",
+                                "cost",
+                                "GPU time, energy, carbon and cost, in groups",
+                                this::usage)
+                        .needs(AccessRole.VIEWER)
+                        .from(Route.Source.LEADER)
+                        .query(
+                                "by",
+                                "string",
+                                "user (default), queue, gpu-type, hour, day or month; several with commas between")
+                        .query(
+                                "since",
+                                "string",
+                                "such as 2026-11, 2026-11-01 or 7d; default the start of the history")
+                        .query("until", "string", "default now")
+                        .query(
+                                "zone",
+                                "string",
+                                "of days, months, and times without one, such as Europe/Berlin; default UTC")
+                        .query("user", "string", "only this user")
+                        .query("queue", "string", "only this queue and those below it")
+                        .replies(UsageReport.class),
+                Route.get(
+                                "/api/v1/jobs/{id}/attempts",
+                                "jobs",
+                                "A job's newest 10,000 ended attempts, oldest first",
+                                this::attempts)
+                        .needs(AccessRole.VIEWER)
+                        .paged()
+                        .lists(PastAttempt.class));
+    }
+
+    @Override
+    public List<EventFamily<?>> events() {
+        return List.of(
+                new EventFamily<>(
+                        PriceEvent.class,
+                        event ->
+                                EventText.of("the rate %s changed", event.subject().id())
+                                        .about("Price", null, event.subject().id())));
+    }
+
+    private HistoryReader history() {
+        return controller
+                .views()
+                .history()
+                .orElseThrow(() ->
+                        new ProblemException(
+                                Problem.of(
+                                        ProblemCode.HISTORY_OFF,
+                                        "history: expected a database, found off")));
+    }
+
+    private Reply attempts(Request request) {
+        JobImage job = JobNumbers.job(request, controller.views());
+        return Listing.of(request.query())
+                .page(
+                        "PastAttemptList",
+                        controller.views().index(),
+                        history().attempts(job, MAX_ATTEMPTS),
+                        one ->
+                                new PastAttempt(
+                                        one.number(),
+                                        one.workers(),
+                                        time(one.placedAt()),
+                                        Json.time(one.startedAt()),
+                                        time(one.endedAt()),
+                                        one.cause(),
+                                        one.message()));
+    }
+
+    private Reply usage(Request request) {
+        Request.Query asked = request.query();
+        long now = controller.now();
+        TimeRange range = TimeRange.of(asked, now);
+        List<UsageQuery.Group> by =
+                Arrays.stream(asked.value("by").orElse("user").split(","))
+                        .map(HistoryRoutes::group)
+                        .distinct()
+                        .toList();
+        UsageQuery.Report report;
+        try {
+            report =
+                    history()
+                            .usage(
+                                    new UsageQuery(
+                                            by,
+                                            range.sinceAt(),
+                                            Math.min(range.untilAt(), now + 1),
+                                            range.zone(),
+                                            asked.value("user"),
+                                            asked.value("queue")));
+        } catch (IllegalArgumentException tooMany) {
+            throw Problem.parameter("by", String.valueOf(tooMany.getMessage()));
+        }
+        List<UsageReport.Item> items =
+                report.rows().entrySet().stream()
+                        .sorted(
+                                Map.Entry.comparingByKey((a, b) ->
+                                        Arrays.compare(
+                                                a.toArray(String[]::new),
+                                                b.toArray(String[]::new))))
+                        .map(row -> item(by, row.getKey(), row.getValue()))
+                        .toList();
+        return Reply.json(
+                new UsageReport(
+                        V1,
+                        "UsageReport",
+                        Json.time(Math.max(0, report.sinceAt())),
+                        time(report.untilAt()),
+                        range.zone().getId().equals("Z") ? "UTC" : range.zone().getId(),
+                        items,
+                        item(
+                                List.of(),
+                                List.of(),
+                                report.rows().values().stream().reduce(Usage.ZERO, Usage::plus)),
+                        report.gaps().stream()
+                                .map(gap ->
+                                        new UsageReport.Gap(
+                                                Json.time(gap.fromAt()), time(gap.untilAt())))
+                                .toList()));
+    }
+
+    private static String time(long at) {
+        return Objects.requireNonNullElse(Json.time(at), Instant.EPOCH.toString());
+    }
+
+    private static UsageQuery.Group group(String word) {
+        return Arrays.stream(UsageQuery.Group.values())
+                .filter(one ->
+                        one.name().replace("_", "").equalsIgnoreCase(word.strip().replace("-", "")))
+                .findFirst()
+                .orElseThrow(() ->
+                        Problem.parameter(
+                                "by",
+                                "expected user, queue, gpu-type, hour, day or month, found "
+                                        + word));
+    }
+
+    private static UsageReport.Item item(
+            List<UsageQuery.Group> by, List<String> names, Usage usage) {
+        Map<UsageQuery.Group, String> name = new EnumMap<>(UsageQuery.Group.class);
+        for (int i = 0; i < by.size(); i++) {
+            name.put(by.get(i), names.get(i));
+        }
+        Cost cost = usage.cost();
+        boolean priced = cost.dollars().isPresent();
+        return new UsageReport.Item(
+                name.get(UsageQuery.Group.USER),
+                name.get(UsageQuery.Group.QUEUE),
+                name.get(UsageQuery.Group.GPU_TYPE),
+                name.get(UsageQuery.Group.HOUR),
+                name.get(UsageQuery.Group.DAY),
+                name.get(UsageQuery.Group.MONTH),
+                usage.jobs(),
+                hours(cost.gpuTime()),
+                hours(usage.wastedGpuTime()),
+                cost.gpuTime() == 0 ? 0 : (double) usage.wastedGpuTime() / cost.gpuTime(),
+                cost.energyKwh(),
+                cost.carbonKg().isPresent() ? cost.carbonKg().getAsDouble() : null,
+                priced ? cost.dollars().getAsDouble() : null,
+                priced ? usage.wastedMicroDollars() / 1e6 : null,
+                cost.microDollars() / 1e6,
+                hours(cost.gpuTime() - cost.pricedGpuTime()));
+    }
+
+    private static double hours(long gpuTime) {
+        return GpuTime.gpuSeconds(gpuTime) / 3_600;
+    }
+}

@@ -1,0 +1,158 @@
+package io.stoker.server.history;
+
+import io.stoker.model.JobImage;
+import io.stoker.model.StateImage;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+
+/// What waits to be written: the entries of every command after [Batch#after], in order. The
+/// brain's thread adds, and the writer takes.
+final class Backlog {
+
+    /// About 50,000 jobs. Beyond it the history gets a gap instead of the controller's memory.
+    static final int MAX_ENTRIES = 200_000;
+
+    private static final int BATCH_ENTRIES = 10_000;
+
+    private final int maxEntries;
+    private final ArrayDeque<Entry.At> entries = new ArrayDeque<>();
+    private final ArrayDeque<Task<?>> tasks = new ArrayDeque<>();
+    private final Map<Long, JobImage> unwritten = new ConcurrentHashMap<>();
+    private long after;
+    private Tables.Position last = new Tables.Position(0, 0);
+
+    /// Commands were left out, so only a whole state can follow.
+    private boolean broken;
+
+    Backlog(int maxEntries) {
+        this.maxEntries = maxEntries;
+    }
+
+    /// Whole commands, for one transaction.
+    ///
+    /// @param after the index that the database must have reached before
+    record Batch(long after, List<Entry.At> entries, Tables.Position until) {}
+
+    /// Work for the moment at which the database has reached `position`.
+    record Task<T>(Tables.Position position, History.Work<T> work, CompletableFuture<T> done) {}
+
+    synchronized void add(Tables.Position position, List<Entry> ofCommand) {
+        broken |= entries.size() >= maxEntries;
+        if (broken) {
+            return;
+        }
+        last = position;
+        for (Entry entry : ofCommand) {
+            entries.add(new Entry.At(position.index(), entry));
+            if (entry instanceof Entry.JobOver(JobImage job)) {
+                unwritten.put(job.id(), job);
+            }
+        }
+    }
+
+    /// Goes on from a snapshot.
+    synchronized void restart(Tables.Position position) {
+        entries.clear();
+        unwritten.clear();
+        broken = false;
+        after = position.index();
+        last = position;
+    }
+
+    /// The database lacks commands before [Batch#after], so these entries cannot be written.
+    synchronized void discard() {
+        restart(last);
+        broken = true;
+    }
+
+    synchronized boolean needsState() {
+        return broken && entries.isEmpty();
+    }
+
+    synchronized void addState(StateImage image) {
+        broken = false;
+        after = 0;
+        add(
+                new Tables.Position(image.appliedIndex(), image.lastAt()),
+                List.of(new Entry.WholeState(image)));
+    }
+
+    synchronized <T> CompletableFuture<T> submit(Tables.Position position, History.Work<T> work) {
+        Task<T> task = new Task<>(position, work, new CompletableFuture<>());
+        tasks.add(task);
+        notifyAll();
+        return task.done();
+    }
+
+    /// {@return the next commands, up to the first task; none while a whole state is awaited}
+    synchronized Optional<Batch> peek() {
+        if (needsState()) {
+            return Optional.empty();
+        }
+        Tables.Position until =
+                tasks.isEmpty() || tasks.element().position().index() > last.index()
+                        ? last
+                        : tasks.element().position();
+        List<Entry.At> taken = new ArrayList<>();
+        for (Entry.At next : entries) {
+            if (next.index() > until.index()) {
+                break;
+            }
+            if (taken.size() >= BATCH_ENTRIES && next.index() > taken.getLast().index()) {
+                // The time stays that of the batch before, which can only widen a later gap.
+                until = new Tables.Position(taken.getLast().index(), 0);
+                break;
+            }
+            taken.add(next);
+        }
+        return Optional.of(new Batch(after, taken, until));
+    }
+
+    /// The database has everything up to this index.
+    ///
+    /// @return the tasks that are due
+    synchronized List<Task<?>> written(long index) {
+        while (!entries.isEmpty() && entries.element().index() <= index) {
+            if (entries.remove().entry() instanceof Entry.JobOver(JobImage job)) {
+                unwritten.remove(job.id());
+            }
+        }
+        after = Math.max(after, Math.min(index, last.index()));
+        List<Task<?>> due = new ArrayList<>();
+        while (!tasks.isEmpty() && tasks.element().position().index() <= index) {
+            due.add(tasks.remove());
+        }
+        return due;
+    }
+
+    synchronized void fail(RuntimeException why) {
+        tasks.forEach(task -> task.done().completeExceptionally(why));
+        tasks.clear();
+    }
+
+    /// Waits, so that many commands share a transaction. A task or a full batch ends the wait if
+    /// `eager`.
+    synchronized void await(long millis, boolean eager) throws InterruptedException {
+        if (!eager || tasks.isEmpty() && entries.size() < BATCH_ENTRIES) {
+            wait(millis);
+        }
+    }
+
+    synchronized Tables.Position last() {
+        return last;
+    }
+
+    synchronized int size() {
+        return entries.size();
+    }
+
+    /// {@return ended jobs that the database does not have yet, by id}
+    Map<Long, JobImage> unwritten() {
+        return unwritten;
+    }
+}

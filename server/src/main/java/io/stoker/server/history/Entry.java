@@ -1,0 +1,29 @@
+package io.stoker.server.history;
+
+import io.stoker.control.account.Booking;
+import io.stoker.model.AttemptImage;
+import io.stoker.model.FaultImage;
+import io.stoker.model.JobImage;
+import io.stoker.model.StateImage;
+import io.stoker.model.cost.Prices;
+
+/// What one command adds to the history.
+sealed interface Entry {
+
+    /// @param prices those in force when it was booked
+    record Booked(Booking booking, Prices prices) implements Entry {}
+
+    record AttemptEnded(long jobId, AttemptImage attempt) implements Entry {}
+
+    record JobOver(JobImage job) implements Entry {}
+
+    record FaultChanged(FaultImage fault) implements Entry {}
+
+    record NodeRemoved(int id, String name) implements Entry {}
+
+    /// The whole state, in place of commands that are not to be had any more.
+    record WholeState(StateImage image) implements Entry {}
+
+    /// An entry with the journal index of its command.
+    record At(long index, Entry entry) {}
+}

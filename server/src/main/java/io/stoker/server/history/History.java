@@ -1,0 +1,252 @@
+package io.stoker.server.history;
+
+import io.stoker.control.account.Booking;
+import io.stoker.control.bounds.Limits;
+import io.stoker.control.state.ClusterState;
+import io.stoker.model.JobImage;
+import io.stoker.model.StateImage;
+import io.stoker.model.WorkerImage;
+import io.stoker.model.cost.Prices;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/// A controller's history. Recording begins at once; the database is opened by [#start].
+public final class History implements AutoCloseable {
+
+    private static final int MAX_READERS = 4;
+    private static final long TIMEOUT_MILLIS = 20_000;
+    private static final long FLUSH_MILLIS = 5_000;
+
+    private final HistoryConfig config;
+    private final Database database;
+    private final Backlog backlog;
+    private final Recorder recorder;
+    private final LongSupplier clock;
+    private final Consumer<Consumer<ClusterState>> onBrain;
+    private final Semaphore readers = new Semaphore(MAX_READERS);
+    private final java.util.Queue<Connection> idle =
+            new java.util.concurrent.ConcurrentLinkedQueue<>();
+    private volatile @Nullable HistoryWriter writer;
+    private volatile @Nullable Thread thread;
+
+    /// @param onBrain runs a read of the state on the brain's thread, between commands
+    public History(
+            HistoryConfig config, LongSupplier clock, Consumer<Consumer<ClusterState>> onBrain) {
+        this(config, clock, onBrain, Backlog.MAX_ENTRIES);
+    }
+
+    History(
+            HistoryConfig config,
+            LongSupplier clock,
+            Consumer<Consumer<ClusterState>> onBrain,
+            int maxEntries) {
+        this.config = config;
+        this.database = new Database(config);
+        this.backlog = new Backlog(maxEntries);
+        this.recorder = new Recorder(backlog);
+        this.clock = clock;
+        this.onBrain = onBrain;
+    }
+
+    /// Statements on one connection.
+    @FunctionalInterface
+    interface Work<T> {
+        T on(Connection connection) throws SQLException;
+    }
+
+    /// Starts to write, in the background.
+    ///
+    /// @param cluster the id that the database keeps, so that no other cluster writes to it
+    public void start(String cluster) {
+        HistoryWriter started =
+                new HistoryWriter(config, database, backlog, recorder, clock, cluster);
+        writer = started;
+        thread = Thread.ofPlatform().name("stoker-history").daemon(true).start(started);
+    }
+
+    public Recorder recorder() {
+        return recorder;
+    }
+
+    public HistoryReader reader() {
+        return new HistoryReader(this, List.of());
+    }
+
+    /// {@return whether the last write succeeded}
+    public boolean up() {
+        HistoryWriter now = writer;
+        return now != null && now.failure().isEmpty();
+    }
+
+    /// {@return completes when the database has this state's commands, or after a short timeout} A
+    /// snapshot waits for it, because a restart replays only the commands after the snapshot.
+    public CompletableFuture<Boolean> stored(StateImage image) {
+        return stored(new Tables.Position(image.appliedIndex(), image.lastAt()));
+    }
+
+    private CompletableFuture<Boolean> stored(Tables.Position position) {
+        return backlog.submit(position, _ -> true)
+                .exceptionally(_ -> false)
+                .completeOnTimeout(false, FLUSH_MILLIS, TimeUnit.MILLISECONDS);
+    }
+
+    /// Waits a short time for everything that is applied so far to be written.
+    void flush() {
+        stored(backlog.last()).join();
+    }
+
+    /// Waits for ended jobs that may have left the state before they were written.
+    void awaitJobs() {
+        if (up() && backlog.unwritten().size() >= Limits.FINISHED_JOBS_KEPT) {
+            flush();
+        }
+    }
+
+    UsageQuery.Report usage(UsageQuery query, List<String> queues) {
+        return atOneMoment(state -> {
+            long now = Math.max(clock.getAsLong(), state.lastAt());
+            List<Booking> running = state.openBookings(now);
+            Prices prices = state.prices();
+            return connection -> {
+                UsageSums open = new UsageSums();
+                open.addAll(running, prices);
+                return query.run(
+                        connection, open, Span.DAY.floor(now - config.retentionMillis()), queues);
+            };
+        });
+    }
+
+    HistoryDump dump() {
+        return atOneMoment(state -> {
+            StateImage image = state.image();
+            return _ -> new HistoryDump(image, database.snapshot());
+        });
+    }
+
+    /// Reads the state, and then the database when it has the same commands.
+    private <T> T atOneMoment(Function<ClusterState, Work<T>> reading) {
+        requireOpen();
+        CompletableFuture<CompletableFuture<T>> queued = new CompletableFuture<>();
+        onBrain.accept(state ->
+                queued.complete(backlog.submit(Recorder.position(state), reading.apply(state))));
+        return await(queued.thenCompose(Function.identity()));
+    }
+
+    <T> T read(Work<T> work) {
+        requireOpen();
+        readers.acquireUninterruptibly();
+        try {
+            Connection kept = idle.poll();
+            try {
+                return read(kept == null ? database.connect() : kept, work);
+            } catch (SQLException failed) {
+                if (kept == null) {
+                    throw failed;
+                }
+                // The server may have restarted since that connection was used.
+                return read(database.connect(), work);
+            }
+        } catch (SQLException failed) {
+            throw new HistoryUnavailableException(database.explain(failed));
+        } finally {
+            readers.release();
+        }
+    }
+
+    private <T> T read(Connection connection, Work<T> work) throws SQLException {
+        try {
+            T result = work.on(connection);
+            connection.rollback();
+            idle.add(connection);
+            return result;
+        } catch (SQLException | RuntimeException failed) {
+            Database.close(connection);
+            throw failed;
+        }
+    }
+
+    private void requireOpen() {
+        HistoryWriter now = writer;
+        if (now == null) {
+            throw new HistoryUnavailableException("the controller is starting");
+        }
+        await(now.tried());
+        if (!now.opened()) {
+            closeIdle();
+            throw new HistoryUnavailableException(now.failure());
+        }
+    }
+
+    private static <T> T await(CompletableFuture<T> result) {
+        try {
+            return result.get(TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
+        } catch (ExecutionException failed) {
+            throw failed.getCause() instanceof RuntimeException known
+                    ? known
+                    : new IllegalStateException(failed);
+        } catch (TimeoutException slow) {
+            throw new HistoryUnavailableException(
+                    "no answer within %d s".formatted(TIMEOUT_MILLIS / 1_000));
+        } catch (InterruptedException stopped) {
+            Thread.currentThread().interrupt();
+            throw new HistoryUnavailableException("the request was interrupted");
+        }
+    }
+
+    Backlog backlog() {
+        return backlog;
+    }
+
+    Map<Integer, String> removedNodes() {
+        HistoryWriter now = writer;
+        return now == null ? Map.of() : now.removedNodes();
+    }
+
+    /// {@return whether a job has ended and holds nothing}
+    static boolean isOver(JobImage job) {
+        return job.state().terminal()
+                && job.attempts().stream()
+                        .flatMap(attempt -> attempt.workers().stream())
+                        .noneMatch(WorkerImage::holding);
+    }
+
+    private void closeIdle() {
+        for (Connection one = idle.poll(); one != null; one = idle.poll()) {
+            Database.close(one);
+        }
+    }
+
+    /// Writes what is left, if that takes a few seconds at most. The next start replays the rest.
+    @Override
+    public void close() {
+        if (up() && (recorder.leads() || !config.shared())) {
+            flush();
+        }
+        stop();
+    }
+
+    /// Stops without writing what is left.
+    void stop() {
+        Thread writing = thread;
+        if (writing != null) {
+            writing.interrupt();
+            try {
+                writing.join(FLUSH_MILLIS);
+            } catch (InterruptedException hurried) {
+                Thread.currentThread().interrupt();
+            }
+        }
+        closeIdle();
+    }
+}

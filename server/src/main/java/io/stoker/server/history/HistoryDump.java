@@ -1,0 +1,173 @@
+package io.stoker.server.history;
+
+import io.stoker.model.StateImage;
+import java.io.BufferedInputStream;
+import java.io.BufferedOutputStream;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.zip.GZIPInputStream;
+import java.util.zip.GZIPOutputStream;
+
+/// The history of a backup, in a form that SQLite and PostgreSQL both restore.
+///
+/// ```
+/// gzip( version:int | for each table: ( columns:byte | ( type:byte value )* )* 0 )
+/// ```
+public final class HistoryDump implements AutoCloseable {
+
+    private static final List<String> TABLES =
+            List.of(
+                    "progress",
+                    "jobs",
+                    "job_records",
+                    "attempts",
+                    "faults",
+                    "removed_nodes",
+                    "usage_sums",
+                    "gaps");
+    private static final int ROWS_AT_ONCE = 2_000;
+    private static final int NUMBER = 0;
+    private static final int TEXT = 1;
+    private static final int BYTES = 2;
+
+    private final StateImage image;
+    private final Connection connection;
+
+    HistoryDump(StateImage image, Connection connection) {
+        this.image = image;
+        this.connection = connection;
+    }
+
+    /// {@return the history of a stopped controller whose state is `image`}
+    public static HistoryDump of(StateImage image, HistoryConfig config) throws IOException {
+        Database database = new Database(config);
+        try {
+            Database.close(database.migrate());
+            return new HistoryDump(image, database.snapshot());
+        } catch (SQLException failed) {
+            throw new HistoryUnavailableException(database.explain(failed));
+        }
+    }
+
+    /// {@return the state that this history belongs to}
+    public StateImage image() {
+        return image;
+    }
+
+    /// Writes all tables, and leaves the stream open.
+    public void write(OutputStream target) throws IOException {
+        GZIPOutputStream zipped = new GZIPOutputStream(target, 1 << 16);
+        DataOutputStream out = new DataOutputStream(new BufferedOutputStream(zipped, 1 << 16));
+        out.writeInt(Database.VERSION);
+        for (String table : TABLES) {
+            try (Statement statement = connection.createStatement()) {
+                statement.setFetchSize(ROWS_AT_ONCE);
+                // A shared database may be ahead of this controller, and the restored journal goes
+                // on from the state.
+                String query =
+                        table.equals("progress")
+                                ? "select cluster, case when journal_index < %1$d then journal_index else %1$d end, journal_at from progress"
+                                        .formatted(image.appliedIndex())
+                                : "select * from " + table;
+                write(statement.executeQuery(query), out);
+            } catch (SQLException failed) {
+                throw new IOException("the history cannot be read: " + failed.getMessage(), failed);
+            }
+        }
+        out.flush();
+        zipped.finish();
+    }
+
+    private static void write(ResultSet rows, DataOutputStream out)
+            throws SQLException, IOException {
+        int columns = rows.getMetaData().getColumnCount();
+        while (rows.next()) {
+            out.writeByte(columns);
+            for (int column = 1; column <= columns; column++) {
+                Object value = rows.getObject(column);
+                if (value instanceof Number number) {
+                    out.writeByte(NUMBER);
+                    out.writeLong(number.longValue());
+                } else {
+                    byte[] bytes =
+                            value instanceof byte[] raw
+                                    ? raw
+                                    : value.toString().getBytes(StandardCharsets.UTF_8);
+                    out.writeByte(value instanceof byte[] ? BYTES : TEXT);
+                    out.writeInt(bytes.length);
+                    out.write(bytes);
+                }
+            }
+        }
+        out.writeByte(0);
+    }
+
+    /// Loads a dump into an empty database in one transaction, and deletes the file.
+    static void restore(Path file, Connection connection, String cluster)
+            throws SQLException, IOException {
+        String owner = Tables.lock(connection).cluster();
+        if (owner.isEmpty()) {
+            try (DataInputStream in =
+                    new DataInputStream(
+                            new BufferedInputStream(
+                                    new GZIPInputStream(Files.newInputStream(file), 1 << 16),
+                                    1 << 16))) {
+                int version = in.readInt();
+                if (version != Database.VERSION) {
+                    throw new SQLException(
+                            "%s has version %d; restore it with the Stoker that wrote it, or a later one"
+                                    .formatted(file, version));
+                }
+                new Sql("delete from progress").run(connection);
+                for (String table : TABLES) {
+                    load(in, table, connection);
+                }
+            }
+            new Sql("update progress set cluster = ?", cluster).run(connection);
+        } else if (!owner.equals(cluster)) {
+            throw new SQLException(
+                    "it has the history of the cluster before the restore; name an empty database in the setting history");
+        }
+        connection.commit();
+        Files.delete(file);
+    }
+
+    private static void load(DataInputStream in, String table, Connection connection)
+            throws SQLException, IOException {
+        List<List<Object>> rows = new ArrayList<>();
+        for (int columns = in.readByte(); columns > 0; columns = in.readByte()) {
+            List<Object> row = new ArrayList<>();
+            for (int column = 0; column < columns; column++) {
+                row.add(
+                        switch (in.readByte()) {
+                            case NUMBER -> in.readLong();
+                            case TEXT ->
+                                    new String(in.readNBytes(in.readInt()), StandardCharsets.UTF_8);
+                            default -> in.readNBytes(in.readInt());
+                        });
+            }
+            rows.add(row);
+            if (rows.size() == ROWS_AT_ONCE) {
+                Sql.insert(connection, table, "", rows);
+                rows.clear();
+            }
+        }
+        Sql.insert(connection, table, "", rows);
+    }
+
+    @Override
+    public void close() {
+        Database.close(connection);
+    }
+}

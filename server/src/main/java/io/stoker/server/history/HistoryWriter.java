@@ -1,0 +1,201 @@
+package io.stoker.server.history;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.LongSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// The thread that writes the backlog. It retries for as long as the database is unavailable.
+final class HistoryWriter implements Runnable {
+
+    private static final Logger LOG = LoggerFactory.getLogger(HistoryWriter.class);
+    private static final long BATCH_MILLIS = 250;
+    private static final long RETRY_MILLIS = 1_000;
+    private static final long PRUNE_MILLIS = 60_000;
+    private static final int MAX_REMOVED_NODES = 100_000;
+
+    private final HistoryConfig config;
+    private final Database database;
+    private final Backlog backlog;
+    private final Recorder recorder;
+    private final LongSupplier clock;
+    private final String cluster;
+    private final CompletableFuture<Void> tried = new CompletableFuture<>();
+    private final Map<Integer, String> removedNodes = new ConcurrentHashMap<>();
+    private volatile boolean opened;
+    private volatile String failure = "";
+    private long storedIndex;
+    private long pruneAt;
+
+    HistoryWriter(
+            HistoryConfig config,
+            Database database,
+            Backlog backlog,
+            Recorder recorder,
+            LongSupplier clock,
+            String cluster) {
+        this.config = config;
+        this.database = database;
+        this.backlog = backlog;
+        this.recorder = recorder;
+        this.clock = clock;
+        this.cluster = cluster;
+    }
+
+    @Override
+    public void run() {
+        try {
+            while (true) {
+                try (Connection connection = open()) {
+                    while (true) {
+                        backlog.await(BATCH_MILLIS, step(connection));
+                    }
+                } catch (SQLException | IOException | RuntimeException failed) {
+                    fail(failed);
+                    backlog.await(RETRY_MILLIS, false);
+                }
+            }
+        } catch (InterruptedException stopped) {
+            backlog.fail(new HistoryUnavailableException("the controller stops"));
+        }
+    }
+
+    private Connection open() throws SQLException, IOException {
+        Connection connection = database.migrate();
+        try {
+            if (Files.exists(config.restoreFile())) {
+                HistoryDump.restore(config.restoreFile(), connection, cluster);
+            }
+            storedIndex = position(Tables.progress(connection)).index();
+            new Sql(
+                            "select id, name from removed_nodes order by id desc limit ?",
+                            MAX_REMOVED_NODES)
+                    .rows(connection, row -> Map.entry(row.getInt(1), row.getString(2)))
+                    .forEach(node -> removedNodes.put(node.getKey(), node.getValue()));
+            connection.commit();
+        } catch (SQLException | IOException | RuntimeException failed) {
+            Database.close(connection);
+            opened = false;
+            throw failed;
+        }
+        opened = true;
+        tried.complete(null);
+        return connection;
+    }
+
+    private Tables.Position position(Tables.Progress progress) throws SQLException {
+        if (!progress.cluster().isEmpty() && !progress.cluster().equals(cluster)) {
+            throw new SQLException(
+                    "it belongs to another cluster; name an empty database in the setting history");
+        }
+        return progress.position();
+    }
+
+    /// {@return whether the next step can follow at once if there is work}
+    private boolean step(Connection connection) throws SQLException {
+        // Followers keep their backlog until the leader has written it, for the case that it never
+        // does.
+        boolean writes = recorder.leads() || !config.shared();
+        Optional<Backlog.Batch> batch = backlog.peek();
+        if (batch.isEmpty()) {
+            return false;
+        }
+        if (batch.get().until().index() > storedIndex) {
+            storedIndex =
+                    writes
+                            ? write(connection, batch.get())
+                            : position(Tables.progress(connection)).index();
+            connection.commit();
+        }
+        if (writes && clock.getAsLong() >= pruneAt) {
+            boolean more = Tables.prune(connection, clock.getAsLong() - config.retentionMillis());
+            connection.commit();
+            pruneAt = more ? 0 : clock.getAsLong() + PRUNE_MILLIS;
+        }
+        if (!failure.isEmpty()) {
+            LOG.info("the history database {} works again", config);
+            failure = "";
+        }
+        for (Backlog.Task<?> task : backlog.written(storedIndex)) {
+            finish(task, connection);
+        }
+        return writes;
+    }
+
+    /// {@return the index that the database has reached}
+    private long write(Connection connection, Backlog.Batch batch) throws SQLException {
+        Tables.Position stored = position(Tables.lock(connection));
+        if (stored.index() < batch.after()) {
+            backlog.discard();
+            return stored.index();
+        }
+        if (stored.index() >= batch.until().index()) {
+            return stored.index();
+        }
+        Tables tables = new Tables(stored);
+        for (Entry.At one : batch.entries()) {
+            if (one.index() > stored.index()) {
+                tables.add(one.entry());
+            }
+            if (one.entry() instanceof Entry.NodeRemoved(int id, String name)
+                    && removedNodes.size() < MAX_REMOVED_NODES) {
+                removedNodes.put(id, name);
+            }
+        }
+        tables.write(connection, cluster, batch.until());
+        return batch.until().index();
+    }
+
+    /// A task that fails is no reason to stop writing; a broken connection shows in the next step.
+    private <T> void finish(Backlog.Task<T> task, Connection connection) {
+        try {
+            try {
+                task.done().complete(task.work().on(connection));
+            } finally {
+                connection.rollback();
+            }
+        } catch (SQLException failed) {
+            task.done()
+                    .completeExceptionally(
+                            new HistoryUnavailableException(database.explain(failed)));
+        } catch (RuntimeException refused) {
+            task.done().completeExceptionally(refused);
+        }
+    }
+
+    private void fail(Exception failed) {
+        String reason = database.explain(failed);
+        if (!reason.equals(failure)) {
+            LOG.warn("the history database {} is unavailable, and jobs go on: {}", config, reason);
+        }
+        failure = reason;
+        tried.complete(null);
+        backlog.fail(new HistoryUnavailableException(reason));
+    }
+
+    /// {@return completes after the first attempt to open the database}
+    CompletableFuture<Void> tried() {
+        return tried;
+    }
+
+    /// {@return whether the tables are of this version and this cluster}
+    boolean opened() {
+        return opened;
+    }
+
+    /// {@return why writing fails; empty while it works}
+    String failure() {
+        return failure;
+    }
+
+    Map<Integer, String> removedNodes() {
+        return removedNodes;
+    }
+}

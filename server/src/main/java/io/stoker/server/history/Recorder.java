@@ -1,0 +1,94 @@
+package io.stoker.server.history;
+
+import io.stoker.control.account.Accountant;
+import io.stoker.control.account.Booking;
+import io.stoker.control.bounds.Limits;
+import io.stoker.control.state.ClusterState;
+import io.stoker.model.AttemptImage;
+import io.stoker.model.Event;
+import io.stoker.model.JobImage;
+import io.stoker.model.cost.Prices;
+import java.util.ArrayList;
+import java.util.List;
+
+/// Collects what each command adds to the history. For the brain's thread alone.
+public final class Recorder implements Accountant {
+
+    private final Backlog backlog;
+    private final List<Entry> ofCommand = new ArrayList<>();
+    private Prices prices = Prices.NONE;
+    private volatile boolean leads;
+    private volatile boolean stateIsFull;
+
+    Recorder(Backlog backlog) {
+        this.backlog = backlog;
+    }
+
+    /// A command is about to be applied to this state. Entries of one that failed are dropped.
+    public void begin(ClusterState state) {
+        ofCommand.clear();
+        prices = state.prices();
+        state.reportTo(this);
+    }
+
+    /// Takes an event of the present command, after the state has changed.
+    public void published(Event event, ClusterState state) {
+        if (event instanceof Event.FaultEvent e) {
+            state.fault(e.faultId())
+                    .ifPresent(fault -> ofCommand.add(new Entry.FaultChanged(fault)));
+        }
+    }
+
+    /// The command is applied.
+    public void end(ClusterState state) {
+        backlog.add(position(state), ofCommand);
+        stateIsFull = state.finishedCount() >= Limits.FINISHED_JOBS_KEPT;
+    }
+
+    /// A snapshot has replaced the state.
+    public void restored(ClusterState state) {
+        backlog.restart(position(state));
+        stateIsFull = state.finishedCount() >= Limits.FINISHED_JOBS_KEPT;
+    }
+
+    /// Ends one turn of the brain.
+    public void turn(ClusterState state, boolean leading) {
+        leads = leading;
+        if (backlog.needsState()) {
+            backlog.addState(state.image());
+        }
+    }
+
+    @Override
+    public void booked(Booking booking) {
+        ofCommand.add(new Entry.Booked(booking, prices));
+    }
+
+    @Override
+    public void attemptEnded(long jobId, AttemptImage attempt) {
+        ofCommand.add(new Entry.AttemptEnded(jobId, attempt));
+    }
+
+    @Override
+    public void jobOver(JobImage job) {
+        ofCommand.add(new Entry.JobOver(job));
+    }
+
+    @Override
+    public void nodeRemoved(int id, String name) {
+        ofCommand.add(new Entry.NodeRemoved(id, name));
+    }
+
+    boolean leads() {
+        return leads;
+    }
+
+    /// {@return whether ended jobs may have left the state}
+    boolean stateIsFull() {
+        return stateIsFull;
+    }
+
+    static Tables.Position position(ClusterState state) {
+        return new Tables.Position(state.appliedIndex(), state.lastAt());
+    }
+}

@@ -1,0 +1,184 @@
+package io.stoker.server.history;
+
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Instant;
+import java.time.YearMonth;
+import java.time.ZoneId;
+import java.time.ZoneOffset;
+import java.time.ZonedDateTime;
+import java.time.format.DateTimeFormatter;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/// Usage between two times, in groups.
+///
+/// @param zone in which days and months begin; an hour of UTC counts where it begins
+public record UsageQuery(
+        List<Group> by,
+        long sinceAt,
+        long untilAt,
+        ZoneId zone,
+        Optional<String> user,
+        Optional<String> queue) {
+
+    public static final int MAX_ROWS = 100_000;
+
+    /// What usage is grouped by.
+    public enum Group {
+        USER,
+        QUEUE,
+        GPU_TYPE,
+        HOUR,
+        DAY,
+        MONTH
+    }
+
+    /// @param sinceAt the start of the time that was summed, which is rounded outwards
+    /// @param rows by the names of their groups, in the order of [UsageQuery#by]
+    public record Report(
+            long sinceAt, long untilAt, Map<List<String>, Usage> rows, List<Gap> gaps) {}
+
+    /// @param open usage of running workers, which the database does not have yet
+    /// @param hoursFrom when the hourly sums begin that are still kept
+    /// @param queues those that the caller may see; all if empty
+    Report run(Connection connection, UsageSums open, long hoursFrom, List<String> queues)
+            throws SQLException {
+        long from = (sinceAt < hoursFrom ? Span.DAY : Span.HOUR).floor(sinceAt);
+        long until = (untilAt < hoursFrom ? Span.DAY : Span.HOUR).ceiling(untilAt);
+        Map<UsageSums.Key, Usage> sums = new HashMap<>();
+        boolean timed =
+                by.contains(Group.HOUR) || by.contains(Group.DAY) || by.contains(Group.MONTH);
+        if (by.contains(Group.HOUR) || timed && !zone.normalized().equals(ZoneOffset.UTC)) {
+            read(connection, Span.DAY, from, Math.min(until, hoursFrom), timed, queues, sums);
+            read(connection, Span.HOUR, Math.max(from, hoursFrom), until, timed, queues, sums);
+        } else {
+            cover(
+                    connection,
+                    by.contains(Group.DAY) ? Span.DAY : Span.MONTH,
+                    from,
+                    until,
+                    timed,
+                    queues,
+                    sums);
+        }
+        open.hours()
+                .forEach((key, usage) -> {
+                    if (key.startAt() >= from && key.startAt() < until && wanted(key, queues)) {
+                        sums.merge(key, usage, Usage::plus);
+                    }
+                });
+        Map<List<String>, Usage> rows = new HashMap<>();
+        sums.forEach((key, usage) ->
+                rows.merge(
+                        by.stream().map(group -> name(group, key, hoursFrom)).toList(),
+                        usage,
+                        Usage::plus));
+        return new Report(from, until, rows, HistoryReader.gaps(connection, from, until));
+    }
+
+    /// Reads whole periods of the longest span, and shorter ones at both ends.
+    private void cover(
+            Connection connection,
+            Span span,
+            long from,
+            long until,
+            boolean timed,
+            List<String> queues,
+            Map<UsageSums.Key, Usage> sums)
+            throws SQLException {
+        long start = Math.min(until, span.ceiling(from));
+        long end = Math.max(start, span.floor(until));
+        read(connection, span, start, end, timed, queues, sums);
+        if (span != Span.HOUR) {
+            Span shorter = Span.values()[span.ordinal() - 1];
+            cover(connection, shorter, from, start, timed, queues, sums);
+            cover(connection, shorter, end, until, timed, queues, sums);
+        }
+    }
+
+    private void read(
+            Connection connection,
+            Span span,
+            long from,
+            long until,
+            boolean timed,
+            List<String> queues,
+            Map<UsageSums.Key, Usage> sums)
+            throws SQLException {
+        if (from >= until) {
+            return;
+        }
+        List<String> groups = new ArrayList<>(List.of("span"));
+        List<String> selected = new ArrayList<>();
+
+        Usage.COLUMNS.forEach(column -> selected.add("sum(" + column + ")"));
+        select(timed, "start_at", "0", selected, groups);
+        select(by.contains(Group.USER), "user_name", "''", selected, groups);
+        select(by.contains(Group.QUEUE), "queue", "''", selected, groups);
+        select(by.contains(Group.GPU_TYPE), "gpu_type", "''", selected, groups);
+        JobQuery filter = JobQuery.ALL.within(queues).within(queue.stream().toList());
+        filter = user.isPresent() ? filter.in(JobColumn.USER_NAME, List.of(user.get())) : filter;
+        int key = Usage.COLUMNS.size();
+        List<Map.Entry<UsageSums.Key, Usage>> rows =
+                new Sql("select " + String.join(", ", selected))
+                        .then(
+                                "from usage_sums where span = ? and start_at >= ? and start_at < ? and",
+                                span.name(),
+                                from,
+                                until)
+                        .then(filter.where())
+                        .then("group by " + String.join(", ", groups) + " limit ?", MAX_ROWS + 1)
+                        .rows(
+                                connection,
+                                row ->
+                                        Map.entry(
+                                                new UsageSums.Key(
+                                                        row.getLong(key + 1),
+                                                        row.getString(key + 2),
+                                                        row.getString(key + 3),
+                                                        row.getString(key + 4)),
+                                                Usage.of(row)));
+        if (rows.size() > MAX_ROWS) {
+            throw new IllegalArgumentException(
+                    "expected at most %d sums, found more; ask for a shorter time or fewer groups"
+                            .formatted(MAX_ROWS));
+        }
+        rows.forEach(row -> sums.merge(row.getKey(), row.getValue(), Usage::plus));
+    }
+
+    private static void select(
+            boolean grouped,
+            String column,
+            String otherwise,
+            List<String> selected,
+            List<String> groups) {
+        selected.add(grouped ? column : otherwise);
+        if (grouped) {
+            groups.add(column);
+        }
+    }
+
+    private boolean wanted(UsageSums.Key key, List<String> queues) {
+        return user.map(key.user()::equals).orElse(true)
+                && HistoryReader.within(queues, key.queue())
+                && HistoryReader.within(queue.stream().toList(), key.queue());
+    }
+
+    private String name(Group group, UsageSums.Key key, long hoursFrom) {
+        ZonedDateTime start =
+                Instant.ofEpochMilli(key.startAt())
+                        .atZone(key.startAt() < hoursFrom ? ZoneOffset.UTC : zone);
+        return switch (group) {
+            case USER -> key.user();
+            case QUEUE -> key.queue();
+            case GPU_TYPE -> key.gpuType();
+            case HOUR -> DateTimeFormatter.ISO_OFFSET_DATE_TIME.format(start);
+            case DAY -> start.toLocalDate().toString();
+            case MONTH -> YearMonth.from(start).toString();
+        };
+    }
+}

@@ -1,0 +1,82 @@
+package io.stoker.server.view;
+
+import io.stoker.model.Allocation;
+import io.stoker.model.AttemptImage;
+import io.stoker.model.DependencyRules;
+import io.stoker.model.JobImage;
+import io.stoker.model.JobState;
+import io.stoker.model.PendingReason;
+import io.stoker.model.Pool;
+import io.stoker.model.QueueSpec;
+import io.stoker.model.WorkerImage;
+import java.util.Map;
+import java.util.Optional;
+
+/// Finds why a job waits, from the views.
+record WaitReasons(Views views, MovingJobs moving, Map<String, QueueSpec> queues) {
+
+    PendingReason reason(JobImage job) {
+        if (job.tasks().isPresent() && !job.state().terminal()) {
+            // An array waits for what its first waiting task waits for.
+            return WaitingTask.firstOf(job)
+                    .map(this::reason)
+                    .orElseGet(PendingReason.NotEvaluated::new);
+        }
+        if (job.state() != JobState.PENDING) {
+            return new PendingReason.NotEvaluated();
+        }
+        if (!job.heldBy().isEmpty()) {
+            return new PendingReason.Held(job.heldBy());
+        }
+        if (job.pausedUntil() != 0) {
+            boolean backoff = job.cause().isPresent();
+            return new PendingReason.Paused(backoff, job.pausedUntil());
+        }
+        DependencyRules dependencies = job.spec().dependencies();
+        if (!dependencies.isNone()) {
+            return dependencies.neverSatisfied(condition -> awaited(job, condition))
+                    ? new PendingReason.DependencyNeverSatisfied(dependencies)
+                    : new PendingReason.Dependency(dependencies);
+        }
+        if (!job.claim().isEmpty()) {
+            int nodes = (int) job.claim().stream().mapToInt(Allocation::nodeId).distinct().count();
+            return moving.reason(job, views::job)
+                    .orElseGet(() ->
+                            new PendingReason.PreemptionInProgress(job.claim().size(), nodes));
+        }
+        int stopping = stopping(job);
+        if (stopping > 0) {
+            return new PendingReason.StillStopping(stopping);
+        }
+        for (Pool pool : views.pools()) {
+            Optional<PendingReason> resuming = pool.reasonFor(job.id());
+            if (resuming.isPresent()) {
+                return resuming.get();
+            }
+        }
+        QueueSpec queue = queues.get(job.spec().queue());
+        if (queue != null && queue.paused()) {
+            return new PendingReason.QueuePaused(queue.name());
+        }
+        return views.lastCycle()
+                .flatMap(cycle -> cycle.reasonFor(job.id(), job.spec(), job.avoidNodes()))
+                .orElseGet(PendingReason.NotEvaluated::new);
+    }
+
+    private static int stopping(JobImage job) {
+        int holding = 0;
+        for (AttemptImage attempt : job.attempts()) {
+            holding += (int) attempt.workers().stream().filter(WorkerImage::holding).count();
+        }
+        return holding;
+    }
+
+    /// {@return where a job stands that another waits for; by index, where tasks of the same index
+    /// stand}
+    private Optional<JobState> awaited(JobImage job, DependencyRules.Condition condition) {
+        Optional<JobImage> other = views.job(condition.jobId());
+        return condition.kind() == DependencyRules.Kind.AFTERCORR
+                ? other.map(array -> WaitingTask.stateOfSameIndex(array, job))
+                : other.map(JobImage::state);
+    }
+}

@@ -1,0 +1,363 @@
+package io.stoker.server.history;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.stoker.control.state.ClusterState;
+import io.stoker.model.Command;
+import io.stoker.model.GpuTime;
+import io.stoker.model.JobImage;
+import io.stoker.model.JobSpec;
+import io.stoker.model.StateImage;
+import io.stoker.model.cost.Cost;
+import io.stoker.model.cost.Curve;
+import io.stoker.server.history.UsageQuery.Group;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Instant;
+import java.time.ZoneId;
+import java.time.ZoneOffset;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SplittableRandom;
+import java.util.function.Predicate;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// What every database must do.
+abstract class HistoryContract {
+
+    static final long YEAR = 365 * 86_400_000L;
+    static final List<Command> JOURNAL = SeededJournal.of(7, 700);
+    static final int END = JOURNAL.size();
+
+    @TempDir Path data;
+
+    /// {@return an empty database, or the one that this name was given before}
+    abstract String url(String name) throws SQLException;
+
+    HistoryConfig config(String name) throws SQLException {
+        return HistoryConfig.of(url(name), data.resolve(name), YEAR);
+    }
+
+    static Usage total(UsageQuery.Report report) {
+        return report.rows().values().stream().reduce(Usage.ZERO, Usage::plus);
+    }
+
+    static List<JobImage> stored(Replica replica) {
+        return replica.history.reader().jobs(JobQuery.ALL, JobColumn.ID, false, 10_000);
+    }
+
+    static void assertAgreesWithState(Replica replica) {
+        List<JobImage> jobs = replica.state.image().jobs();
+        List<JobImage> own = jobs.stream().filter(job -> job.tasks().isEmpty()).toList();
+        GpuTime time = replica.state.gpuTime();
+        Usage total = total(replica.usage(Group.USER));
+        assertThat(total.cost())
+                .isEqualTo(own.stream().map(JobImage::cost).reduce(Cost.ZERO, Cost::plus));
+        assertThat(total.cost().gpuTime()).isEqualTo(time.held());
+        assertThat(total.cost().microDollars()).isPositive();
+        assertThat(total.wastedGpuTime()).isEqualTo(time.held() - time.useful()).isPositive();
+        assertThat(total.jobs())
+                .isEqualTo(own.stream().filter(job -> job.attemptCount() > 0).count())
+                .isGreaterThan(100);
+        for (Group group : Group.values()) {
+            assertThat(total(replica.usage(group))).as("by %s", group).isEqualTo(total);
+        }
+        assertThat(stored(replica)).isEqualTo(jobs);
+    }
+
+    @Test
+    void everythingIsWrittenOnceThroughKillsAndReplays() throws SQLException {
+        SplittableRandom random = new SplittableRandom(1);
+        StateImage snapshot = new ClusterState().image();
+        for (int kill = 1; kill <= 20; kill++) {
+            Replica replica = new Replica(config("a"), snapshot);
+            long until = (long) END * kill / 21;
+            replica.apply(JOURNAL, random.nextLong(snapshot.appliedIndex(), until)).written();
+            snapshot = random.nextInt(3) == 0 ? replica.state.image() : snapshot;
+            replica.apply(JOURNAL, until).history.stored(replica.state.image());
+            replica.history.stop();
+        }
+        try (Replica last = new Replica(config("a"), snapshot).apply(JOURNAL, END).written()) {
+            assertAgreesWithState(last);
+            assertThat(last.usage().gaps()).isEmpty();
+            for (JobImage job : last.state.image().jobs()) {
+                assertThat(last.history.reader().attempts(job, 100)).hasSize(job.attemptCount());
+            }
+        }
+    }
+
+    @Test
+    void twoLeadersAndTheirFollowerCountNothingTwice() throws SQLException {
+        try (Replica old = new Replica(config("a")).apply(JOURNAL, 1).written();
+                Replica next = new Replica(config("a"));
+                Replica follower = new Replica(config("a"))) {
+            follower.leads = false;
+            for (int index = 50; index < END / 2; index += 50) {
+                old.apply(JOURNAL, index).history.stored(old.state.image());
+                next.apply(JOURNAL, index + 7).history.stored(next.state.image());
+            }
+            old.history.stop();
+            next.history.stop();
+            follower.apply(JOURNAL, END).leads = true;
+            assertAgreesWithState(follower.written());
+        }
+    }
+
+    @Test
+    void runningWorkIsCountedBeforeItEnds() throws SQLException {
+        try (Replica replica = new Replica(config("a")).apply(JOURNAL, END / 2).written()) {
+            long now = replica.state.lastAt();
+            long open =
+                    replica.state.openBookings(now).stream()
+                            .mapToLong(one ->
+                                    one.holding().gpuMilli() * (now - one.holding().fromAt()))
+                            .sum();
+            Usage sofar = total(replica.usage(Group.DAY));
+            assertThat(sofar.cost().gpuTime()).isEqualTo(replica.state.gpuTime().held() + open);
+            assertThat(open).isPositive();
+        }
+    }
+
+    @Test
+    void daysFollowTheZoneAcrossAChangeOfTheClock() throws SQLException {
+        try (Replica replica = new Replica(config("a")).apply(JOURNAL, END).written()) {
+            long from = Instant.parse("2026-10-24T22:00:00Z").toEpochMilli();
+            Usage of25Hours =
+                    total(
+                            usage(
+                                    replica,
+                                    Group.USER,
+                                    from,
+                                    from + 25 * Curve.HOUR_MILLIS,
+                                    ZoneOffset.UTC));
+            UsageQuery.Report berlin =
+                    usage(
+                            replica,
+                            Group.DAY,
+                            0,
+                            replica.state.lastAt(),
+                            ZoneId.of("Europe/Berlin"));
+            assertThat(berlin.rows().get(List.of("2026-10-25"))).isEqualTo(of25Hours);
+            assertThat(replica.usage(Group.MONTH).rows())
+                    .containsOnlyKeys(List.of("2026-10"), List.of("2026-11"));
+            assertThat(replica.usage(Group.USER).rows().keySet())
+                    .extracting(List::getFirst)
+                    .containsExactlyInAnyOrderElementsOf(SeededJournal.USERS);
+        }
+    }
+
+    private static UsageQuery.Report usage(
+            Replica replica, Group by, long from, long until, ZoneId zone) {
+        return replica.history
+                .reader()
+                .usage(
+                        new UsageQuery(
+                                List.of(by),
+                                from,
+                                until,
+                                zone,
+                                Optional.empty(),
+                                Optional.empty()));
+    }
+
+    @Test
+    void conditionsTakeTextAsText() throws SQLException {
+        try (Replica replica = new Replica(config("a")).apply(JOURNAL, END).written()) {
+            HistoryReader all = replica.history.reader();
+            List<JobImage> jobs = replica.state.image().jobs();
+            Map<JobQuery, Predicate<JobSpec>> queries =
+                    Map.of(
+                            JobQuery.ALL.in(JobColumn.USER_NAME, List.of("o'brien")),
+                                    job -> job.user().equals("o'brien"),
+                            JobQuery.ALL.is(JobColumn.NAME, "JOB-3", false),
+                                    job -> !job.name().equals("job-3"),
+                            JobQuery.ALL.containing("_%"),
+                                    job -> job.labels().containsValue("NLP_%"),
+                            JobQuery.ALL.label("team", Optional.of("nlp"), true),
+                                    job -> job.labels().containsValue("nlp"),
+                            JobQuery.ALL.within(List.of("lab")),
+                                    job -> job.queue().matches("lab(/nlp)?"));
+            queries.forEach((query, wanted) -> {
+                List<JobImage> expected =
+                        jobs.stream().filter(job -> wanted.test(job.spec())).toList();
+                assertThat(all.jobs(query, JobColumn.ID, true, 10_000))
+                        .isEqualTo(expected.reversed())
+                        .isNotEmpty();
+                assertThat(all.count(query)).isEqualTo(expected.size());
+            });
+            assertThat(all.jobs(JobQuery.ALL, JobColumn.FINISHED_AT, false, 9))
+                    .isEqualTo(
+                            jobs.stream()
+                                    .sorted(Comparator.comparingLong(JobImage::finishedAt))
+                                    .limit(9)
+                                    .toList());
+            HistoryReader bound = all.within(List.of("lab"));
+            jobs.forEach(job ->
+                    assertThat(bound.job(job.id()).isPresent())
+                            .isEqualTo(job.spec().queue().matches("lab(/nlp)?")));
+            assertThat(
+                            bound.usage(
+                                            new UsageQuery(
+                                                    List.of(Group.QUEUE),
+                                                    0,
+                                                    replica.state.lastAt(),
+                                                    ZoneOffset.UTC,
+                                                    Optional.empty(),
+                                                    Optional.empty()))
+                                    .rows())
+                    .containsOnlyKeys(List.of("lab"), List.of("lab/nlp"));
+        }
+    }
+
+    @Test
+    void anExistingDataDirectoryBringsItsJobs() throws SQLException {
+        StateImage snapshot;
+        try (Replica before = new Replica(config("other")).apply(JOURNAL, END / 2)) {
+            snapshot = before.state.image();
+        }
+        try (Replica replica =
+                new Replica(config("a"), snapshot)
+                        .apply(JOURNAL, END / 2 + 9)
+                        .written()
+                        .apply(JOURNAL, END)
+                        .written()) {
+            assertAgreesWithState(replica);
+            assertThat(replica.usage().gaps()).isEmpty();
+        }
+    }
+
+    @Test
+    void whatCannotBeRecoveredAfterALongOutageIsShownAsAGap() throws SQLException {
+        try (Replica replica = new Replica(config("a"), new ClusterState().image(), "one", 1)) {
+            replica.apply(JOURNAL, END).written();
+            // A batch of one entry overflows at once, so most of the journal comes from the state.
+            assertThat(stored(replica)).isEqualTo(replica.state.image().jobs());
+        }
+        StateImage later;
+        try (Replica other = new Replica(config("other")).apply(JOURNAL, END)) {
+            later = other.state.image();
+        }
+        int index = END / 2;
+        long stoppedAt;
+        try (Replica replica = new Replica(config("b"))) {
+            // Until a job has a part of its time booked and goes on.
+            do {
+                replica.apply(JOURNAL, ++index);
+            } while (replica.state.image().jobs().stream()
+                    .noneMatch(job -> job.attemptCount() > 1 && job.liveAttempt().isPresent()));
+            stoppedAt = replica.written().state.lastAt();
+        }
+        try (Replica replica = new Replica(config("b"), later).written()) {
+            assertThat(stored(replica)).isEqualTo(later.jobs());
+            assertThat(total(replica.usage()).cost().gpuTime())
+                    .isLessThan(replica.state.gpuTime().held());
+            assertThat(replica.usage().gaps())
+                    .singleElement()
+                    .extracting(Gap::fromAt)
+                    .isEqualTo(stoppedAt);
+        }
+    }
+
+    @Test
+    void aDumpIsRestoredIntoAnEmptyDatabaseOnly() throws SQLException, IOException {
+        HistoryConfig target = config("restored");
+        StateImage image;
+        // From SQLite, so that the PostgreSQL run also moves a history between databases.
+        try (Replica replica =
+                        new Replica(HistoryConfig.of("", data.resolve("source"), YEAR))
+                                .apply(JOURNAL, END / 2)
+                                .written();
+                HistoryDump dump = replica.history.reader().dump()) {
+            replica.apply(JOURNAL, END).written();
+            image = dump.image();
+            write(dump, target);
+        }
+        try (Replica replica =
+                        new Replica(target, image, "two", Backlog.MAX_ENTRIES)
+                                .apply(JOURNAL, END)
+                                .written();
+                HistoryDump dump = replica.history.reader().dump()) {
+            assertAgreesWithState(replica);
+            assertThat(target.restoreFile()).doesNotExist();
+            write(dump, target);
+        }
+        try (Replica replica = new Replica(target, image, "three", Backlog.MAX_ENTRIES)) {
+            assertThatThrownBy(() -> stored(replica))
+                    .hasMessageContaining("name an empty database");
+            assertThat(target.restoreFile()).exists();
+        }
+    }
+
+    private static void write(HistoryDump dump, HistoryConfig target) throws IOException {
+        Files.createDirectories(target.directory());
+        try (OutputStream out = Files.newOutputStream(target.restoreFile())) {
+            dump.write(out);
+        }
+    }
+
+    @Test
+    void retentionDeletesJobsAndKeepsDailySums() throws SQLException {
+        StateImage image;
+        UsageQuery.Report before;
+        try (Replica replica = new Replica(config("a")).apply(JOURNAL, END).written()) {
+            image = replica.state.image();
+            before = replica.usage(Group.DAY);
+        }
+        long kept = 3 * 86_400_000L;
+        try (Replica replica =
+                new Replica(HistoryConfig.of(url("a"), data.resolve("a"), kept), image).written()) {
+            assertThat(stored(replica))
+                    .isEqualTo(
+                            image.jobs().stream()
+                                    .filter(job -> job.finishedAt() >= image.lastAt() - kept)
+                                    .toList())
+                    .isNotEmpty()
+                    .hasSizeLessThan(image.jobs().size());
+            assertThat(replica.usage(Group.DAY).rows()).isEqualTo(before.rows());
+            assertThat(total(replica.usage(Group.HOUR))).isEqualTo(total(before));
+        }
+    }
+
+    @Test
+    void aDatabaseOfAnotherClusterOrVersionIsLeftAlone() throws SQLException {
+        new Replica(config("a")).apply(JOURNAL, 100).written().close();
+        try (Replica other =
+                new Replica(config("a"), new ClusterState().image(), "two", Backlog.MAX_ENTRIES)
+                        .apply(JOURNAL, END)) {
+            assertThatThrownBy(() -> stored(other))
+                    .hasMessageContaining("belongs to another cluster");
+        }
+        try (Connection connection = new Database(config("a")).connect()) {
+            new Sql("update flyway_schema_history set version = '9'").run(connection);
+            connection.commit();
+            try (Replica older = new Replica(config("a")).apply(JOURNAL, END)) {
+                assertThatThrownBy(older::usage)
+                        .hasMessageContaining("version 9")
+                        .hasMessageContaining("upgrade Stoker");
+            }
+            assertThat(Tables.progress(connection).position().index()).isEqualTo(100);
+        }
+    }
+
+    @Test
+    void writesWaitForALockAndLoseNothing() throws SQLException {
+        try (Replica replica = new Replica(config("a")).apply(JOURNAL, 100).written()) {
+            try (Connection other = new Database(config("a")).connect()) {
+                Tables.lock(other);
+                replica.apply(JOURNAL, END);
+                assertThat(replica.history.stored(replica.state.image()).join()).isFalse();
+                JobImage newest = replica.state.image().jobs().getLast();
+                assertThat(replica.history.reader().job(newest.id())).contains(newest);
+            }
+            assertAgreesWithState(replica.written());
+        }
+    }
+}

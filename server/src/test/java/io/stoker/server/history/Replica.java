@@ -1,0 +1,93 @@
+package io.stoker.server.history;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.stoker.control.decide.StateMachine;
+import io.stoker.control.state.ClusterState;
+import io.stoker.control.state.StateRestorer;
+import io.stoker.model.Command;
+import io.stoker.model.StateImage;
+import java.time.ZoneOffset;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+
+/// A state with its history, driven as the live shell drives them.
+final class Replica implements AutoCloseable {
+
+    final History history;
+    final ClusterState state;
+    private final StateMachine machine;
+    boolean leads = true;
+
+    Replica(HistoryConfig config, StateImage snapshot, String cluster, int maxEntries) {
+        state = StateRestorer.restore(snapshot);
+        machine = new StateMachine(state);
+        history = new History(config, state::lastAt, reader -> reader.accept(state), maxEntries);
+        history.recorder().restored(state);
+        history.start(cluster);
+    }
+
+    Replica(HistoryConfig config, StateImage snapshot) {
+        this(config, snapshot, "one", Backlog.MAX_ENTRIES);
+    }
+
+    Replica(HistoryConfig config) {
+        this(config, new ClusterState().image());
+    }
+
+    /// Applies the journal up to an index.
+    Replica apply(List<Command> journal, long until) {
+        Recorder recorder = history.recorder();
+        while (state.appliedIndex() < until) {
+            recorder.begin(state);
+            machine.apply(state.appliedIndex() + 1, journal.get((int) state.appliedIndex()))
+                    .events()
+                    .forEach(event -> recorder.published(event, state));
+            recorder.end(state);
+        }
+        recorder.turn(state, leads);
+        return this;
+    }
+
+    /// Waits until the database has everything.
+    Replica written() {
+        until(() -> {
+            CompletableFuture<Boolean> stored = history.stored(state.image());
+            until(stored::isDone);
+            return stored.join();
+        });
+        return this;
+    }
+
+    void until(BooleanSupplier condition) {
+        long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(60);
+        while (!condition.getAsBoolean()) {
+            assertThat(System.nanoTime())
+                    .as("the time at which the condition holds")
+                    .isLessThan(end);
+            history.recorder().turn(state, leads);
+            LockSupport.parkNanos(2_000_000);
+        }
+    }
+
+    UsageQuery.Report usage(UsageQuery.Group... by) {
+        return history.reader()
+                .usage(
+                        new UsageQuery(
+                                List.of(by),
+                                0,
+                                state.lastAt() + 1,
+                                ZoneOffset.UTC,
+                                Optional.empty(),
+                                Optional.empty()));
+    }
+
+    @Override
+    public void close() {
+        history.close();
+    }
+}

@@ -1,0 +1,49 @@
+package io.stoker.server.history;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.SQLException;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class SqliteHistoryTest extends HistoryContract {
+
+    @Override
+    String url(String name) {
+        return "";
+    }
+
+    @Test
+    void aDamagedFileIsKeptAndItsReplacementIsFilled() throws SQLException, IOException {
+        HistoryConfig config = config("a b?c");
+        Path file = Files.createDirectories(config.directory()).resolve("history.db");
+        Files.writeString(file, "no database ".repeat(500));
+        try (Replica replica = new Replica(config).apply(JOURNAL, END)) {
+            assertThatThrownBy(replica::usage).hasMessageContaining("the file is damaged");
+            assertThat(file).content().startsWith("no database");
+            Files.delete(file);
+            assertAgreesWithState(replica.written());
+        }
+    }
+
+    @Test
+    void aFullDatabaseIsReportedWithItsRemedy() throws SQLException, IOException {
+        Database database = new Database(config("a"));
+        try (java.sql.Connection connection = database.migrate()) {
+            new Sql("pragma max_page_count = 1").number(connection);
+            assertThatThrownBy(() ->
+                            Sql.insert(
+                                    connection,
+                                    "job_records",
+                                    "",
+                                    List.of(List.of(1L, new byte[1 << 20]))))
+                    .isInstanceOfSatisfying(
+                            SQLException.class,
+                            full -> assertThat(database.explain(full)).contains("free space"));
+        }
+    }
+}
