@@ -5,6 +5,7 @@ import io.stoker.bench.harness.Benchmark;
 import io.stoker.bench.health.IntervalsBenchmark;
 import io.stoker.bench.health.PredictBenchmark;
 import io.stoker.bench.health.WarningsBenchmark;
+import io.stoker.bench.history.HistoryBenchmark;
 import io.stoker.bench.recovery.ChaosBenchmark;
 import io.stoker.bench.recovery.FailoverBenchmark;
 import io.stoker.bench.recovery.RecoverBenchmark;
@@ -51,6 +52,7 @@ final class Benchmarks {
                     new ArrayBenchmark(),
                     new LatencyBenchmark(),
                     new GatewayBenchmark(),
+                    new HistoryBenchmark(),
                     new JournalBenchmark(),
                     new CheckpointBenchmark(),
                     new SimulateBenchmark(),

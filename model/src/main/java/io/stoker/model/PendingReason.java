@@ -289,14 +289,16 @@ public sealed interface PendingReason {
         }
 
         public String message() {
-            return "%d GPUs are free, but no %d nodes have %d each: %d of %d workers would fit, the largest free node has %d"
-                    .formatted(
-                            freeGpus,
-                            wantedWorkers,
-                            wantedEach,
-                            fittingWorkers,
-                            wantedWorkers,
-                            largestFree);
+            return wantedWorkers == 1
+                    ? "%d GPUs are free, but no node has %d of them: the maximum on one node is %d"
+                            .formatted(freeGpus, wantedEach, largestFree)
+                    : "%d GPUs are free, but only %d of %d workers with %d GPUs each would fit: the maximum on one node is %d"
+                            .formatted(
+                                    freeGpus,
+                                    fittingWorkers,
+                                    wantedWorkers,
+                                    wantedEach,
+                                    largestFree);
         }
     }
 

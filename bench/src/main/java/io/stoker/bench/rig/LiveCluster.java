@@ -8,6 +8,7 @@ import io.stoker.protocol.net.FreePorts;
 import io.stoker.raft.Backup;
 import io.stoker.raft.api.JournalException;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -49,11 +50,17 @@ public final class LiveCluster implements AutoCloseable {
     /// @param slots virtual GPU slots of its node
     public static LiveCluster start(String stoker, int slots)
             throws IOException, InterruptedException {
-        return start(stoker, slots, Files.createTempDirectory("stoker-bench-"));
+        return start(stoker, slots, List.of());
+    }
+
+    /// The same with further flags.
+    public static LiveCluster start(String stoker, int slots, List<String> flags)
+            throws IOException, InterruptedException {
+        return start(stoker, slots, Files.createTempDirectory("stoker-bench-"), flags);
     }
 
     /// Starts one that finds this state in its data directory, as after a crash.
-    public static LiveCluster start(String stoker, StateImage found)
+    public static LiveCluster start(String stoker, StateImage found, String... flags)
             throws IOException, InterruptedException {
         Path folder = Files.createTempDirectory("stoker-bench-");
         try {
@@ -61,10 +68,10 @@ public final class LiveCluster implements AutoCloseable {
         } catch (JournalException refused) {
             throw new IOException(refused);
         }
-        return start(stoker, 1, folder);
+        return start(stoker, 1, folder, List.of(flags));
     }
 
-    private static LiveCluster start(String stoker, int slots, Path folder)
+    private static LiveCluster start(String stoker, int slots, Path folder, List<String> flags)
             throws IOException, InterruptedException {
         int http = FreePorts.next();
         int agents = FreePorts.next();
@@ -83,7 +90,13 @@ public final class LiveCluster implements AutoCloseable {
                         "--gpus",
                         Integer.toString(slots),
                         "--insecure-loopback");
-        LiveCluster cluster = new LiveCluster(command, folder, http, agents, slots);
+        LiveCluster cluster =
+                new LiveCluster(
+                        Stream.concat(command.stream(), flags.stream()).toList(),
+                        folder,
+                        http,
+                        agents,
+                        slots);
         try {
             cluster.awaitReady();
             return cluster;
@@ -130,6 +143,21 @@ public final class LiveCluster implements AutoCloseable {
     /// {@return CPU time of this JVM so far}
     public static double ownCpuSeconds() {
         return seconds(ProcessHandle.current());
+    }
+
+    /// {@return the controller's live heap after a full collection}
+    public double liveHeapMib() throws IOException {
+        Process jcmd =
+                new ProcessBuilder(
+                                Path.of(System.getProperty("java.home"), "bin", "jcmd").toString(),
+                                Long.toString(process.pid()),
+                                "GC.class_histogram")
+                        .start();
+        String[] words =
+                new String(jcmd.getInputStream().readAllBytes(), StandardCharsets.UTF_8)
+                        .strip()
+                        .split("\\s+");
+        return Long.parseLong(words[words.length - 1]) / 1_048_576.0;
     }
 
     private static double seconds(ProcessHandle handle) {

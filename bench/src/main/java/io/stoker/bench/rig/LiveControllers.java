@@ -304,4 +304,15 @@ public final class LiveControllers implements AutoCloseable {
         }
         LiveCluster.delete(folder);
     }
+
+    /// Runs a verb of the command line against the first controller on loopback.
+    public void verb(String... words) throws IOException, InterruptedException {
+        List<String> command = new ArrayList<>(List.of(stoker));
+        command.addAll(List.of(words));
+        command.addAll(List.of("--server", url(0)));
+        if (launch(command).waitFor() != 0) {
+            throw new IOException(
+                    "%s failed; see %s".formatted(String.join(" ", command), keepLog()));
+        }
+    }
 }

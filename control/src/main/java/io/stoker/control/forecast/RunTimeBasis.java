@@ -14,7 +14,7 @@ public enum RunTimeBasis {
     /// Run times of all ended jobs: the job itself declares nothing.
     CLUSTER_HISTORY("all ended jobs"),
     /// Nothing is known: the job is taken to run for ever.
-    UNKNOWN("nothing: taken to run for ever");
+    UNKNOWN("no time limit or history");
 
     private final String words;
 
@@ -22,7 +22,7 @@ public enum RunTimeBasis {
         this.words = words;
     }
 
-    /// {@return what the run time comes from, to follow "by"}
+    /// {@return what the run time comes from, to follow "from"}
     public String words() {
         return words;
     }

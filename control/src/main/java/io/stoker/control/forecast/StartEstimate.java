@@ -26,10 +26,19 @@ public record StartEstimate(
         basis.forEach((each, count) ->
                 words.append(words.isEmpty() ? "" : ", ")
                         .append(count)
-                        .append(" by ")
-                        .append(each.words()));
+                        .append(count == 1 ? " job " : " jobs ")
+                        .append(
+                                each == RunTimeBasis.UNKNOWN
+                                        ? "without a time limit or history, assumed never to end"
+                                        : "from " + each.words()));
         String runTimes = words.isEmpty() ? "none drawn" : words.toString();
-        return "%d forecasts; run times: %s; later jobs and failures are not foreseen"
+        return "%d simulations; run times: %s; later jobs and failures are not included"
                 .formatted(samples, runTimes);
+    }
+
+    /// {@return a percentile for a job that still waits at `now`, which cannot have started
+    /// earlier; 0 for none}
+    public static long notBefore(OptionalLong at, long now) {
+        return at.isPresent() ? Math.max(at.getAsLong(), now) : 0;
     }
 }

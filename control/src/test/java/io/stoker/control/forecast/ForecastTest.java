@@ -43,8 +43,8 @@ class ForecastTest {
         assertThat(estimate.basis()).containsEntry(RunTimeBasis.NAME_HISTORY, 1);
         assertThat(estimate.basisWords())
                 .isEqualTo(
-                        "40 forecasts; run times: 1 by ended jobs of the same user, queue and name;"
-                                + " later jobs and failures are not foreseen");
+                        "40 simulations; run times: 1 job from ended jobs of the same user, queue and name;"
+                                + " later jobs and failures are not included");
     }
 
     private static JobSpec train(long expectedMillis) {
@@ -169,5 +169,12 @@ class ForecastTest {
 
     private static TimeRules limit(long millis) {
         return new TimeRules(millis, 0, 0, 0);
+    }
+
+    @Test
+    void aStartThatHasPassedIsShownAsNow() {
+        assertThat(StartEstimate.notBefore(OptionalLong.of(5), 9)).isEqualTo(9);
+        assertThat(StartEstimate.notBefore(OptionalLong.of(12), 9)).isEqualTo(12);
+        assertThat(StartEstimate.notBefore(OptionalLong.empty(), 9)).isZero();
     }
 }

@@ -27,14 +27,24 @@ public final class Logging {
     /// Chatty libraries, and what is worth hearing from them.
     private static final Map<String, Level> QUIET =
             Map.of(
-                    "org.apache.ratis", Level.WARN,
-                    "org.apache.ratis.grpc", Level.ERROR,
-                    "org.apache.ratis.metrics", Level.ERROR,
-                    "org.apache.ratis.util.JvmPauseMonitor", Level.ERROR,
-                    "io.vertx", Level.WARN,
-                    "io.grpc", Level.WARN,
-                    "io.netty", Level.WARN,
-                    "org.apache.ratis.thirdparty", Level.ERROR);
+                    "org.apache.ratis",
+                    Level.WARN,
+                    "org.apache.ratis.grpc",
+                    Level.ERROR,
+                    "org.apache.ratis.metrics",
+                    Level.ERROR,
+                    "org.apache.ratis.util.JvmPauseMonitor",
+                    Level.ERROR,
+                    "io.vertx",
+                    Level.WARN,
+                    "org.flywaydb",
+                    Level.ERROR,
+                    "io.grpc",
+                    Level.WARN,
+                    "io.netty",
+                    Level.WARN,
+                    "org.apache.ratis.thirdparty",
+                    Level.ERROR);
 
     private Logging() {}
 

@@ -13,7 +13,7 @@ public enum ProblemCode {
     INVALID_PARAMETER(
             400,
             "A parameter of the URL has a value that is not allowed",
-            "The detail names what is expected."),
+            "Correct the parameter and send the request again."),
     UNAUTHORIZED(
             401,
             "A token is needed",
@@ -29,7 +29,7 @@ public enum ProblemCode {
     FORBIDDEN(
             403,
             "The token does not allow this",
-            "The detail says what would; `GET /api/v1/identity` says what the token is good for."),
+            "Ask an administrator for a token with that role or queue; `GET /api/v1/identity` shows what yours allows."),
     FOREIGN_HOST(
             403,
             "The request used a name that this server does not answer to",
@@ -73,29 +73,30 @@ public enum ProblemCode {
     METHOD_NOT_ALLOWED(
             405, "The path does not know this method", "The `Allow` header lists the methods."),
     DUPLICATE_TASK_ID(409, "The task_id is taken", "Choose another one, or leave it out."),
-    QUEUE_IN_USE(409, "The queue is in use", "The detail says what still needs it."),
+    QUEUE_IN_USE(
+            409, "The queue is in use", "End or move what still uses the queue, then delete it."),
     POWER_BUDGET_BELOW_USE(
-            409, "The domain draws more already", "The detail says how much it draws."),
-    WRONG_STATE(409, "The job's state does not allow it", "The detail says what is possible."),
+            409,
+            "The domain draws more already",
+            "Choose a higher budget, or stop jobs in the domain first."),
+    WRONG_STATE(409, "The job's state does not allow it", "`stoker job ID` shows the job's state."),
     WRONG_NODE_STATE(
-            409, "The node's state does not allow it", "The detail says what is possible."),
+            409, "The node's state does not allow it", "`stoker nodes` shows the node's state."),
     RESERVATION_REFUSED(
             409,
             "The reservation can not be made or used so",
-            "The detail says what was expected."),
+            "`stoker reservation list` shows the reservations."),
     POOL_REFUSED(
             409,
             "The pool cannot be made or changed in this way",
-            "The detail says what was expected."),
+            "`stoker pools` shows the pools."),
     SERVICE_REFUSED(
             409,
             "The service cannot be made or changed in this way",
-            "The detail says what was expected."),
+            "`stoker services` shows the services."),
     CONTROLLERS_REFUSED(
-            409,
-            "The controllers cannot be changed so",
-            "The detail says why; `stoker controllers` lists them."),
-    NOTHING_TO_DO(409, "Nothing would change", "The detail says why."),
+            409, "The controllers cannot be changed so", "`stoker controllers` lists them."),
+    NOTHING_TO_DO(409, "Nothing would change", "No action is needed."),
     PLACEMENT_STALE(
             409, "The placement no longer holds", "Nothing to do: the scheduler plans again."),
     STALE_EPOCH(409, "The attempt is over", "Nothing to do: the report came too late."),
@@ -128,7 +129,9 @@ public enum ProblemCode {
             "A job that is to be waited for is not known",
             "Leave the condition out, or name a job that `GET /api/v1/jobs` lists."),
     DEPENDENCY_CYCLE(
-            422, "Jobs would wait for each other in a circle", "The detail names the circle."),
+            422,
+            "Jobs would wait for each other in a circle",
+            "Remove one of the dependencies in the circle."),
     TOO_MANY_SCHEDULES(
             422, "There are as many schedules as there may be", "Delete one that is not needed."),
     NOT_BY_INDEX(
@@ -138,16 +141,17 @@ public enum ProblemCode {
     SIZE_REFUSED(
             422,
             "The job may not have so many workers",
-            "The detail names the sizes that its `elastic` rules allow."),
+            "Choose a size that the `elastic` rules of the job allow."),
     WAITS_WITH_ARRAY(
             422,
             "A task waits for what its array waits for",
             "Change the dependencies of the array."),
-    TOKEN_REFUSED(422, "Such a token cannot be made", "The detail says what was expected."),
+    TOKEN_REFUSED(
+            422, "Such a token cannot be made", "`stoker token create --help` shows the limits."),
     DEADLINE_IMPOSSIBLE(
             422,
             "The deadline contradicts the job or the clock",
-            "The detail names the earliest deadline that would do, or what to leave out."),
+            "Choose a later deadline, or leave it out."),
     DEADLINE_INFEASIBLE(
             422,
             "The deadline cannot be promised",

@@ -23,9 +23,12 @@ public final class StartForecasts implements AutoCloseable {
     private static final long STEPS = 50_000;
     private static final long PATIENCE_SECONDS = 30;
 
+    private static final long MAX_AGE_MILLIS = 30_000;
+
     private final LiveShell shell;
     private final Thread thread;
     private long seenIndex = -1;
+    private long madeAt;
 
     private StartForecasts(LiveShell shell) {
         this.shell = shell;
@@ -62,7 +65,9 @@ public final class StartForecasts implements AutoCloseable {
     private void look() throws InterruptedException {
         ViewStore views = shell.viewStore();
         long index = views.index();
-        if (!views.ready() || index == seenIndex) {
+        // Run times are drawn from what jobs have not passed yet, so a forecast also ages without a
+        // command.
+        if (!views.ready() || index == seenIndex && shell.now() - madeAt < MAX_AGE_MILLIS) {
             return;
         }
         long waiting = views.jobs().stream().filter(job -> job.state() == JobState.PENDING).count();
@@ -74,6 +79,7 @@ public final class StartForecasts implements AutoCloseable {
             StateImage image = shell.image().get(PATIENCE_SECONDS, TimeUnit.SECONDS);
             views.estimated(Forecast.over(image, shell.now(), STEPS).waiting());
             seenIndex = image.appliedIndex();
+            madeAt = shell.now();
         } catch (ExecutionException | TimeoutException busy) {
             LOG.debug("no forecast this time: {}", busy.toString());
         }

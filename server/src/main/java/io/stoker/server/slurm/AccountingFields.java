@@ -73,7 +73,7 @@ record AccountingFields(Views views, long now, Map<String, String> options) {
                         SlurmWords.time(
                                 SlurmWords.state(job) == JobState.PENDING
                                         ? 0
-                                        : SlurmWords.startAt(job, views)));
+                                        : SlurmWords.startAt(job, views, now)));
         all.put("End", job -> SlurmWords.time(job.finishedAt()));
         all.put("Elapsed", job -> SlurmWords.clock(ran(job)));
         all.put("ElapsedRaw", job -> "" + ran(job) / 1_000);

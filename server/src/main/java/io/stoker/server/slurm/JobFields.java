@@ -85,12 +85,12 @@ record JobFields(Views views, long now) {
                         "S",
                         "StartTime",
                         "START_TIME",
-                        job -> timeOrNone(SlurmWords.startAt(job, views))),
+                        job -> timeOrNone(SlurmWords.startAt(job, views, now))),
                 new Field<>(
                         "e",
                         "EndTime",
                         "END_TIME",
-                        job -> timeOrNone(SlurmWords.endAt(job, views))),
+                        job -> timeOrNone(SlurmWords.endAt(job, views, now))),
                 new Field<>(
                         "",
                         "EligibleTime",

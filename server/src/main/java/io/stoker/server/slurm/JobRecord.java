@@ -68,8 +68,8 @@ record JobRecord(Views views, long now) {
                                 SlurmWords.time(SlurmWords.eligibleAt(job))),
                 "StartTime=%s EndTime=%s Deadline=%s"
                         .formatted(
-                                SlurmWords.time(SlurmWords.startAt(job, views)),
-                                SlurmWords.time(SlurmWords.endAt(job, views)),
+                                SlurmWords.time(SlurmWords.startAt(job, views, now)),
+                                SlurmWords.time(SlurmWords.endAt(job, views, now)),
                                 deadline == 0 ? "N/A" : SlurmWords.time(deadline)));
     }
 

@@ -1,5 +1,6 @@
 package io.stoker.server.slurm;
 
+import io.stoker.control.forecast.StartEstimate;
 import io.stoker.model.ArrayRules;
 import io.stoker.model.ArrayTask;
 import io.stoker.model.AttemptImage;
@@ -208,9 +209,11 @@ final class SlurmWords {
     }
 
     /// {@return when it started, or is expected to; 0 when that is not known}
-    static long startAt(JobImage job, Views views) {
+    static long startAt(JobImage job, Views views, long now) {
         if (job.state() == JobState.PENDING) {
-            return views.estimate(job.id()).map(estimate -> estimate.p50At().orElse(0)).orElse(0L);
+            return views.estimate(job.id())
+                    .map(estimate -> StartEstimate.notBefore(estimate.p50At(), now))
+                    .orElse(0L);
         }
         return attempt(job)
                 .map(one -> one.startedAt() == 0 ? one.placedAt() : one.startedAt())
@@ -218,8 +221,8 @@ final class SlurmWords {
     }
 
     /// {@return when it ended, or reaches its limit; 0 when that is not known}
-    static long endAt(JobImage job, Views views) {
-        long start = startAt(job, views);
+    static long endAt(JobImage job, Views views, long now) {
+        long start = startAt(job, views, now);
         long limit = job.spec().time().limitMillis();
         return job.state().terminal()
                 ? job.finishedAt()

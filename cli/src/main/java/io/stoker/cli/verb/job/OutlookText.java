@@ -20,13 +20,16 @@ final class OutlookText {
         session.out()
                 .println(
                         start.p50() == null
-                                ? "  start not foreseen within a year"
+                                ? "  no start is expected within a year; time limits on the jobs ahead would allow a forecast"
                                 : "  expected start %s (P10 %s, P90 %s)"
                                         .formatted(
                                                 time(start.p50()),
                                                 time(start.p10()),
                                                 time(start.p90())));
-        session.out().println("    by " + start.basis());
+        session.out()
+                .println(
+                        "    forecast of %d s ago, from %s"
+                                .formatted(Math.round(start.ageSeconds()), start.basis()));
         if (start.endedEarly() != null) {
             session.out().println("    ended early: " + start.endedEarly());
         }
@@ -63,7 +66,7 @@ final class OutlookText {
     }
 
     private static String time(@Nullable String at) {
-        return at == null ? "not foreseen" : Cells.time(at);
+        return at == null ? "unknown" : Cells.time(at);
     }
 
     private static String blocker(BlockingJob blocker) {

@@ -111,7 +111,12 @@ public final class SubmitVerb extends NamedVerb {
         if (arguments.has("--parsable") || manner.parsable()) {
             session.out().println(id);
         } else if (!manner.quiet() && format.forPeople()) {
-            session.out().println(submitted(job, reply.replayed()));
+            session.out()
+                    .println(
+                            submitted(
+                                    job,
+                                    reply.replayed(),
+                                    arguments.has("-f") || arguments.has("-W")));
         } else if (!manner.quiet()) {
             JobColumns.listing(session.ink()).printOne(session, format, reply.json(), job);
         }
@@ -119,9 +124,17 @@ public final class SubmitVerb extends NamedVerb {
         if (arguments.has("-f")) {
             return new LogFollower(client, session).follow(id);
         }
-        return arguments.has("-W") || manner.waits()
-                ? new JobWatch(client, session).waitFor(id)
-                : ExitCode.OK;
+        int code =
+                arguments.has("-W") || manner.waits()
+                        ? new JobWatch(client, session).waitFor(id)
+                        : ExitCode.OK;
+        if (arguments.has("-W")
+                && code == ExitCode.OK
+                && format.forPeople()
+                && !arguments.has("--parsable")) {
+            session.say("job %s completed".formatted(id));
+        }
+        return code;
     }
 
     private static int workflow(
@@ -221,12 +234,13 @@ public final class SubmitVerb extends NamedVerb {
         return JobRequest.ofFile(file, arguments, session);
     }
 
-    private static String submitted(Job job, boolean replayed) {
-        return "%s %d (%s). Follow it: stoker logs %2$d -f%s"
+    private static String submitted(Job job, boolean replayed, boolean stays) {
+        return "%s %d (%s).%s%s"
                 .formatted(
                         replayed ? "Already submitted as job" : "Submitted job",
                         job.metadata().id(),
                         job.spec().queue(),
+                        stays ? "" : " Follow it: stoker logs %d -f".formatted(job.metadata().id()),
                         OutlookText.deadline(job.status().deadline()));
     }
 }

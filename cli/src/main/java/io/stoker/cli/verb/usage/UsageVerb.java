@@ -89,11 +89,13 @@ public final class UsageVerb extends NamedVerb {
         }
         if (format.forPeople() && report.total().costDollars() == null) {
             session.say(
-                    String.format(
-                            Locale.ROOT,
-                            "note: %.3f GPU-hours had no price, so their cost is unknown; the rest cost $%.2f. `stoker price set` sets prices.",
-                            report.total().unpricedGpuHours(),
-                            report.total().knownCostDollars()));
+                    report.total().knownCostDollars() == 0
+                            ? "note: no price was set for this time, so its cost is unknown; `stoker price set` sets prices"
+                            : String.format(
+                                    Locale.ROOT,
+                                    "note: %.3f GPU-hours had no price, so their cost is unknown; the rest cost $%.2f. `stoker price set` sets prices.",
+                                    report.total().unpricedGpuHours(),
+                                    report.total().knownCostDollars()));
         }
         return ExitCode.OK;
     }

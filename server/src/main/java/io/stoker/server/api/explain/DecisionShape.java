@@ -262,10 +262,10 @@ final class DecisionShape {
 
     private String where(List<Allocation> workers) {
         List<String> names = new ArrayList<>();
-        for (int node : workers.stream().mapToInt(Allocation::nodeId).distinct().toArray()) {
+        int[] nodes = workers.stream().mapToInt(Allocation::nodeId).distinct().toArray();
+        for (int node : nodes) {
             if (names.size() == 3) {
-                names.add("others");
-                break;
+                return "%s and %d more".formatted(String.join(", ", names), nodes.length - 3);
             }
             names.add(nodeName(node));
         }

@@ -4,6 +4,7 @@ import static io.stoker.server.api.resource.EventText.of;
 import static io.stoker.server.api.resource.EventText.tail;
 
 import io.stoker.model.Allocation;
+import io.stoker.model.Cause;
 import io.stoker.model.CheckpointReport;
 import io.stoker.model.Checkpoints;
 import io.stoker.model.Event;
@@ -271,11 +272,29 @@ final class JobEvents {
     }
 
     private static EventText requeued(String job, Event.JobRequeued e) {
-        return of("%s waits again after %s", job, e.cause())
+        return of("%s is back in its queue, because %s", job, because(e.cause()))
                 .with("cause", e.cause().name())
                 .with("retries", e.retries())
                 .with("pausedUntil", Json.time(e.pausedUntil()))
                 .warning(true);
+    }
+
+    private static String because(Cause cause) {
+        return switch (cause) {
+            case NODE -> "its node failed";
+            case GPU -> "a GPU failed";
+            case NETWORK -> "the network failed";
+            case USER_ERROR -> "its program failed";
+            case OUT_OF_MEMORY -> "it ran out of memory";
+            case MISSING_OUTPUT -> "an output is missing";
+            case HANG -> "it made no progress";
+            case TIMEOUT, DEADLINE -> "its time was up";
+            case PREEMPTED -> "it was preempted";
+            case MIGRATED -> "it moves to other nodes";
+            case RESIZED -> "its size changes";
+            case REQUEUED -> "it was requeued";
+            case SUCCESS, CANCELLED, UNSCHEDULABLE -> "its attempt ended as " + cause;
+        };
     }
 
     private static EventText finished(String job, Event.JobFinished e) {

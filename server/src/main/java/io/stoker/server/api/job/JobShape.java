@@ -180,9 +180,9 @@ public final class JobShape {
 
     public static EstimatedStart estimate(StartEstimate estimate, long now) {
         return new EstimatedStart(
-                Json.time(estimate.p10At().orElse(0)),
-                Json.time(estimate.p50At().orElse(0)),
-                Json.time(estimate.p90At().orElse(0)),
+                Json.time(StartEstimate.notBefore(estimate.p10At(), now)),
+                Json.time(StartEstimate.notBefore(estimate.p50At(), now)),
+                Json.time(StartEstimate.notBefore(estimate.p90At(), now)),
                 estimate.basisWords(),
                 estimate.samples(),
                 estimate.expired().orElse(null),

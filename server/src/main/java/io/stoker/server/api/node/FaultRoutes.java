@@ -131,7 +131,7 @@ public final class FaultRoutes implements ResourceApi {
                             .with("injected", fault.injected())
                             .error(true);
             case Event.FaultClosed(long id, String by) ->
-                    EventText.of("fault %d is over, said %s", id, by)
+                    EventText.of("fault %d was cleared by %s", id, by)
                             .with("faultId", id)
                             .by(by)
                             .about("Fault", id, "");
