@@ -95,6 +95,10 @@ public record StokerClient(ServerClient connection) {
         return new PowerBudgets(api("power-budgets"));
     }
 
+    public PriceList prices() {
+        return new PriceList(api("prices"));
+    }
+
     public Faults faults() {
         return new Faults(api("faults"));
     }

@@ -36,6 +36,7 @@ import io.stoker.cli.verb.job.WhyVerb;
 import io.stoker.cli.verb.tool.CompletionVerb;
 import io.stoker.cli.verb.tool.ConfigVerb;
 import io.stoker.cli.verb.tool.VersionVerb;
+import io.stoker.cli.verb.usage.PriceVerb;
 import io.stoker.cli.verb.usage.UsageVerb;
 import io.stoker.dist.verb.admin.AgentVerb;
 import io.stoker.dist.verb.admin.AuditVerb;
@@ -110,6 +111,8 @@ public final class Verbs {
                 QueueVerb.verb(),
                 PowerVerb.verb(),
                 new UsageVerb(),
+                PriceVerb.listVerb(),
+                PriceVerb.verb(),
                 ReservationVerb.verb(),
                 new NodeAction(true),
                 new NodeAction(false),

@@ -1,5 +1,6 @@
 package io.stoker.api.cluster;
 
+import io.stoker.api.cost.ClusterCost;
 import io.stoker.api.explain.PolicySummary;
 import io.stoker.api.job.GpuSeconds;
 import io.stoker.api.schema.Doc;
@@ -23,6 +24,7 @@ public record Cluster(
         @Doc("over the last minute") Rates rates,
         @Doc("over the last 1,000 starts") Waits waitSeconds,
         GpuSeconds gpuSeconds,
+        @Nullable ClusterCost cost,
         Telemetry telemetry,
         long openFaults,
         Realms realms,

@@ -1,5 +1,6 @@
 package io.stoker.api.job;
 
+import io.stoker.api.cost.JobCost;
 import io.stoker.api.schema.Doc;
 import io.stoker.api.schema.Omitted;
 import io.stoker.api.schema.SchemaName;
@@ -60,6 +61,7 @@ public record JobStatus(
         String message,
         List<String> avoidNodes,
         GpuSeconds gpuSeconds,
+        @Nullable JobCost cost,
         @Doc("the tasks of an array, by state") @Nullable Tasks tasks,
         @Doc("of the newest attempt") @Omitted @Nullable List<Worker> workers,
         @Omitted @Nullable List<Attempt> attempts,

@@ -28,6 +28,14 @@ public final class Cells {
                 : String.format(Locale.ROOT, "%.1f", milli / 1_000.0);
     }
 
+    /// {@return dollars and cents, with more digits below a cent; `unknown` for null}
+    public static String dollars(@Nullable Double dollars) {
+        return dollars == null
+                ? "unknown"
+                : String.format(
+                        Locale.ROOT, dollars > 0 && dollars < 0.01 ? "$%.4f" : "$%,.2f", dollars);
+    }
+
     /// {@return an RFC 3339 time on this machine's clock}
     public static String time(@Nullable String time) {
         return instant(time)

@@ -27,6 +27,7 @@ final class Ledger {
     static void hold(ClusterState state, Worker worker) {
         state.free.allocate(worker.allocation);
         nodeOf(state, worker).addHolder(worker);
+        meter(state, worker, 1);
         worker.holding = true;
     }
 
@@ -38,6 +39,7 @@ final class Ledger {
         state.free.unsettle(worker.job.spec.topology(), worker.allocation);
         state.scheduling.running().released(worker.attempt.epoch, worker.allocation);
         nodeOf(state, worker).removeHolder(worker);
+        meter(state, worker, -1);
         worker.holding = false;
         worker.attempt.holding--;
         Job job = worker.job;
@@ -52,6 +54,11 @@ final class Ledger {
         if (job.array != null) {
             reportIfOver(state, job.array);
         }
+    }
+
+    private static void meter(ClusterState state, Worker worker, int sign) {
+        Holding held = GpuPower.holding(worker.allocation, nodeOf(state, worker).spec, 0);
+        state.scheduling.running().tenants().meter(worker.job.spec.queue(), held, sign);
     }
 
     private static void book(ClusterState state, Worker worker, long at, long wasted) {
@@ -199,6 +206,7 @@ final class Ledger {
         void store(ClusterState state, RateImage rate) {
             super.store(state, rate);
             prices = new Prices(values().stream().map(RateImage::rate).toList());
+            state.scheduling.running().tenants().prices(prices);
         }
 
         void evolve(ClusterState state, PriceEvent.RateSet e) {

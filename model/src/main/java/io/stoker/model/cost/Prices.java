@@ -3,6 +3,7 @@ package io.stoker.model.cost;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
+import java.util.OptionalDouble;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -23,6 +24,40 @@ public final class Prices {
     /// {@return every rate, by name}
     public Collection<Rate> rates() {
         return Collections.unmodifiableCollection(rates.values());
+    }
+
+    /// {@return a rate's value at a time; a GPU type without its own price has that of `*`}
+    public OptionalDouble valueAt(String name, long at) {
+        Rate rate = rates.get(name);
+        OptionalDouble own = rate == null ? OptionalDouble.empty() : rate.valueAt(at);
+        Rate others =
+                name.startsWith(Rate.GPU_PREFIX) ? rates.get(Rate.gpu(Rate.OTHER_TYPES)) : null;
+        return own.isPresent() || others == null ? own : others.valueAt(at);
+    }
+
+    /// {@return what a holding costs in an hour at the rates of one moment; empty without a price}
+    public OptionalDouble dollarsPerHour(Holding held, long at) {
+        if (held.gpuMilli() == 0) {
+            return OptionalDouble.of(0);
+        }
+        OptionalDouble gpu = valueAt(Rate.gpu(held.gpuType()), at);
+        double energy = valueAt(Rate.ENERGY, at).orElse(0) * held.watts() / 1_000;
+        return gpu.isEmpty()
+                ? gpu
+                : OptionalDouble.of(gpu.getAsDouble() * held.gpuMilli() / 1_000 + energy);
+    }
+
+    /// {@return the same for several holdings; empty when one has no price}
+    public OptionalDouble dollarsPerHour(Collection<Holding> all, long at) {
+        double sum = 0;
+        for (Holding held : all) {
+            OptionalDouble one = dollarsPerHour(held, at);
+            if (one.isEmpty()) {
+                return one;
+            }
+            sum += one.getAsDouble();
+        }
+        return OptionalDouble.of(sum);
     }
 
     /// {@return what a holding costs from its start until a time} The cost of a part is the

@@ -1,5 +1,8 @@
 package io.stoker.scheduler.running;
 
+import io.stoker.model.cost.Meter;
+import java.util.List;
+
 /// What a queue uses, for people. Immutable; anybody may read it, at any later time.
 public final class QueueUse {
 
@@ -8,13 +11,16 @@ public final class QueueUse {
     private final long[] held;
     private final long heldGpuMilli;
     private final long halfLifeMillis;
+    private final List<Meter> meters;
 
     QueueUse(
             Usage usage,
             io.stoker.model.QueueSpec queue,
             long[] held,
             long heldGpuMilli,
-            long halfLifeMillis) {
+            long halfLifeMillis,
+            List<Meter> meters) {
+        this.meters = meters;
         this.usage = usage;
         this.queue = queue;
         this.held = held;
@@ -35,5 +41,10 @@ public final class QueueUse {
     /// {@return GPU-milliseconds spent of its budget in the window that `now` lies in}
     public long spentGpuMillis(long now) {
         return usage.spentAt(now, heldGpuMilli, queue) / 1_000;
+    }
+
+    /// {@return what it holds and has used of each GPU type, since the state was loaded}
+    public List<Meter> meters() {
+        return meters;
     }
 }

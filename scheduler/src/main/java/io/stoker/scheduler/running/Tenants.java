@@ -6,6 +6,9 @@ import io.stoker.model.PolicySpec;
 import io.stoker.model.QueueSpec;
 import io.stoker.model.Realm;
 import io.stoker.model.UsageImage;
+import io.stoker.model.cost.Holding;
+import io.stoker.model.cost.Meter;
+import io.stoker.model.cost.Prices;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
@@ -78,6 +81,7 @@ public final class Tenants {
         private Held latestHeld = NOTHING;
         private long version;
         private final Usage usage = new Usage();
+        private final TreeMap<String, Meter> meters = new TreeMap<>();
 
         private Tenant(QueueSpec spec) {
             this.spec = spec;
@@ -93,11 +97,35 @@ public final class Tenants {
     private long version;
     private int withQuota;
     private long now;
+    private Prices prices = Prices.NONE;
     private long halfLifeMillis = PolicySpec.DEFAULT_HALF_LIFE_MILLIS;
 
     /// Time has come to be `at`; it never runs backwards. What happens next happens then.
     public void clock(long at) {
         now = at;
+    }
+
+    /// The rates changed, for the present or a later time.
+    public void prices(Prices changed) {
+        prices = changed;
+        queues.values().forEach(this::eased);
+    }
+
+    public Prices prices() {
+        return prices;
+    }
+
+    /// A worker of the queue took (`sign` 1) or gave back (-1) GPUs.
+    public void meter(String queue, Holding held, int sign) {
+        if (held.gpuMilli() == 0) {
+            return;
+        }
+        Tenant tenant = tenant(queue);
+        Meter meter = tenant.meters.get(held.gpuType());
+        tenant.meters.put(
+                held.gpuType(),
+                (meter == null ? Meter.start(held.gpuType(), now) : meter)
+                        .change(prices, now, held, sign));
     }
 
     /// Past usage counts half after this time from now on; 0 for never at all.
@@ -186,7 +214,12 @@ public final class Tenants {
         Usage copy = new Usage();
         copy.restore(tenant.usage.image(queue));
         return new QueueUse(
-                copy, tenant.spec, tenant.held.all(), tenant.held.gpuMilli(), halfLifeMillis);
+                copy,
+                tenant.spec,
+                tenant.held.all(),
+                tenant.held.gpuMilli(),
+                halfLifeMillis,
+                List.copyOf(tenant.meters.values()));
     }
 
     /// {@return a copy of what all queues have used, by name}

@@ -20,6 +20,7 @@ import io.stoker.server.api.cluster.Pulse;
 import io.stoker.server.api.cluster.StateRoutes;
 import io.stoker.server.api.compat.SeedRoutes;
 import io.stoker.server.api.compat.SlurmRoutes;
+import io.stoker.server.api.cost.PriceRoutes;
 import io.stoker.server.api.docs.DocsRoutes;
 import io.stoker.server.api.docs.StaticFiles;
 import io.stoker.server.api.explain.DecisionRoutes;
@@ -145,6 +146,7 @@ public final class HttpFaces implements AutoCloseable {
                         new QueueRoutes(asking),
                         new PolicyRoutes(asking),
                         new PowerRoutes(asking),
+                        new PriceRoutes(asking),
                         new ReservationRoutes(asking),
                         new NodeRoutes(asking, events),
                         new PoolRoutes(asking, caller),

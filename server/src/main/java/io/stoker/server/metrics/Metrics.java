@@ -22,6 +22,7 @@ public final class Metrics implements AutoCloseable {
     private final JobMetrics jobs;
     private final ClusterGauges gauges;
     private final ScalingMeters scaling;
+    private final CostMetrics costs;
     private final AutoCloseable subscription;
     private final AutoCloseable scalingSubscription;
     private final ReentrantLock scraping = new ReentrantLock();
@@ -33,6 +34,7 @@ public final class Metrics implements AutoCloseable {
         PoolMetrics.register(registry, controller.views());
         HealthMetrics.register(registry, controller.views());
         scaling = new ScalingMeters(registry);
+        costs = new CostMetrics(registry);
         Info.builder()
                 .name("stoker_build_info")
                 .help("What runs here")
@@ -72,6 +74,7 @@ public final class Metrics implements AutoCloseable {
         try {
             gauges.look(controller);
             scaling.look(controller.views(), controller.now());
+            costs.look(controller.views(), controller.now());
             snapshots = registry.scrape();
         } finally {
             scraping.unlock();

@@ -194,8 +194,10 @@ public final class ViewStore implements Views {
                 state.queueOf(e.jobId()).ifPresent(touchedQueues::add);
                 e.workers().forEach(worker -> touchedNodes.add(worker.nodeId()));
             }
-            case Event.GangGrown e ->
-                    e.joining().forEach(worker -> touchedNodes.add(worker.nodeId()));
+            case Event.GangGrown e -> {
+                state.queueOf(e.jobId()).ifPresent(touchedQueues::add);
+                e.joining().forEach(worker -> touchedNodes.add(worker.nodeId()));
+            }
             case Event.AllocationReleased e -> {
                 state.queueOf(e.jobId()).ifPresent(touchedQueues::add);
                 touchedNodes.add(state.nodeOf(e.jobId(), e.epoch(), e.rank()));

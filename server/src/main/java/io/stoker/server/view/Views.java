@@ -17,12 +17,14 @@ import io.stoker.model.PolicySpec;
 import io.stoker.model.Pool;
 import io.stoker.model.PowerBudget;
 import io.stoker.model.QueueSpec;
+import io.stoker.model.RateImage;
 import io.stoker.model.ReservationImage;
 import io.stoker.model.Resource;
 import io.stoker.model.ScheduleImage;
 import io.stoker.model.Service;
 import io.stoker.model.ServiceStatus;
 import io.stoker.model.Subject;
+import io.stoker.model.cost.Prices;
 import io.stoker.scheduler.CycleReport;
 import io.stoker.scheduler.running.QueueUse;
 import io.stoker.server.history.HistoryReader;
@@ -128,6 +130,12 @@ public interface Views {
     /// {@return all schedules, by name}
     default Collection<ScheduleImage> schedules() {
         return resources(Subject.SCHEDULE, ScheduleImage.class);
+    }
+
+    /// {@return the prices and the carbon intensity}
+    default Prices prices() {
+        return new Prices(
+                resources(RateImage.KIND, RateImage.class).stream().map(RateImage::rate).toList());
     }
 
     /// {@return all node pools, by name}

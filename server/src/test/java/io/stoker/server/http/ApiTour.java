@@ -8,10 +8,7 @@ import io.stoker.model.FaultKind;
 import io.stoker.model.FaultReport;
 import io.stoker.model.IssuerUser;
 import io.stoker.model.IssuerUserCommand;
-import io.stoker.model.PriceCommand;
 import io.stoker.model.Realm;
-import io.stoker.model.cost.Curve;
-import io.stoker.model.cost.Rate;
 import io.stoker.raft.api.Admission;
 import io.stoker.raft.api.JournalMember;
 import io.stoker.raft.api.JournalStatus;
@@ -64,14 +61,18 @@ final class ApiTour {
     }
 
     private void history() {
-        api.apply(at ->
-                new PriceCommand.SetRate(
-                        at,
-                        Rate.gpu("*"),
-                        new Rate.Period(at, Optional.of(Curve.constant(2))),
-                        "root"));
         api.run(
                 """
+                PUT /api/v1/prices/* {'value':2}
+                PUT /api/v1/prices/carbon {'series':[400,200],'step':'12h','from':'+1h'}
+                PUT /api/v1/prices/H100 {'value':-1,'from':'2020-01-01'}
+                PUT /api/v1/prices/H100 {'value':'NaN','step':'1s'}
+                PUT /api/v1/prices/energy {'hourly':[1,2],'utcOffset':'Europe/Berlin'}
+                PUT /api/v1/prices/energy {}
+                GET /api/v1/prices
+                GET /api/v1/prices/h100
+                DELETE /api/v1/prices/carbon?from=2h
+                DELETE /api/v1/prices/energy
                 GET /api/v1/usage?by=user,gpu-type => /items/0 /gaps
                 GET /api/v1/usage?by=team
                 GET /api/v1/usage?since=2030-01-08&until=2030-01-07

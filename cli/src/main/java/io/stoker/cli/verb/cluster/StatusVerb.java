@@ -2,12 +2,14 @@ package io.stoker.cli.verb.cluster;
 
 import io.stoker.api.cluster.Cluster;
 import io.stoker.api.cluster.ControllerMember;
+import io.stoker.api.cost.ClusterCost;
 import io.stoker.api.explain.PolicySummary;
 import io.stoker.cli.core.Arguments;
 import io.stoker.cli.core.ExitCode;
 import io.stoker.cli.core.NamedVerb;
 import io.stoker.cli.core.Options;
 import io.stoker.cli.core.Session;
+import io.stoker.cli.output.Cells;
 import io.stoker.cli.output.Listing;
 import io.stoker.cli.output.Spans;
 import io.stoker.cli.verb.Servers;
@@ -59,6 +61,22 @@ public final class StatusVerb extends NamedVerb {
         line(session, "nodes", nodes(cluster.nodes()));
         line(session, "GPUs", gpus(cluster.gpus()));
         line(session, "jobs", jobs(cluster.jobs()));
+        ClusterCost cost = cluster.cost();
+        if (cost != null && (cost.dollarsPerSecond() != null || cost.knownDollarsPerSecond() > 0)) {
+            line(
+                    session,
+                    "cost",
+                    String.format(
+                            Locale.ROOT,
+                            "$%.4f a second (%s an hour)%s",
+                            cost.knownDollarsPerSecond(),
+                            Cells.dollars(cost.knownDollarsPerSecond() * 3_600),
+                            cost.unpricedGpus() == 0
+                                    ? ""
+                                    : ", and "
+                                            + Cells.milli(Math.round(cost.unpricedGpus() * 1_000))
+                                            + " held GPUs without a price"));
+        }
         Cluster.Waits wait = cluster.waitSeconds();
         if (wait.samples() > 0) {
             line(

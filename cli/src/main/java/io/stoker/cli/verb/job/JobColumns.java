@@ -3,6 +3,7 @@ package io.stoker.cli.verb.job;
 import static io.stoker.cli.output.Listing.Column.left;
 import static io.stoker.cli.output.Listing.Column.right;
 
+import io.stoker.api.cost.JobCost;
 import io.stoker.api.job.Job;
 import io.stoker.api.job.JobStatus;
 import io.stoker.cli.core.Arguments;
@@ -45,6 +46,7 @@ final class JobColumns {
                         right("WAIT", (Job job) -> Spans.age((long) job.status().waitSeconds()))
                                 .onlyWide(),
                         right("EXIT", (Job job) -> job.status().exitCode()).onlyWide(),
+                        right("COST", JobColumns::cost).onlyWide(),
                         left("NODES (REASON)", job -> nodesOrReason(job.status()))));
     }
 
@@ -90,6 +92,11 @@ final class JobColumns {
             case "REJECTED" -> "RJ";
             default -> job.status().state();
         };
+    }
+
+    private static String cost(Job job) {
+        JobCost cost = job.status().cost();
+        return Cells.dollars(cost == null ? null : cost.dollars());
     }
 
     private static String timeAndLimit(Job job) {

@@ -1,6 +1,7 @@
 package io.stoker.cli.verb.job;
 
 import io.stoker.api.cluster.ClusterEvent;
+import io.stoker.api.cost.JobCost;
 import io.stoker.api.job.GpuSeconds;
 import io.stoker.api.job.Job;
 import io.stoker.api.job.JobSpecification;
@@ -101,6 +102,7 @@ public final class JobVerb extends NamedVerb {
             line("finished", Cells.time(status.finishedAt()));
             line("waited", Spans.clock((long) status.waitSeconds()));
             line("ran", Spans.clock((long) status.runSeconds()));
+            line("cost", cost(status.cost()));
             line("nodes", JobColumns.nodes(status));
             line("progress", CheckpointText.progress(status.progress()));
             if (status.checkpoint() != null) {
@@ -241,6 +243,23 @@ public final class JobVerb extends NamedVerb {
             if (!Cells.text(value).isEmpty()) {
                 session.out().printf("  %-10s %s%n", name, value);
             }
+        }
+
+        private static String cost(@Nullable JobCost cost) {
+            if (cost == null || cost.gpuHours() == 0) {
+                return "";
+            }
+            Double rate = cost.dollarsPerHour();
+            return Cells.dollars(cost.dollars())
+                    + (rate == null || rate == 0 ? "" : ", now " + Cells.dollars(rate) + " an hour")
+                    + String.format(
+                            Locale.ROOT,
+                            " (%.3f GPU-hours, about %.3f kWh",
+                            cost.gpuHours(),
+                            cost.energyKwh())
+                    + (cost.carbonKg() == null
+                            ? ")"
+                            : String.format(Locale.ROOT, ", %.3f kg CO2)", cost.carbonKg()));
         }
 
         private static String workload(JobSpecification.Workload workload) {

@@ -13,6 +13,7 @@ import io.stoker.raft.api.JournalStatus;
 import io.stoker.server.api.explain.WhyShape;
 import io.stoker.server.api.job.JobShape;
 import io.stoker.server.api.node.NodeShape;
+import io.stoker.server.cost.Costs;
 import io.stoker.server.http.Json;
 import io.stoker.server.port.Controller;
 import io.stoker.server.view.Views;
@@ -63,6 +64,7 @@ public final class ClusterShape {
                 pulse.rates(now),
                 pulse.waits(),
                 JobShape.gpuSeconds(totals.account),
+                new Costs(views, now).cluster(),
                 readings.total(),
                 views.faults().stream().filter(fault -> fault.closedAt() == 0).count(),
                 new Cluster.Realms(totals.real.json(), totals.simulated.json()),

@@ -7,11 +7,8 @@ import io.stoker.api.history.UsageReport;
 import io.stoker.model.AccessRole;
 import io.stoker.model.GpuTime;
 import io.stoker.model.JobImage;
-import io.stoker.model.PriceEvent;
 import io.stoker.model.cost.Cost;
 import io.stoker.server.api.job.JobNumbers;
-import io.stoker.server.api.resource.EventFamily;
-import io.stoker.server.api.resource.EventText;
 import io.stoker.server.api.resource.ResourceApi;
 import io.stoker.server.history.HistoryReader;
 import io.stoker.server.history.Usage;
@@ -72,16 +69,6 @@ public record HistoryRoutes(Controller controller) implements ResourceApi {
                         .needs(AccessRole.VIEWER)
                         .paged()
                         .lists(PastAttempt.class));
-    }
-
-    @Override
-    public List<EventFamily<?>> events() {
-        return List.of(
-                new EventFamily<>(
-                        PriceEvent.class,
-                        event ->
-                                EventText.of("the rate %s changed", event.subject().id())
-                                        .about("Price", null, event.subject().id())));
     }
 
     private HistoryReader history() {

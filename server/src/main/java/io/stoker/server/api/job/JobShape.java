@@ -23,6 +23,7 @@ import io.stoker.model.Promise;
 import io.stoker.model.WorkerExit;
 import io.stoker.model.WorkerImage;
 import io.stoker.server.api.resource.Names;
+import io.stoker.server.cost.Costs;
 import io.stoker.server.history.JobTimes;
 import io.stoker.server.http.Json;
 import io.stoker.server.view.DecisionId;
@@ -43,10 +44,12 @@ public final class JobShape {
     private final Views views;
     private final long now;
     private final String version;
+    private final Costs costs;
 
     public JobShape(Views views, long now) {
         this.views = views;
         this.now = now;
+        this.costs = new Costs(views, now);
         this.version = Long.toString(views.index());
     }
 
@@ -116,6 +119,7 @@ public final class JobShape {
                 job.message(),
                 job.avoidNodes().stream().map(id -> Names.node(views, id)).toList(),
                 gpuSeconds(job.tasks().map(ArrayImage::account).orElse(job.account())),
+                costs.job(job),
                 job.tasks().map(tasks -> tasks(job, tasks)).orElse(null),
                 full ? workers(job) : null,
                 full ? job.attempts().stream().map(this::attempt).toList() : null,

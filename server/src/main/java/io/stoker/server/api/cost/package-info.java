@@ -1,0 +1,5 @@
+/// Routes of prices.
+@NullMarked
+package io.stoker.server.api.cost;
+
+import org.jspecify.annotations.NullMarked;
