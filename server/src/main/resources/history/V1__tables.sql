@@ -25,7 +25,8 @@ create table jobs (
   run_millis bigint not null
 );
 create index jobs_by_user on jobs (user_name, id);
-create index jobs_by_end on jobs (finished_at);
+create index jobs_by_queue on jobs (queue, id);
+create index jobs_by_end on jobs (finished_at, submitted_at);
 create index jobs_by_task_id on jobs (task_id, id) where task_id <> '';
 
 -- The whole job as a JobRecord of journal.proto; apart, so that filters scan narrow rows.
