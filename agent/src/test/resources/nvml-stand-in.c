@@ -4,6 +4,7 @@
 // the key `all` fits every call on a device, and GPU -1 fits every GPU. A line `event GPU TYPE DATA`
 // is delivered once. Compile with -include nvml.h -DHEADER to check it against NVIDIA's types.
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 
 #ifndef HEADER
@@ -26,6 +27,10 @@ typedef struct { unsigned start, size; } nvmlGpuInstancePlacement_t;
 typedef struct { unsigned version, id, p2p, sliceCount, instanceCount, engines[6]; unsigned long long memorySizeMB; char name[96]; } nvmlGpuInstanceProfileInfo_v2_t;
 typedef struct { unsigned char cluster[16]; int status; unsigned cliqueId; unsigned char state; } nvmlGpuFabricInfo_t;
 typedef struct { unsigned version; unsigned char cluster[16]; int status; unsigned cliqueId; unsigned char state; unsigned healthMask; } nvmlGpuFabricInfo_v2_t, nvmlGpuFabricInfoV_t;
+typedef int nvmlClockType_t;
+typedef void *nvmlGpmSample_t;
+typedef struct { unsigned metricId; int nvmlReturn; double value; char *info[3]; } nvmlGpmMetric_t;
+typedef struct { unsigned version, numMetrics; nvmlGpmSample_t sample1, sample2; nvmlGpmMetric_t metrics[210]; } nvmlGpmMetricsGet_t;
 #endif
 
 enum { SLICES = 100 };  // MIG slice N of GPU 0 is device SLICES + N
@@ -148,4 +153,17 @@ nvmlReturn_t nvmlEventSetWait_v2(nvmlEventSet_t set, nvmlEventData_t *e, unsigne
   }
   fclose(state);
   return code;
+}
+
+nvmlReturn_t nvmlDeviceGetClockInfo(nvmlDevice_t d, nvmlClockType_t kind, unsigned *mhz) QUERY("smClock", kind == 1 ? 1980 : 0, *mhz = value)
+// A sample holds its number. Few may be held at once, so that a leak shows.
+static int samples, taken;
+nvmlReturn_t nvmlGpmSampleAlloc(nvmlGpmSample_t *s) { return samples == 9 ? 20 : (samples++, *s = malloc(sizeof taken), 0); }
+nvmlReturn_t nvmlGpmSampleFree(nvmlGpmSample_t s) { samples--; free(s); return 0; }
+nvmlReturn_t nvmlGpmSampleGet(nvmlDevice_t d, nvmlGpmSample_t s) QUERY("gpm", 0, *(int *) s = ++taken)
+nvmlReturn_t nvmlGpmMetricsGet(nvmlGpmMetricsGet_t *g) {
+  if (g->version != 1 || g->numMetrics != 1 || *(int *) g->sample1 >= *(int *) g->sample2) return 2;
+  g->metrics[0].nvmlReturn = ask(g->metrics[0].metricId == 5 ? "tensor" : "metric", -1, 40);
+  g->metrics[0].value = value;
+  return 0;
 }

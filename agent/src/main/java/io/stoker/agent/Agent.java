@@ -10,6 +10,7 @@ import io.stoker.agent.core.AgentInput;
 import io.stoker.agent.core.Recent;
 import io.stoker.agent.core.WorkerKey;
 import io.stoker.agent.core.WorkerListener;
+import io.stoker.agent.gpu.GpuReport;
 import io.stoker.agent.gpu.Gpus;
 import io.stoker.agent.logs.LogKeeper;
 import io.stoker.agent.logs.LogLineReads;
@@ -257,6 +258,11 @@ public final class Agent implements AutoCloseable {
     /// {@return whether the controller knows this node now}
     public boolean registered() {
         return registered;
+    }
+
+    /// {@return what the driver last said about each real GPU} Any thread may ask.
+    public List<GpuReport> gpuReports() {
+        return vitals.reports();
     }
 
     /// {@return how this host holds workers to their limits}

@@ -1,6 +1,7 @@
 package io.stoker.agent;
 
 import io.stoker.agent.gpu.GpuReading;
+import io.stoker.agent.gpu.GpuReport;
 import io.stoker.agent.gpu.Gpus;
 import io.stoker.agent.health.GpuJudge;
 import io.stoker.agent.health.HealthConfig;
@@ -42,6 +43,7 @@ final class Vitals implements AutoCloseable {
                     1, Thread.ofPlatform().daemon().name("stoker-vitals").factory());
     private volatile Wire.Readings last = new Wire.Readings(List.of(), host.usage());
     private volatile String driverProblem = "";
+    private volatile List<GpuReport> reports = List.of();
     private volatile long askingSince = Long.MAX_VALUE;
     private List<Object> told = List.of();
     private int untilRepeat;
@@ -95,6 +97,11 @@ final class Vitals implements AutoCloseable {
                 : newest;
     }
 
+    /// {@return the newest reports; none while the driver hangs}
+    List<GpuReport> reports() {
+        return hangs() ? List.of() : reports;
+    }
+
     Health health() {
         SiteChecks.Verdict site = checks.verdict();
         String driver =
@@ -145,6 +152,7 @@ final class Vitals implements AutoCloseable {
             List<GpuReading> readings = gpus.read();
             askingSince = Long.MAX_VALUE;
             last = new Wire.Readings(readings, host.usage());
+            reports = GpuReport.of(gpus, readings);
             if (!gpus.problem().isEmpty() && !gpus.problem().equals(driverProblem)) {
                 LOG.error("NVIDIA's driver: {}", gpus.problem());
             }

@@ -3,14 +3,9 @@ package io.stoker.gateway;
 import io.prometheus.metrics.core.metrics.Counter;
 import io.prometheus.metrics.core.metrics.GaugeWithCallback;
 import io.prometheus.metrics.core.metrics.Histogram;
-import io.prometheus.metrics.expositionformats.ExpositionFormatWriter;
-import io.prometheus.metrics.expositionformats.ExpositionFormats;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import io.stoker.control.route.BreakerState;
 import io.stoker.server.metrics.Metrics;
-import java.io.ByteArrayOutputStream;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -153,13 +148,6 @@ final class GatewayMetrics {
 
     /// {@return the whole registry in the format that an `Accept` header asks for}
     Metrics.Page page(@Nullable String accept) {
-        ExpositionFormatWriter writer = ExpositionFormats.init().findWriter(accept);
-        var out = new ByteArrayOutputStream();
-        try {
-            writer.write(out, registry.scrape());
-        } catch (IOException impossible) {
-            throw new UncheckedIOException("writing into memory", impossible);
-        }
-        return new Metrics.Page(writer.getContentType(), out.toByteArray());
+        return Metrics.page(accept == null ? "" : accept, registry.scrape());
     }
 }

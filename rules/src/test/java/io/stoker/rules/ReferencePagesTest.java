@@ -39,7 +39,8 @@ class ReferencePagesTest {
         SortedSet<String> inCode = new TreeSet<>();
         for (Path file : Tidy.files(repository)) {
             if (file.startsWith("server/src/main/java")
-                    || file.startsWith("gateway/src/main/java")) {
+                    || file.startsWith("gateway/src/main/java")
+                    || file.startsWith("dist/src/main/java/io/stoker/dist/monitoring")) {
                 names("\"(stoker_[a-z_]*[a-z])\"", Tidy.read(repository.resolve(file)), inCode);
             }
         }

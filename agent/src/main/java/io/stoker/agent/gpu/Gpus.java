@@ -2,6 +2,7 @@ package io.stoker.agent.gpu;
 
 import io.stoker.model.GpuRequest;
 import io.stoker.model.GpuSpec;
+import io.stoker.model.health.GpuActivity;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -29,6 +30,11 @@ public interface Gpus extends AutoCloseable {
 
     /// {@return what the driver said about each GPU at the last [#read]; none for virtual GPUs}
     default List<GpuStatus> status() {
+        return List.of();
+    }
+
+    /// {@return the same for clocks and tensor cores}
+    default List<GpuActivity> activity() {
         return List.of();
     }
 

@@ -2,6 +2,7 @@ package io.stoker.agent.gpu;
 
 import static java.lang.foreign.ValueLayout.ADDRESS;
 import static java.lang.foreign.ValueLayout.JAVA_BYTE;
+import static java.lang.foreign.ValueLayout.JAVA_DOUBLE;
 import static java.lang.foreign.ValueLayout.JAVA_INT;
 import static java.lang.foreign.ValueLayout.JAVA_LONG;
 
@@ -45,6 +46,11 @@ final class Nvml implements AutoCloseable {
     private static final int SINCE_DRIVER_LOAD = 0;
     private static final int FIELD_RECOVERY_ACTION = 230;
     private static final int FIELD_LINK_RECOVERIES = 215;
+    private static final int SM_CLOCK = 1;
+    private static final int GPM_ANY_TENSOR_UTIL = 5;
+
+    /// Room for `nvmlGpmMetricsGet_t`, whose array of 40-byte metrics grows with each release.
+    private static final int GPM_REQUEST_BYTES = 32 << 10;
 
     /// A GPU, as the library knows it.
     record Device(MemorySegment handle) {}
@@ -74,7 +80,8 @@ final class Nvml implements AutoCloseable {
     private Nvml(Arena arena, SymbolLookup library) {
         this.arena = arena;
         this.library = library;
-        this.out = arena.allocate(8 + MAX_PROCESSES * PROCESS_BYTES, 8);
+        this.out =
+                arena.allocate(Math.max(8 + MAX_PROCESSES * PROCESS_BYTES, GPM_REQUEST_BYTES), 8);
     }
 
     /// {@return the library, started; empty when this machine has none}
@@ -166,6 +173,37 @@ final class Nvml implements AutoCloseable {
 
     OptionalLong slowdownCelsius(Device device) {
         return int32("nvmlDeviceGetTemperatureThreshold", device.handle(), SLOWDOWN_THRESHOLD, out);
+    }
+
+    OptionalLong smClockMhz(Device device) {
+        return int32("nvmlDeviceGetClockInfo", device.handle(), SM_CLOCK, out);
+    }
+
+    /// {@return the performance counters now, for [#freeSample] to release; empty before Hopper}
+    Optional<MemorySegment> sample(Device device) {
+        Optional<MemorySegment> sample = pointer("nvmlGpmSampleAlloc", out);
+        if (sample.isPresent() && !ok("nvmlGpmSampleGet", device.handle(), sample.get())) {
+            freeSample(sample.get());
+            return Optional.empty();
+        }
+        return sample;
+    }
+
+    void freeSample(MemorySegment sample) {
+        ok("nvmlGpmSampleFree", sample);
+    }
+
+    /// The request is version, count, two samples, and for each metric id, return code and value.
+    double tensorPercent(MemorySegment earlier, MemorySegment later) {
+        out.fill((byte) 0);
+        out.set(JAVA_INT, 0, 1);
+        out.set(JAVA_INT, 4, 1);
+        out.set(ADDRESS, 8, earlier);
+        out.set(ADDRESS, 16, later);
+        out.set(JAVA_INT, 24, GPM_ANY_TENSOR_UTIL);
+        return ok("nvmlGpmMetricsGet", out) && out.get(JAVA_INT, 28) == ReturnCodes.SUCCESS
+                ? out.get(JAVA_DOUBLE, 32)
+                : Double.NaN;
     }
 
     OptionalLong powerMilliwatts(Device device) {

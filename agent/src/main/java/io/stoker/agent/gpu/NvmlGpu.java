@@ -1,6 +1,8 @@
 package io.stoker.agent.gpu;
 
+import io.stoker.model.health.GpuActivity;
 import io.stoker.model.health.GpuSample;
+import java.lang.foreign.MemorySegment;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -50,6 +52,8 @@ final class NvmlGpu {
     private int untilCounters;
     private int failedReadings;
     private long lastXid;
+    private Optional<MemorySegment> lastSample = Optional.empty();
+    private GpuActivity activity = GpuActivity.UNKNOWN;
 
     NvmlGpu(Nvml nvml, Nvml.Device device) {
         this.nvml = nvml;
@@ -96,6 +100,7 @@ final class NvmlGpu {
             if (untilCounters-- == 0) {
                 untilCounters = COUNTERS_EVERY - 1;
                 readCounters();
+                readActivity();
             }
         }
         return reading;
@@ -118,6 +123,27 @@ final class NvmlGpu {
                 details.counters(),
                 details.processes(),
                 details.fabric());
+    }
+
+    GpuActivity activity() {
+        return unreachable.isEmpty()
+                ? activity
+                : new GpuActivity(activity.model(), Double.NaN, Double.NaN);
+    }
+
+    private void readActivity() {
+        Optional<MemorySegment> sample = nvml.sample(device);
+        double tensor =
+                sample.flatMap(later ->
+                                lastSample.map(earlier -> nvml.tensorPercent(earlier, later)))
+                        .orElse(Double.NaN);
+        lastSample.ifPresent(nvml::freeSample);
+        lastSample = sample;
+        activity =
+                new GpuActivity(
+                        nvml.name(device).orElse(activity.model()),
+                        number(nvml.smClockMhz(device)),
+                        tensor / 100);
     }
 
     /// A verdict stands until a query succeeds with another.

@@ -3,6 +3,7 @@ package io.stoker.agent.gpu;
 import io.stoker.model.GpuRequest;
 import io.stoker.model.GpuSpec;
 import io.stoker.model.Isolation;
+import io.stoker.model.health.GpuActivity;
 import io.stoker.spec.document.GpuNames;
 import java.lang.foreign.MemorySegment;
 import java.util.ArrayList;
@@ -161,6 +162,13 @@ public final class NvmlGpus implements Gpus {
                 .mapToObj(i ->
                         gpu(i).map(NvmlGpu::status)
                                 .orElse(GpuStatus.of("", problem.isEmpty() ? missing : "")))
+                .toList();
+    }
+
+    @Override
+    public List<GpuActivity> activity() {
+        return IntStream.range(0, specs.size())
+                .mapToObj(i -> gpu(i).map(NvmlGpu::activity).orElse(GpuActivity.UNKNOWN))
                 .toList();
     }
 

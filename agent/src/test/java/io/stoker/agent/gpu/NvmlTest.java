@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.stoker.agent.health.GpuJudge;
 import io.stoker.model.GpuSpec;
 import io.stoker.model.MigDevice;
+import io.stoker.model.health.GpuActivity;
 import io.stoker.model.health.GpuSample.Counters;
 import io.stoker.spec.document.GpuNames;
 import java.io.ByteArrayOutputStream;
@@ -197,6 +198,20 @@ class NvmlTest {
                                     new Counters(0, Double.NaN, 4, 4, 0, true),
                                     List.of(),
                                     ""));
+        }
+    }
+
+    @Test
+    void readsClockAndTensorActivityWhereTheGpuHasThemAndLeaksNoSample() {
+        driver.say("gpm 1 3 0", "smClock 1 0 345", "tensor -1 0 25");
+        try (Gpus gpus = driver.open()) {
+            problems(gpus, 150);
+            assertThat(gpus.activity())
+                    .containsExactly(
+                            new GpuActivity("NVIDIA H200", 1980, 0.25),
+                            new GpuActivity("NVIDIA H200", 345, Double.NaN));
+            driver.say("all 0 15 0");
+            assertThat(GpuReport.of(gpus, gpus.read()).getFirst().activity().smClockMhz()).isNaN();
         }
     }
 

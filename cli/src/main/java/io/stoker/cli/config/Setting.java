@@ -181,6 +181,16 @@ public enum Setting {
             "",
             Kind.TEXT,
             "GPUs that NVLink joins, such as 0-3,4-7; default all of this node's"),
+    NODE_METRICS(
+            "nodeMetrics",
+            "off",
+            Kind.ADDRESS_OR_OFF,
+            "where this node's agent serves /metrics, such as 127.0.0.1:8004, or off; other addresses than loopback speak TLS and need nodeMetricsToken"),
+    NODE_METRICS_TOKEN(
+            "nodeMetricsToken",
+            "",
+            Kind.TEXT,
+            "file with the bearer token that a scraper of this node must send: 16 to 1024 characters"),
     KERNEL_LOG(
             "kernelLog",
             "/dev/kmsg",

@@ -7,6 +7,9 @@ import io.stoker.cli.config.Setting;
 import io.stoker.cli.config.Settings;
 import io.stoker.cli.core.CliFailure;
 import io.stoker.cli.core.Version;
+import io.stoker.dist.monitoring.AgentMetrics;
+import io.stoker.dist.monitoring.MetricsPort;
+import io.stoker.server.listener.HttpListener;
 import io.stoker.trust.Credentials;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -23,6 +26,7 @@ final class LocalNode implements AutoCloseable {
     private final Agent agent;
     private final ControllerChannels controllers;
     private final boolean stopsWorkers;
+    private Optional<HttpListener> metrics = Optional.empty();
 
     private LocalNode(Agent agent, ControllerChannels controllers, boolean stopsWorkers) {
         this.agent = agent;
@@ -50,6 +54,7 @@ final class LocalNode implements AutoCloseable {
             ControllerChannels controllers,
             Place place,
             boolean stopsWorkers) {
+        Optional<MetricsPort> port = MetricsPort.of(settings, place.credentials());
         String address = settings.text(Setting.NODE_ADDRESS);
         AgentConfig config =
                 withExecutors(name(settings), data)
@@ -72,7 +77,15 @@ final class LocalNode implements AutoCloseable {
                         .withHealth(health(settings))
                         .withApi(api)
                         .withVersion(Version.NUMBER);
-        return new LocalNode(Agent.start(config, controllers), controllers, stopsWorkers);
+        LocalNode node = new LocalNode(Agent.start(config, controllers), controllers, stopsWorkers);
+        try {
+            node.metrics =
+                    port.map(one -> one.open(AgentMetrics.of(node.agent, place.credentials())));
+        } catch (CliFailure taken) {
+            node.close();
+            throw taken;
+        }
+        return node;
     }
 
     private static HealthConfig health(Settings settings) {
@@ -160,6 +173,7 @@ final class LocalNode implements AutoCloseable {
 
     @Override
     public void close() {
+        metrics.ifPresent(HttpListener::close);
         if (stopsWorkers) {
             agent.closeAndStopWorkers(STOP_GRACE_MILLIS);
         } else {

@@ -75,6 +75,8 @@ final class CostMetrics {
                         "stoker_job_cost_dollars",
                         "Cost so far of the 100 running jobs that have cost most",
                         "job",
+                        // Prometheus keeps `job` for the name of the scrape.
+                        "job_id",
                         "queue",
                         "user");
         dollars =
@@ -166,8 +168,8 @@ final class CostMetrics {
         }
         for (JobDollars one : highest) {
             JobSpec spec = one.job().spec();
-            jobs.labelValues(Long.toString(one.job().id()), spec.queue(), spec.user())
-                    .set(one.dollars());
+            String id = Long.toString(one.job().id());
+            jobs.labelValues(id, id, spec.queue(), spec.user()).set(one.dollars());
         }
     }
 }

@@ -100,6 +100,8 @@ final class JobGauges {
                         "Which job is on which node, for joins",
                         "node",
                         "job",
+                        // Prometheus keeps `job` for the name of the scrape.
+                        "job_id",
                         "queue");
     }
 
@@ -202,7 +204,8 @@ final class JobGauges {
                             .orElse("none");
             sums.heldMilli.merge(type, (long) worker.allocation().gpuMilli(), Long::sum);
             if (node.isPresent() && joinsSoFar + joins < MOST_JOINS) {
-                nodeJob.add(node.get().spec().name(), Long.toString(job.id()), job.spec().queue());
+                String id = Long.toString(job.id());
+                nodeJob.add(node.get().spec().name(), id, id, job.spec().queue());
                 joins++;
             }
         }

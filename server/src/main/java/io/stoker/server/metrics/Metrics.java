@@ -17,7 +17,7 @@ import java.util.concurrent.locks.ReentrantLock;
 public final class Metrics implements AutoCloseable {
 
     private final PrometheusRegistry registry = new PrometheusRegistry();
-    private final ExpositionFormats formats = ExpositionFormats.init();
+
     private final HttpMetrics http = new HttpMetrics(registry);
     private final JobMetrics jobs;
     private final ClusterGauges gauges;
@@ -87,8 +87,9 @@ public final class Metrics implements AutoCloseable {
         return page(accept, GpuTelemetry.snapshots(controller.views()));
     }
 
-    private Page page(String accept, MetricSnapshots snapshots) {
-        ExpositionFormatWriter writer = formats.findWriter(accept);
+    /// {@return these metrics in the format that an `Accept` header asks for}
+    public static Page page(String accept, MetricSnapshots snapshots) {
+        ExpositionFormatWriter writer = ExpositionFormats.init().findWriter(accept);
         ByteArrayOutputStream out = new ByteArrayOutputStream(64 << 10);
         try {
             writer.write(out, snapshots);

@@ -163,7 +163,8 @@ final class MembersEndpoint extends MembersGrpc.MembersImplBase {
 
     private static List<String> hosts(Holder holder, List<String> asked) {
         if (holder.kind() == Holder.Kind.NODE) {
-            return List.of();
+            // A scraper needs a name to check, and no real host can have this one (RFC 6761).
+            return List.of("node.stoker.invalid");
         }
         if (asked.size() > MOST_HOSTS
                 || asked.stream().anyMatch(host -> !host.matches("[A-Za-z0-9:._-]{1,253}"))) {

@@ -99,7 +99,12 @@ class MetricsTest {
     void forgetsSeriesOfWhatIsGone() {
         long id = server.submit("{\"run\":\"x\",\"gpus\":1,\"retries\":0}");
         server.untilState(id, "RUNNING");
-        String join = "stoker_node_job_info{job=\"" + id + "\",node=\"n00\",queue=\"default\"} 1";
+        String join =
+                "stoker_node_job_info{job=\""
+                        + id
+                        + "\",job_id=\""
+                        + id
+                        + "\",node=\"n00\",queue=\"default\"} 1";
         assertThat(server.get("/metrics").body()).contains(join);
 
         server.cluster.exit(id, 0, 0);
@@ -141,8 +146,12 @@ class MetricsTest {
 
         assertThat(text)
                 .contains(
-                        "DCGM_FI_DEV_GPU_UTIL{UUID=\"\",device=\"nvidia0\",gpu=\"0\",hostname=\"n00\",modelName=\"H100\",simulated=\"true\"} 50.0")
+                        "DCGM_FI_DEV_GPU_UTIL{Hostname=\"n00\",UUID=\"\",device=\"nvidia0\",gpu=\"0\",gpu_type=\"H100\",hostname=\"n00\",modelName=\"H100\",simulated=\"true\"} 50.0")
                 .contains("DCGM_FI_DEV_FB_USED")
+                .contains(
+                        "DCGM_FI_DEV_FB_FREE{",
+                        "DCGM_FI_DEV_SM_CLOCK{",
+                        "DCGM_FI_PROF_PIPE_TENSOR_ACTIVE{")
                 .contains("DCGM_FI_DEV_POWER_USAGE");
     }
 

@@ -66,6 +66,8 @@ public final class AgentVerb extends NamedVerb {
                 Setting.NODE_BLOCK,
                 Setting.NODE_ROW,
                 Setting.NODE_ISLANDS,
+                Setting.NODE_METRICS,
+                Setting.NODE_METRICS_TOKEN,
                 Setting.KERNEL_LOG,
                 Setting.HEALTH_CHECK,
                 Setting.PROLOG,

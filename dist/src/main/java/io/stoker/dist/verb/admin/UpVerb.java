@@ -18,6 +18,7 @@ import io.stoker.dist.assembly.Demo;
 import io.stoker.dist.assembly.Lifetime;
 import io.stoker.dist.assembly.Newcomer;
 import io.stoker.dist.logging.Logging;
+import io.stoker.dist.monitoring.DemoMonitoring;
 import io.stoker.dist.recovery.RealWork;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -117,6 +118,8 @@ public record UpVerb(Kind kind) implements Verb {
                 Setting.NODE_BLOCK,
                 Setting.NODE_ROW,
                 Setting.NODE_ISLANDS,
+                Setting.NODE_METRICS,
+                Setting.NODE_METRICS_TOKEN,
                 Setting.KERNEL_LOG,
                 Setting.HEALTH_CHECK,
                 Setting.PROLOG,
@@ -149,6 +152,8 @@ public record UpVerb(Kind kind) implements Verb {
                     spec,
                     "Run small real jobs too, and kill their processes at random, to watch them recover.",
                     "--real");
+            Options.flag(
+                    spec, "Start Prometheus too, and Grafana if it is on PATH.", "--monitoring");
         } else {
             SettingsLoader.declare(spec, Setting.DATA_DIR);
             Options.text(
@@ -166,6 +171,10 @@ public record UpVerb(Kind kind) implements Verb {
             settings = settings.with(Setting.GATEWAY, "off", "controller");
         }
         boolean demo = kind == Kind.DEMO;
+        Optional<DemoMonitoring> monitoring =
+                demo && arguments.has("--monitoring")
+                        ? Optional.of(DemoMonitoring.prepare(settings))
+                        : Optional.empty();
         Path data = demo ? Files.createTempDirectory("stoker-demo-") : settings.dataDirectory();
         Optional<String> join = arguments.text("--join");
         Settings own = demo ? forDemo(settings, data) : ControllerKeys.placed(settings, join);
@@ -181,8 +190,14 @@ public record UpVerb(Kind kind) implements Verb {
             Logging.stop();
             throw refused;
         }
-        AutoCloseable running = noted(process, session);
+        AutoCloseable noted = noted(process, session);
+        AutoCloseable running =
+                () -> {
+                    monitoring.ifPresent(DemoMonitoring::close);
+                    noted.close();
+                };
         greet(process, plan, log, session);
+        monitoring.ifPresent(servers -> servers.start(process.http(), data, session.out()));
         AutoCloseable whole = demo ? Demo.deleting(running, data) : running;
         String farewell =
                 demo
