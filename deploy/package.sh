@@ -27,7 +27,7 @@ id="$version-$(cd "$payload" && find . -type f -print0 | LC_ALL=C sort -z | xarg
 mv "$payload" "$tree/builds/$id"
 ln -s "builds/$id" "$tree/current"
 cp stoker "$tree/bin/"
-cp -R LICENSE README.md deploy/systemd deploy/config "$tree/"
+cp -R LICENSE README.md deploy/{systemd,config,prometheus,grafana} "$tree/"
 tar -cf - --exclude=target examples | tar -xf - -C "$tree"
 echo "Agents load every jar in this folder when they start: see examples/custom-executor." >"$tree/plugins/README"
 chmod -R u+w,go-w,a+rX "$tree"
