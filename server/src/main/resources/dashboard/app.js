@@ -50,7 +50,7 @@ class App extends Part {
     const known = screenNamed(screen);
     if (known) {
       subscribe(known.topics(argument));
-      document.title = `${known.parent ? `${known.title} ${argument}` : known.title} · Stoker`;
+      document.title = `${known.parent && argument ? `${known.title} ${argument}` : known.title} · Stoker`;
       if (!this.loaded.has(screen)) {
         try {
           await import(`./screens/${known.name}.js`);

@@ -7,6 +7,7 @@ export class Problem extends Error {
     this.title = body.title || `The server answered ${status}`;
     this.help = body.help || '';
     this.code = body.code || '';
+    this.errors = body.errors ?? [];
   }
 }
 
@@ -22,13 +23,14 @@ export async function call(method, path, body, signal, accept = 'application/jso
 }
 
 async function send(method, path, body, signal, headers) {
-  if (body !== undefined) headers['Content-Type'] = 'application/json';
+  const yaml = typeof body === 'string';
+  if (body !== undefined) headers['Content-Type'] = yaml ? 'application/yaml' : 'application/json';
   if (method === 'POST') headers['Idempotency-Key'] = newKey();
   if (method !== 'GET') headers['X-Stoker-Csrf'] = localStorage.getItem('stoker-csrf') ?? '';
   let response;
   try {
     response = await fetch(path, {
-      method, headers, signal, body: body === undefined ? undefined : JSON.stringify(body),
+      method, headers, signal, body: body === undefined || yaml ? body : JSON.stringify(body),
     });
   } catch (failure) {
     if (failure.name === 'AbortError') throw failure;

@@ -61,6 +61,13 @@ export function watts(value) {
   return value < 1e6 ? `${(value / 1000).toFixed(1)} kW` : `${(value / 1e6).toFixed(2)} MW`;
 }
 
+// An unknown price is not zero.
+export function dollars(value) {
+  if (!known(value)) return 'unknown';
+  const digits = Math.abs(value) >= 1000 ? 0 : value !== 0 && Math.abs(value) < 0.01 ? 4 : 2;
+  return `$${value.toLocaleString('en-US', { minimumFractionDigits: digits, maximumFractionDigits: digits })}`;
+}
+
 export function mib(value) {
   if (!known(value)) return NOTHING;
   return value < 1024 ? `${Math.round(value)} MiB` : `${trim(value / 1024)} GiB`;

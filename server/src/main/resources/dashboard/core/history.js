@@ -1,9 +1,10 @@
-// The last 15 minutes as this page saw them: one sample for each message of the cluster topic. Kept
-// over a reload of the page, forgotten when the controller is another one.
+// The cluster's numbers over time: the controller's samples, then one for each message of the stream.
+import { get } from './api.js';
+import { router } from './router.js';
 
-const WINDOW_MILLIS = 15 * 60_000;
-const STORE_KEY = 'stoker.history';
-const STORE_EVERY_MILLIS = 5_000;
+export const RANGES = [[15, '15 min'], [60, '1 h'], [360, '6 h'], [1440, '24 h']];
+const RELOAD_MILLIS = 60_000;
+const MAX_OWN_SAMPLES = 1_800;
 
 export const SERIES = {
   allocated: (c) => ratio(c.gpus.heldMilli, c.gpus.total * 1000),
@@ -20,8 +21,10 @@ export const SERIES = {
 };
 
 let owner = '';
-let storedAt = 0;
-export let samples = [];
+let loadedAt = 0;
+let loadedMinutes = 0;
+let earlier = [];
+let samples = [];
 
 const ratio = (part, whole) => (whole > 0 ? part / whole : 0);
 
@@ -32,40 +35,45 @@ export function goodputOf(cluster) {
   return settled > 0 ? useful / settled : null;
 }
 
+// The time range of the charts, from the address.
+export const rangeMinutes = () => RANGES.find(([minutes]) => String(minutes) === router.route.filters.range)?.[0] ?? RANGES[0][0];
+
 export function record(cluster) {
-  if (owner !== cluster.startedAt) adopt(cluster.startedAt);
-  const now = Date.now();
-  const sample = { t: now };
+  if (owner !== cluster.startedAt) {
+    owner = cluster.startedAt;
+    earlier = [];
+    samples = [];
+    loadedAt = 0;
+  }
+  const sample = { t: Date.parse(cluster.time) };
   for (const [name, read] of Object.entries(SERIES)) sample[name] = read(cluster);
   samples.push(sample);
-  let first = 0;
-  while (samples[first].t < now - WINDOW_MILLIS) first++;
-  if (first) samples = samples.slice(first);
-  if (now - storedAt > STORE_EVERY_MILLIS) store(now);
+  if (samples.length > MAX_OWN_SAMPLES) samples.shift();
+}
+
+// Reads the controller's samples when the range has changed or they are a minute old.
+export function keepLoaded() {
+  if (rangeMinutes() !== loadedMinutes || Date.now() - loadedAt > RELOAD_MILLIS) load();
 }
 
 // The points of one series, and the last `most` values for a spark line.
-export const points = (name) => samples.filter((s) => s[name] !== null).map((s) => ({ x: s.t, y: s[name] }));
-export const recent = (name, most = 120) => samples.slice(-most).map((s) => s[name]).filter((v) => v !== null);
+export const points = (name) => [...earlier, ...samples].filter((s) => s[name] !== null).map((s) => ({ x: s.t, y: s[name] }));
+export const recent = (name, most = 120) => [...earlier.slice(-most), ...samples].slice(-most).map((s) => s[name]).filter((v) => v !== null);
 
-function adopt(startedAt) {
-  owner = startedAt;
-  samples = [];
+async function load() {
+  loadedAt = Date.now();
+  loadedMinutes = rangeMinutes();
   try {
-    const kept = JSON.parse(sessionStorage.getItem(STORE_KEY) ?? 'null');
-    if (kept?.owner === owner) samples = kept.samples.filter((s) => s.t > Date.now() - WINDOW_MILLIS);
+    const minutes = loadedMinutes;
+    const { items } = await get(`/api/v1/cluster/series?minutes=${minutes}`);
+    if (minutes !== loadedMinutes) return;
+    earlier = items.map((s) => ({
+      t: Date.parse(s.time), allocated: s.allocatedRatio, busy: s.utilizationRatio, goodput: s.goodputRatio,
+      pending: s.pending, running: s.running, power: s.powerWatts, submitted: s.rates.submittedPerMinute,
+      finished: s.rates.finishedPerMinute, failed: s.rates.failedPerMinute, faults: s.openFaults, available: s.availableGpus,
+    }));
+    samples = samples.filter((s) => s.t > earlier.at(-1).t);
   } catch {
-    // Nothing kept, or nothing that can be read: begin anew.
-  }
-}
-
-function store(now) {
-  storedAt = now;
-  try {
-    // One sample in two is enough for what was seen before a reload.
-    const thin = samples.filter((_, i) => i % 2 === 0 || i > samples.length - 120);
-    sessionStorage.setItem(STORE_KEY, JSON.stringify({ owner, samples: thin }));
-  } catch {
-    // A full or forbidden store costs only the curves after a reload.
+    // The curves go on with this tab's samples until the next try.
   }
 }

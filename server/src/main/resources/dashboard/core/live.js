@@ -135,7 +135,10 @@ const HANDLERS = {
     live.layout = data.nodes.map(([id, name, block, rack, gpus]) => ({ id, name, block, rack, gpus }));
   },
   heatmap(data) {
-    live.cells = Uint8Array.from(atob(data.cells), (c) => c.charCodeAt(0));
+    const text = atob(data.cells);
+    if (live.cells.length !== text.length) live.cells = new Uint8Array(text.length);
+    const { cells } = live;
+    for (let i = 0; i < text.length; i++) cells[i] = text.charCodeAt(i);
   },
 };
 

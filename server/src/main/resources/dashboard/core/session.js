@@ -20,6 +20,11 @@ live.addEventListener('stranger', () => {
   set({ who: undefined, needed: true });
 });
 
+// The first question may have gone unanswered; without the role no action is offered.
+live.addEventListener('hello', () => {
+  if (!session.who && !session.needed) look();
+});
+
 // Signs in when the address holds a link's code, and finds out who is there.
 export async function begin() {
   const code = LINK.exec(location.hash)?.[1];

@@ -5,7 +5,8 @@ import { faultKind } from '../core/states.js';
 const LABEL = 104;
 const LANE = 26;
 const MOST_LANES = 24;
-const TICKS = 6;
+const MAX_TICKS = 6;
+const TICK_PIXELS = 130;
 
 // Faults over time: one lane a node, a bar from report to recovery, a tick where it recovered.
 class FaultLanes extends Part {
@@ -18,7 +19,7 @@ class FaultLanes extends Part {
 
   connectedCallback() {
     super.connectedCallback();
-    this.sizes = new ResizeObserver(() => { this.width = Math.max(300, this.clientWidth); });
+    this.sizes = new ResizeObserver(() => { this.width = Math.max(240, this.clientWidth); });
     this.sizes.observe(this);
     this.timer = setInterval(() => { if (!document.hidden) this.requestUpdate(); }, 1_000);
   }
@@ -31,14 +32,15 @@ class FaultLanes extends Part {
 
   render() {
     const to = now();
+    const ticks = Math.max(2, Math.min(MAX_TICKS, Math.floor((this.width - LABEL) / TICK_PIXELS)));
     const from = to - this.minutes * 60_000;
     const shown = this.faults.filter((f) => !f.status.closedAt || Date.parse(f.status.closedAt) > from);
     const lanes = [...new Set(shown.map((f) => f.spec.node))].sort(byName).slice(0, MOST_LANES);
     const x = (t) => LABEL + ((Math.max(from, Math.min(to, t)) - from) * (this.width - LABEL - 8)) / (to - from);
     return html`<div class="lanes" role="img" aria-label=${`${shown.length} faults on ${lanes.length} nodes in the last ${this.minutes} minutes`}>
-      ${Array.from({ length: TICKS }, (_, i) => {
-        const at = from + ((to - from) * i) / (TICKS - 1);
-        return html`<span class="lane-tick faint" data-edge=${i === 0 ? 'first' : i === TICKS - 1 ? 'last' : 'inner'} .style=${`left:${x(at)}px`}>${clock(at)}</span>`;
+      ${Array.from({ length: ticks }, (_, i) => {
+        const at = from + ((to - from) * i) / (ticks - 1);
+        return html`<span class="lane-tick faint" data-edge=${i === 0 ? 'first' : i === ticks - 1 ? 'last' : 'inner'} .style=${`left:${x(at)}px`}>${clock(at)}</span>`;
       })}
       ${lanes.map((node) => html`<div class="lane" .style=${`height:${LANE}px`}><span class="mono muted clip-text">${node}</span>
         ${shown.filter((f) => f.spec.node === node).map((f) => this.bar(f, x, to))}</div>`)}

@@ -2,13 +2,14 @@
 import { html } from '../core/part.js';
 import { link } from '../core/router.js';
 import { isLive } from '../core/states.js';
-import { duration } from '../core/format.js';
+import { count, duration } from '../core/format.js';
 import { icon } from './icons.js';
 import { jobMark, realmMark, virtualMark, whyMark } from './marks.js';
+import { mayChange, mayRelease } from '../core/roles.js';
 
 export const COLUMNS = [
   { label: 'ID', sort: 'metadata.id', num: true }, { label: 'Name', sort: 'metadata.name' },
-  { label: 'Queue', sort: 'spec.queue' }, { label: 'State', sort: 'status.state' },
+  { label: 'User', sort: 'spec.user' }, { label: 'Queue', sort: 'spec.queue' }, { label: 'State', sort: 'status.state' },
   { label: 'Wait', sort: 'status.waitSeconds', num: true }, { label: 'Run', sort: 'status.runSeconds', num: true },
   { label: 'Request' }, { label: 'Prio', sort: 'spec.priority', num: true },
   { label: 'Nodes, or why it waits' }, { label: 'Realm' }, { label: '' },
@@ -18,9 +19,10 @@ export function jobRow(job, { picked, at, pick, act }) {
   const { metadata, spec, status } = job;
   const id = metadata.id;
   return html`<tr class=${at ? 'cursor' : ''} aria-selected=${picked ? 'true' : 'false'} data-job=${id}>
-    <td><input type="checkbox" .checked=${picked} @change=${pick} aria-label=${`select job ${id}`}></td>
-    <td class="num mono"><a href=${link('job', id)}>${id}</a></td>
+    <td>${mayChange(spec) ? html`<input type="checkbox" .checked=${picked} @change=${pick} aria-label=${`select job ${id}`}>` : ''}</td>
+    <td class="num mono"><a href=${link('job', id)}>${metadata.task?.name ?? id}</a></td>
     <td class="clip"><a class="name" href=${link('job', id)} title=${metadata.name}>${metadata.name}</a></td>
+    <td class="clip" title=${spec.user}>${spec.user}</td>
     <td class="clip muted">${spec.queue}</td>
     <td title=${`attempt ${status.attempt}, ${status.retries} failures of its own, ${status.requeues} requeues`}>${jobMark(
       status.state, status.display)}${status.attempt > 1 ? html` <span class="faint">×${status.attempt}</span>` : ''}</td>
@@ -28,9 +30,17 @@ export function jobRow(job, { picked, at, pick, act }) {
     <td class="num">${duration(status.startedAt && status.attempt ? status.runSeconds : null)}</td>
     <td class="mono">${status.request}</td>
     <td class="num muted">${spec.priority}</td>
-    <td class="clip wide">${where(status)}</td>
+    <td class="clip wide">${status.tasks ? taskCounts(job) : where(status)}</td>
     <td>${realmMark(spec.realm)}${status.virtual && spec.realm === 'real' ? html` ${virtualMark()}` : ''}</td>
-    <td class="row-actions">${actions(status, act)}</td></tr>`;
+    <td class="row-actions">${actions(job, act)}</td></tr>`;
+}
+
+// An array's tasks by state, as a link to the list of them.
+export function taskCounts({ metadata, status: { tasks } }) {
+  const failed = tasks.failed + tasks.timedOut + tasks.deadlineMissed + tasks.rejected;
+  const parts = [[tasks.succeeded, 'done'], [tasks.running, 'running'], [tasks.pending, 'pending'], [failed, 'failed'], [tasks.cancelled, 'cancelled']];
+  return html`<a class="quiet-link" data-tasks href=${link('jobs', '', { array: metadata.id })}>${count(tasks.count)} tasks</a>
+    <span class="muted">${parts.filter(([n]) => n).map(([n, word]) => `${count(n)} ${word}`).join(', ')}</span>`;
 }
 
 function where(status) {
@@ -41,11 +51,12 @@ function where(status) {
     status.cause && status.cause !== 'SUCCESS' ? html` <span class="faint">${status.cause.toLowerCase().replaceAll('_', ' ')}</span>` : ''}`;
 }
 
-function actions(status, act) {
-  if (!isLive(status.state)) return '';
+function actions(job, act) {
+  const { spec, status } = job;
+  if (!isLive(status.state) || !mayChange(spec)) return '';
   const button = (verb, label, danger) => html`<button class=${danger ? 'plain small danger' : 'plain small'}
     @click=${() => act(verb)} title=${label} aria-label=${label}>${icon(verb)}</button>`;
   return html`${status.state === 'PENDING'
-    ? status.heldBy ? button('release', 'Release') : button('hold', 'Hold')
+    ? status.heldBy ? (mayRelease(job) ? button('release', 'Release') : '') : button('hold', 'Hold')
     : button('requeue', 'Requeue')}${button('cancel', 'Cancel', true)}`;
 }

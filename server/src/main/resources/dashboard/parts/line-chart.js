@@ -1,11 +1,11 @@
 import { Part, html } from '../core/part.js';
 import { live } from '../core/live.js';
-import { points } from '../core/history.js';
-import { clock } from '../core/format.js';
+import { keepLoaded, points, rangeMinutes } from '../core/history.js';
+import { clock, now } from '../core/format.js';
+import { seesAll } from '../core/roles.js';
 
 const CHART_FILE = '/webjars/chart.js/4.4.3/dist/chart.umd.js';
 const LEAST_WINDOW_MILLIS = 60_000;
-const WINDOW_MILLIS = 15 * 60_000;
 let library;
 
 // The chart library is large; it loads after the first paint.
@@ -14,7 +14,7 @@ function charts() {
   return library;
 }
 
-// A live curve of up to 15 minutes. `series` is [{name, label, colour, fill, dashed}], `ratio` makes
+// A live curve over the chosen time range. `series` is [{name, label, colour, fill, dashed}], `ratio` makes
 // the axis 0 to 100 %. With `source`, which gives the points of a name, it shows those instead of the
 // cluster's, and with `whole` all of them, whatever their time and range; `stamp` changes when they do.
 class LineChart extends Part {
@@ -106,8 +106,10 @@ class LineChart extends Part {
 
   move() {
     if (!this.chart) return;
-    const now = Date.now();
-    let first = now;
+    // The controller's samples cover all queues; a caller who is bound to some gets only this tab's.
+    if (!this.source && seesAll()) keepLoaded();
+    const end = now();
+    let first = end;
     this.series.forEach((s, i) => {
       const data = (this.source ?? points)(s.name);
       this.chart.data.datasets[i].data = data;
@@ -122,9 +124,9 @@ class LineChart extends Part {
       this.chart.update('none');
       return;
     }
-    const span = Math.min(WINDOW_MILLIS, Math.max(LEAST_WINDOW_MILLIS, now - first));
-    this.chart.options.scales.x.min = now - span;
-    this.chart.options.scales.x.max = now;
+    const span = Math.min(rangeMinutes() * 60_000, Math.max(LEAST_WINDOW_MILLIS, end - first));
+    this.chart.options.scales.x.min = end - span;
+    this.chart.options.scales.x.max = end;
     this.chart.update('none');
   }
 }

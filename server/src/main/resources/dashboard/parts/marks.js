@@ -32,8 +32,11 @@ export const bar = (ratio, tone, label) => html`<div class="bar" data-tone=${ton
 export const empty = (title, how) => html`<div class="empty"><b>${title}</b><span>${how}</span></div>`;
 
 export const problemMark = (problem) => problem
-  ? html`<div class="problem" role="alert"><b>${problem.title ?? 'Something went wrong'}</b><br>${problem.message}</div>`
+  ? html`<div class="problem" role="alert"><b>${problem.title ?? 'Something went wrong'}</b><br>${problem.errors?.length > 1
+    ? problem.errors.map((e) => html`line ${e.line}, ${e.pointer}: ${e.message}<br>`) : problem.message}</div>`
   : nothing;
+
+export const warningMark = (text) => (text ? html`<p class="warning" role="status">${text}</p>` : nothing);
 
 // One small curve without axes: the last values of a number.
 export function spark(values, label) {

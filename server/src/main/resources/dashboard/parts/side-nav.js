@@ -12,6 +12,11 @@ class SideNav extends Part {
     new Watch(this, live, 'cluster');
   }
 
+  // On a phone the links scroll sideways.
+  updated(changed) {
+    if (changed.has('screen')) this.querySelector('[aria-current]')?.scrollIntoView({ block: 'nearest', inline: 'center' });
+  }
+
   render() {
     const at = screenNamed(this.screen)?.parent ?? this.screen;
     return html`

@@ -6,6 +6,7 @@ import { clearFault } from '../core/actions.js';
 import { count, duration, now } from '../core/format.js';
 import { faultKind } from '../core/states.js';
 import { clockMark, empty, problemMark } from '../parts/marks.js';
+import { mayOperate } from '../core/roles.js';
 import '../parts/fault-lanes.js';
 import '../parts/fault-form.js';
 import '../parts/event-list.js';
@@ -45,8 +46,8 @@ class FaultsScreen extends Part {
         <section class="panel"><header><h2>Timeline</h2><span class="grow"></span>
           <span class="lane-key"><i class="fault-bar open"></i>open <i class="fault-bar over"></i>recovered <i class="fault-bar over injected"></i>injected</span></header>
           <div class="body"><fault-lanes .faults=${faults} .minutes=${minutes}></fault-lanes></div></section>
-        <section class="panel"><header><h2>Inject a fault</h2><span class="badge simulated">simulated nodes only</span></header>
-          <div class="body"><fault-form></fault-form></div></section>
+        ${mayOperate() ? html`<section class="panel"><header><h2>Inject a fault</h2><span class="badge simulated">simulated nodes only</span></header>
+          <div class="body"><fault-form></fault-form></div></section>` : ''}
         <div class="halves">
           <section class="panel"><header><h2>Faults</h2><span class="grow"></span><span>${count(faults.length)}</span></header>
             <div class="body flush">${faults.length ? html`<div class="table-wrap capped tall">${this.table(faults.slice(0, MOST_ROWS))}</div>`
@@ -73,7 +74,7 @@ class FaultsScreen extends Part {
           ${status.quarantined && !status.closedAt ? html`<span class="badge why" title="it takes no work">quarantined</span>` : ''}</td>
         <td class="clip muted" title=${spec.message}>${spec.injected ? html`<span class="badge">injected</span> ` : ''}${spec.message}</td>
         <td class="num">${status.closedAt ? duration(status.openSeconds) : html`<b>${duration((now() - Date.parse(status.openedAt)) / 1000)}</b>`}</td>
-        <td class="row-actions">${status.closedAt ? '' : html`<button class="small" @click=${() => clearFault(metadata.id)}>Clear</button>`}</td></tr>`)}</tbody></table>`;
+        <td class="row-actions">${status.closedAt || !mayOperate() ? '' : html`<button class="small" @click=${() => clearFault(metadata.id)}>Clear</button>`}</td></tr>`)}</tbody></table>`;
   }
 }
 customElements.define('faults-screen', FaultsScreen);

@@ -4,9 +4,12 @@ import { get } from '../core/api.js';
 import { onJobs } from '../core/actions.js';
 import { link } from '../core/router.js';
 import { isLive } from '../core/states.js';
-import { duration, gpusOfMilli, mib, plural, trim } from '../core/format.js';
+import { dollars, duration, gpusOfMilli, mib, plural, trim } from '../core/format.js';
 import { agoMark, clockMark, jobMark, problemMark, realmMark, virtualMark, whyMark } from '../parts/marks.js';
 import { attemptsTable, workersTable, timeline } from '../parts/job-parts.js';
+import { advice } from '../parts/advice.js';
+import { taskCounts } from '../parts/job-row.js';
+import { mayChange, mayRelease } from '../core/roles.js';
 import '../parts/log-view.js';
 import '../parts/job-curves.js';
 import '../parts/event-list.js';
@@ -24,6 +27,9 @@ class JobScreen extends Part {
   }
 
   willUpdate(changed) {
+    // The stream calls a job removed once only the history has it; the first answer may be older than its end.
+    const moved = String(live.job?.removed) === String(this.jobId) && isLive(this.once.value?.status.state);
+    if (moved && !this.once.busy && !this.once.problem) this.once.refresh();
     if (!changed.has('jobId') || changed.get('jobId') === undefined) return;
     for (const part of [this.once, this.why, this.past]) {
       part.value = undefined;
@@ -72,7 +78,8 @@ class JobScreen extends Part {
 
   head(job) {
     const { metadata, spec, status } = job;
-    const button = (verb, label, danger) => html`<button class=${danger ? 'danger' : ''} @click=${() => this.act(verb, job)}>${label}</button>`;
+    const button = (verb, label, danger) => ((verb === 'release' ? mayRelease(job) : mayChange(spec))
+      ? html`<button class=${danger ? 'danger' : ''} @click=${() => this.act(verb, job)}>${label}</button>` : '');
     return html`<div class="screen-head">
       <a class="muted" href="#/jobs" aria-label="All jobs">Jobs</a><span class="faint">/</span>
       <h1><span class="mono muted">${metadata.id}</span> ${metadata.name}</h1>${jobMark(status.state, status.display)}
@@ -95,10 +102,12 @@ class JobScreen extends Part {
       ${fact('Attempt', `${status.attempt || '–'} · ${status.retries} of ${spec.retries.max} retries used`)}
       ${fact('Submitted', agoMark(Date.parse(status.submittedAt)))}
       ${fact('Ended', status.finishedAt ? html`${clockMark(Date.parse(status.finishedAt))} ${status.cause ? status.cause.toLowerCase().replaceAll('_', ' ') : ''}${status.exitCode === null ? '' : `, code ${status.exitCode}`}` : 'not yet')}
+      ${status.cost ? fact('Cost so far', `${dollars(status.cost.dollars)}${status.cost.dollarsPerHour ? `, ${dollars(status.cost.dollarsPerHour)}/h` : ''}`) : ''}
       ${spec.time.limitSeconds ? fact('Time limit', duration(spec.time.limitSeconds)) : ''}
       ${spec.time.deadline ? fact('Deadline', clockMark(Date.parse(spec.time.deadline))) : ''}
       ${fact('Nodes', html`<span class="mono">${status.nodes.length ? status.nodes.map((n) => html`<a href=${link('nodes', '', { q: n })}>${n}</a> `) : '–'}</span>`)}
       ${labels.length ? fact('Labels', labels.map(([k, v]) => `${k}=${v}`).join(', ')) : ''}
+      ${status.tasks ? html`<div class="whole"><dt>Array</dt><dd>${taskCounts(job)}</dd></div>` : ''}
       <div class="whole"><dt>Runs</dt><dd class="mono">${workloadText(spec.workload)}</dd></div>
     </dl>${status.message ? html`<p class="note">${status.message}</p>` : ''}${this.gpuTime(status.gpuSeconds)}</div></section>`;
   }
@@ -119,6 +128,7 @@ class JobScreen extends Part {
       ${why.primary ? whyMark({ code: why.primary.reason, message: why.primary.message }) : ''}</header><div class="body">
       <p>${why.primary?.message ?? why.summary}</p>
       ${why.position ? html`<p class="muted">Place ${why.position.queue} in ${job.spec.queue}, ${why.position.overall} of ${why.position.of} overall; waiting ${duration(why.waitingSeconds)} under the order “${why.policy.order}”.</p>` : ''}
+      ${advice(why)}
       ${why.history?.length ? html`<ul class="history">${why.history.map((h) => html`<li><span class="faint mono">${clockMark(Date.parse(h.time))}</span> ${h.message}</li>`)}</ul>` : ''}
       <p class="faint">In a terminal: <code class="mono">stoker why ${job.metadata.id}</code></p></div></section>`;
   }

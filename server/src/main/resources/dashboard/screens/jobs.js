@@ -6,8 +6,9 @@ import { keys } from '../core/keys.js';
 import { onJobs } from '../core/actions.js';
 import { count } from '../core/format.js';
 import { isLive } from '../core/states.js';
-import { empty, problemMark } from '../parts/marks.js';
+import { empty, problemMark, warningMark } from '../parts/marks.js';
 import { COLUMNS, jobRow } from '../parts/job-row.js';
+import { mayChange, mayRelease, maySubmit, myName } from '../core/roles.js';
 
 const PAGE = 50;
 const REFRESH_MILLIS = 1_000;
@@ -65,8 +66,8 @@ class JobsScreen extends Part {
   }
 
   parameters() {
-    const { q, state, queue, realm, sort } = router.route.filters;
-    return { q, state, queue, realm, sort, limit: PAGE, continue: this.pages.at(-1) };
+    const { q, state, queue, realm, sort, user, array } = router.route.filters;
+    return { q, state, queue, realm, sort, user, array, withoutTasks: array ? '' : true, limit: PAGE, continue: this.pages.at(-1) };
   }
 
   rows() {
@@ -79,7 +80,7 @@ class JobsScreen extends Part {
   }
 
   pick(job) {
-    if (!job) return;
+    if (!job || !mayChange(job.spec)) return;
     const picked = new Set(this.picked);
     if (!picked.delete(job.metadata.id)) picked.add(job.metadata.id);
     this.picked = picked;
@@ -105,16 +106,22 @@ class JobsScreen extends Part {
       <div class="screen-head"><h1>Jobs</h1>
         <div class="segments" role="group" aria-label="State">${VIEWS.map(([state, label]) => html`
           <button aria-pressed=${(filters.state ?? '') === state ? 'true' : 'false'} @click=${() => refine({ state })}>${label}</button>`)}</div>
+        <button data-mine aria-pressed=${filters.user === myName() ? 'true' : 'false'} title=${`Jobs of ${myName()}`}
+          @click=${() => refine({ user: filters.user === myName() ? '' : myName() })}>Mine</button>
         <span class="grow"></span>
         ${filters.q ? html`<button class="small" @click=${() => refine({ q: '' })} title="Remove this search">“${filters.q}” ✕</button>` : ''}
+        ${filters.user && filters.user !== myName() ? html`<button class="small" @click=${() => refine({ user: '' })}>user ${filters.user} ✕</button>` : ''}
+        ${filters.array ? html`<button class="small" @click=${() => refine({ array: '' })}>started tasks of array ${filters.array} ✕</button>` : ''}
         <select aria-label="Queue" @change=${(e) => refine({ queue: e.target.value })}>
           <option value="">All queues</option>${(this.queues.value?.items ?? []).map((queue) => html`
           <option value=${queue.metadata.name} ?selected=${filters.queue === queue.metadata.name}>${queue.metadata.name}</option>`)}</select>
         <select aria-label="Realm" @change=${(e) => refine({ realm: e.target.value })}>
           ${[['', 'Real and simulated'], ['real', 'Real only'], ['simulated', 'Simulated only']].map(([value, label]) => html`
           <option value=${value} ?selected=${(filters.realm ?? '') === value}>${label}</option>`)}</select>
+        ${maySubmit() ? html`<a class="button primary" href="#/submit">Submit a job</a>` : ''}
       </div>
       ${problemMark(this.page.problem)}
+      ${warningMark(this.page.value?.metadata.warning)}
       <section class="panel">${this.bulk()}<div class="table-wrap">${this.table(filters)}</div>${this.pager()}</section>`;
   }
 
@@ -126,7 +133,7 @@ class JobsScreen extends Part {
     const button = (verb, label, on, danger) => html`<button class=${danger ? 'small danger' : 'small'} ?disabled=${!on.length}
       @click=${() => this.act(verb, on)}>${label}</button>`;
     return html`<div class="bulk" role="toolbar" aria-label="Selected jobs"><b>${jobs.length} selected</b>
-      ${button('hold', 'Hold', waiting.filter((j) => !j.status.heldBy))}${button('release', 'Release', waiting.filter((j) => j.status.heldBy))}
+      ${button('hold', 'Hold', waiting.filter((j) => !j.status.heldBy))}${button('release', 'Release', waiting.filter((j) => j.status.heldBy && mayRelease(j)))}
       ${button('requeue', 'Requeue', active.filter((j) => j.status.state !== 'PENDING'))}${button('cancel', 'Cancel', active, true)}
       <button class="plain small" @click=${() => { this.picked = new Set(); }}>Clear</button></div>`;
   }
@@ -136,7 +143,7 @@ class JobsScreen extends Part {
     if (!this.page.value) return html`<div class="empty">${this.page.problem ? '' : 'Reading jobs…'}</div>`;
     if (!rows.length) return this.nothing(filters);
     const sort = filters.sort ?? '-metadata.id';
-    return html`<table class="jobs"><colgroup>${Array.from({ length: 12 }, () => html`<col>`)}</colgroup><thead><tr><th><span class="sr">Select</span></th>${COLUMNS.map((c) => {
+    return html`<table class="jobs"><colgroup>${Array.from({ length: COLUMNS.length + 1 }, () => html`<col>`)}</colgroup><thead><tr><th><span class="sr">Select</span></th>${COLUMNS.map((c) => {
       const sorted = sort.replace('-', '') === c.sort && c.sort;
       return html`<th class=${c.num ? 'num' : ''} aria-sort=${sorted ? (sort.startsWith('-') ? 'descending' : 'ascending') : 'none'}>
         ${c.sort ? html`<button @click=${() => refine({ sort: sort === `-${c.sort}` ? c.sort : `-${c.sort}` })}>${c.label}${sorted ? (sort.startsWith('-') ? ' ↓' : ' ↑') : ''}</button>` : c.label}</th>`;

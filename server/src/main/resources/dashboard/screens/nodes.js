@@ -7,6 +7,7 @@ import { drain, undrain } from '../core/actions.js';
 import { between, count, mib, percent, trim, watts } from '../core/format.js';
 import { empty, nodeMark, realmMark, virtualMark, bar } from '../parts/marks.js';
 import { gpuTable } from '../parts/gpu-table.js';
+import { mayOperate } from '../core/roles.js';
 
 const VIEWS = [['', 'All'], ['up', 'Up'], ['suspect', 'Suspect'], ['lost', 'Lost'], ['drain', 'Drained']];
 
@@ -86,7 +87,7 @@ class NodesScreen extends Part {
         ? html`<span class="muted" title=${status.stateReason || status.drainReason}>${status.stateReason || status.drainReason}</span>`
         : status.jobs.slice(0, 5).map((id) => html`<a class="job-chip" href=${link('job', id)}>${id}</a> `)}${status.jobs.length > 5 ? `+${status.jobs.length - 5}` : ''}</td>
       <td class="num muted" title=${status.stateSince}>${between(Date.parse(status.stateSince))}</td>
-      <td class="row-actions">${status.drained
+      <td class="row-actions">${!mayOperate() ? '' : status.drained
         ? html`<button class="small" @click=${() => undrain(node)}>Undrain</button>`
         : html`<button class="small" @click=${() => drain(node, '')}>Drain</button>`}</td></tr>`;
   }

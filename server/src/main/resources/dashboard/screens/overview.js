@@ -9,6 +9,7 @@ import { link } from '../core/router.js';
 import { GPU_STATES } from '../core/states.js';
 import { empty, spark } from '../parts/marks.js';
 import { groupReasons } from '../parts/why-bars.js';
+import { timeRange } from '../parts/segments.js';
 import '../parts/line-chart.js';
 import '../parts/node-card.js';
 import '../parts/event-list.js';
@@ -29,7 +30,7 @@ class OverviewScreen extends Part {
     super();
     new Watch(this, live, 'cluster', 'nodes', 'events', 'layout');
     this.waiting = new Fresh(this, (signal) => get(
-      '/api/v1/jobs?state=PENDING&sort=-status.waitSeconds&limit=500&fields=metadata.id,status.reason,status.waitSeconds', signal), 2_000);
+      '/api/v1/jobs?state=PENDING&withoutTasks=true&sort=-status.waitSeconds&limit=500&fields=metadata.id,status.reason,status.waitSeconds', signal), 2_000);
     this.active = new Fresh(this, (signal) => get(
       '/api/v1/jobs?state=RUNNING,SCHEDULED&limit=300&fields=metadata.id,metadata.name', signal), 2_000);
     this.past = new Fresh(this, async (signal) => addEvents((await get('/api/v1/events?limit=400', signal)).items));
@@ -38,14 +39,14 @@ class OverviewScreen extends Part {
   render() {
     const c = live.cluster;
     if (!c) return html`<div class="empty"><b>Reading the cluster…</b>The first numbers come with the live stream.</div>`;
-    return html`<h1 class="sr">Overview</h1>
+    return html`<div class="screen-head"><h1>Overview</h1><span class="grow"></span>${timeRange()}</div>
       ${this.headline(c)}
       <div class="overview">
         <div class="stack">
           <div class="curves">
-            <section class="panel"><header><h2>GPU use</h2><span class="grow"></span><span class="faint">last 15 min</span></header>
+            <section class="panel"><header><h2>GPU use</h2></header>
               <div class="body"><line-chart ratio .series=${USE} label="Share of GPUs allocated and busy"></line-chart></div></section>
-            <section class="panel"><header><h2>Jobs</h2><span class="grow"></span><span class="faint">last 15 min</span></header>
+            <section class="panel"><header><h2>Jobs</h2></header>
               <div class="body"><line-chart .series=${QUEUE} label="Running and pending jobs"></line-chart></div></section>
           </div>
           ${this.nodes()}
@@ -104,7 +105,7 @@ function kinds(c) {
 
 function tile(label, value, note, series, tone, href) {
   const body = html`<dt>${label}</dt><dd data-stat=${label.toLowerCase()}>${value}</dd><small title=${note}>${note}</small>
-    ${series ? spark(recent(series), `${label}, last minute`) : ''}`;
+    ${series ? spark(recent(series), `${label}, recent values`) : ''}`;
   return html`<div class="tile" data-tint=${tone ?? 'none'}>${href ? html`<a href=${href}>${body}</a>` : body}</div>`;
 }
 customElements.define('overview-screen', OverviewScreen);

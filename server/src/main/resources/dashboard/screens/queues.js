@@ -5,6 +5,7 @@ import { link } from '../core/router.js';
 import { addQueue, queueVerb } from '../core/actions.js';
 import { count, duration, gpusOfMilli } from '../core/format.js';
 import { bar, empty, problemMark } from '../parts/marks.js';
+import { mayOperate, mayPause } from '../core/roles.js';
 
 // Each tenant's place: what it holds, what it waits for, and since when.
 class QueuesScreen extends Part {
@@ -38,8 +39,8 @@ class QueuesScreen extends Part {
       ${problemMark(this.queues.problem)}
       <section class="panel">${!queues ? html`<div class="empty">Reading queues…</div>` : queues.length ? html`<div class="table-wrap">${this.table(queues)}</div>`
         : empty('No queue yet', html`Add one below; jobs choose it with <code>queue: research/vision</code>.`)}
-        <form class="pager" @submit=${this.add}><input name="name" required maxlength="128" placeholder="research/vision" aria-label="Name of the new queue">
-          <button class="small">Add queue</button></form></section>`;
+        ${mayOperate() ? html`<form class="pager" @submit=${this.add}><input name="name" required maxlength="128" placeholder="research/vision" aria-label="Name of the new queue">
+          <button class="small">Add queue</button></form>` : ''}</section>`;
   }
 
   table(queues) {
@@ -54,7 +55,7 @@ class QueuesScreen extends Part {
         <td class="num">${count(s.running + s.scheduled)}</td>
         <td class="num">${s.pending ? html`<a class="quiet-link" href=${link('jobs', '', { queue: name, state: 'PENDING' })}>${count(s.pending)}</a>` : '0'}</td>
         <td class="num">${count(s.held)}</td><td class="num">${count(s.finished)}</td><td class="num">${s.pending ? duration(s.oldestPendingSeconds) : '–'}</td>
-        <td class="row-actions">${queue.spec.paused ? html`<button class="small" @click=${() => this.act(name, 'resume')}>Resume</button>`
+        <td class="row-actions">${!mayPause(name) ? '' : queue.spec.paused ? html`<button class="small" @click=${() => this.act(name, 'resume')}>Resume</button>`
           : html`<button class="small" @click=${() => this.act(name, 'pause')}>Pause</button>`}</td></tr>`;
     })}</tbody></table>`;
   }

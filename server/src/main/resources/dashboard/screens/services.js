@@ -5,6 +5,7 @@ import { link, router } from '../core/router.js';
 import { attempt, confirm } from '../core/says.js';
 import { count, duration, trim } from '../core/format.js';
 import { agoMark, bar, clockMark, empty, problemMark, realmMark } from '../parts/marks.js';
+import { mayChange } from '../core/roles.js';
 
 /**
  * The parts of the API's `Service` that this screen reads.
@@ -72,8 +73,8 @@ class ServicesScreen extends Part {
   details(service) {
     const { metadata, spec, status } = service;
     return html`<section class="panel"><header><h2>${metadata.name}</h2><span class="grow"></span>
-          <button class="small" ?disabled=${status.revisions.length < 2} @click=${() => this.rollBack(service)}>Roll back</button>
-          <button class="small" @click=${() => this.removeService(service)}>Delete</button></header>
+          ${mayChange(spec.job) ? html`<button class="small" ?disabled=${status.revisions.length < 2} @click=${() => this.rollBack(service)}>Roll back</button>
+          <button class="small" @click=${() => this.removeService(service)}>Delete</button>` : nothing}</header>
         <div class="body"><dl class="facts">
           <div><dt>Path</dt><dd class="mono">/s/${metadata.name}/</dd></div><div><dt>Models</dt><dd>${spec.route.models.join(', ')}</dd></div>
           <div><dt>Balance</dt><dd>${spec.route.balance}</dd></div><div><dt>User</dt><dd>${spec.job.user}</dd></div>
@@ -81,10 +82,10 @@ class ServicesScreen extends Part {
           ${status.autoscaling ? html`<div><dt>Load</dt><dd>${spec.replicas.metric} ${status.autoscaling.load}${spec.job.realm === 'simulated' ? ' (simulated)' : ''}</dd></div>
             <div class="whole"><dt>Forecast</dt><dd>${status.autoscaling.forecast ? 'on' : 'off'}: ${status.autoscaling.forecastReason}</dd></div>` : nothing}
           ${status.message ? html`<div class="whole"><dt>Message</dt><dd>${status.message}</dd></div>` : nothing}</dl></div>
-        <form class="pager" @submit=${(/** @type {SubmitEvent} */ event) => this.scale(event, service)}>
+        ${mayChange(spec.job) ? html`<form class="pager" @submit=${(/** @type {SubmitEvent} */ event) => this.scale(event, service)}>
           <label>Minimum <input name="min" type="number" min="0" max="1000" required .value=${String(spec.replicas.min)}></label>
           <label>Maximum <input name="max" type="number" min="0" max="1000" required .value=${String(spec.replicas.max)}></label>
-          <button class="small">Scale</button></form></section>
+          <button class="small">Scale</button></form>` : nothing}</section>
       <section class="panel"><header><h2>Replicas</h2></header>${status.replicas.length ? this.replicas(status.replicas) : empty('No replica', '')}</section>
       <section class="panel"><header><h2>Scaling decisions</h2></header>
         ${status.decisions.length ? this.decisions(status.decisions) : empty('The number of replicas has not changed', '')}</section>`;

@@ -30,14 +30,29 @@ public record ClusterPlan(
     /// @param milliJobsPerMinute rate of the generator in thousandths of a job a minute
     /// @param seed seed of every draw
     /// @param real whether small real jobs run beside it, and real processes are killed
+    /// @param gpuType of all simulated GPUs
+    /// @param speed how many times as fast simulated jobs and failures run
     public record DemoPlan(
-            int nodes, int gpusPerNode, int milliJobsPerMinute, long seed, boolean real) {
+            int nodes,
+            int gpusPerNode,
+            int milliJobsPerMinute,
+            long seed,
+            boolean real,
+            String gpuType,
+            double speed) {
+        /// H100s at their usual speed.
+        public DemoPlan(
+                int nodes, int gpusPerNode, int milliJobsPerMinute, long seed, boolean real) {
+            this(nodes, gpusPerNode, milliJobsPerMinute, seed, real, "H100", 1);
+        }
+
         /// Eight nodes of eight GPUs, two jobs a minute.
         public static final DemoPlan OCTET = new DemoPlan(8, 8, 2_000, 1, false);
 
         /// {@return the same, with real work beside it or not}
         public DemoPlan withReal(boolean value) {
-            return new DemoPlan(nodes, gpusPerNode, milliJobsPerMinute, seed, value);
+            return new DemoPlan(
+                    nodes, gpusPerNode, milliJobsPerMinute, seed, value, gpuType, speed);
         }
     }
 

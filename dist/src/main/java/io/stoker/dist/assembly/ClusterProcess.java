@@ -90,7 +90,9 @@ public final class ClusterProcess implements AutoCloseable {
                         .withTls(guard.tls(Setting.HTTP))
                         .callingOthers(guard.toOthers())
                         .withPublicUrl(settings.publicUrl());
-        this.faces = parts.keep(HttpFaces.start(config, shell, injector, metrics));
+        this.faces =
+                parts.keep(
+                        HttpFaces.start(config, shell, injector, metrics, new SimulatedWhatIf()));
         this.http = PortGuard.advertised(settings, new Address(wanted.host(), faces.port()));
         guard.tell(agentsPort, http.port());
         this.gateway =

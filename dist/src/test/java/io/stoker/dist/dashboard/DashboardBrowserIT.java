@@ -50,6 +50,7 @@ class DashboardBrowserIT {
                     "nodes",
                     "gpus",
                     "queues",
+                    "cost",
                     "health",
                     "faults",
                     "simulator");
@@ -396,6 +397,70 @@ class DashboardBrowserIT {
         page.evaluate(hide, false);
 
         page.waitForSelector(".live[data-state=live]");
+    }
+
+    @Test
+    @Order(14)
+    void submitsFromTheFormAndFromYamlAndListsThemAsMine() throws Exception {
+        show("submit");
+        page.fill("[name=name]", HOSTILE + ": \"#");
+        page.fill("[name=user]", "=zoe'");
+        page.fill("[name=workers]", "9999");
+        page.waitForSelector(".why-panel .problem:has-text('9999')");
+        page.fill("[name=workers]", "2");
+        page.waitForSelector("[data-start]");
+        page.click("submit-screen button.primary");
+        page.waitForSelector("job-screen h1");
+        assertThat(page.textContent("job-screen h1")).contains(HOSTILE + ": \"#");
+
+        show("submit?as=yaml");
+        page.fill("textarea", "name: tasks\nrealm: simulated\nrun: x\ngpsu: 1");
+        page.click("submit-screen button.primary");
+        page.waitForSelector("form .problem:has-text('gpsu')");
+        page.fill("textarea", "name: tasks\nrealm: simulated\nrun: x\narray: 0-9999%5");
+        page.click("submit-screen button.primary");
+        page.waitForSelector("job-screen [data-tasks]");
+
+        show("jobs");
+        page.click("[data-mine]");
+        page.waitForSelector(".pager:has-text('1–2 of 2')");
+        assertThat(page.locator("tr[data-job] td:nth-child(4)").allTextContents())
+                .containsOnly("=zoe'");
+        page.click("[data-tasks]:text-is('10,000 tasks')");
+        page.waitForSelector("tr[data-job] a:text-matches('_0$')");
+        show("cost?by=user");
+        page.waitForSelector("tr[data-usage=\"=zoe'\"]");
+        assertThat(page.locator("img").count()).isZero();
+        assertThat(dialogs).isEmpty();
+    }
+
+    @Test
+    @Order(15)
+    void costWithoutAPriceIsUnknownAndNotZero() throws Exception {
+        show("cost");
+        page.waitForSelector(".billing [data-kind=cost][title^='language']");
+        assertThat(page.textContent("[data-stat=cost]")).matches("\\$[0-9,.]+");
+        demo.send("DELETE", "/api/v1/prices/gpu:*", "");
+        page.waitForSelector(".billing [data-kind=unpriced]");
+        assertThat(page.textContent("[data-stat=cost]")).isEqualTo("unknown");
+        assertThat(complaints).isEmpty();
+    }
+
+    @Test
+    @Order(16)
+    void everyScreenFitsAPhoneAndANewTabHasHistory() {
+        page.setViewportSize(390, 800);
+        for (String screen : SCREENS) {
+            show(screen);
+            page.waitForSelector(screen + "-screen .panel");
+            assertThat((int) page.evaluate("document.documentElement.scrollWidth"))
+                    .as(screen)
+                    .isLessThanOrEqualTo(390);
+        }
+        page = context.newPage();
+        show("overview?range=60");
+        page.waitForFunction(
+                "() => document.querySelector('line-chart')?.chart?.data.datasets[0].data[0]?.x < performance.timeOrigin - 5000");
     }
 
     @Test

@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 
 /// `stoker demo` as a process of its own on free ports, ready when made, gone when closed.
 final class DemoProcess implements AutoCloseable {
@@ -29,7 +30,8 @@ final class DemoProcess implements AutoCloseable {
         this.address = address;
     }
 
-    static DemoProcess start(Path folder) throws IOException, InterruptedException {
+    static DemoProcess start(Path folder, String... flags)
+            throws IOException, InterruptedException {
         List<Integer> ports = List.of(FreePorts.next(), FreePorts.next(), FreePorts.next());
         String address = "http://127.0.0.1:" + ports.get(0);
         ProcessBuilder builder =
@@ -50,6 +52,7 @@ final class DemoProcess implements AutoCloseable {
                         "127.0.0.1:" + ports.get(1),
                         "--agents",
                         "127.0.0.1:" + ports.get(2));
+        builder.command().addAll(List.of(flags));
         Path log = folder.resolve("demo.log");
         builder.redirectErrorStream(true).redirectOutput(log.toFile());
         DemoProcess demo = new DemoProcess(builder.start(), address);
@@ -76,6 +79,18 @@ final class DemoProcess implements AutoCloseable {
                 HttpRequest.newBuilder(URI.create(address + path))
                         .header("Content-Type", "application/json")
                         .method(method, HttpRequest.BodyPublishers.ofString(body)));
+    }
+
+    /// {@return the first answer that meets the condition, or the last one when time is over}
+    JsonNode await(String path, Predicate<JsonNode> condition)
+            throws IOException, InterruptedException {
+        long until = System.nanoTime() + READY_WITHIN.toNanos();
+        JsonNode answer = get(path);
+        while (!condition.test(answer) && System.nanoTime() < until) {
+            process.waitFor(100, TimeUnit.MILLISECONDS);
+            answer = get(path);
+        }
+        return answer;
     }
 
     /// Stops or continues the process without ending it, so that its stream falls silent.

@@ -3,6 +3,7 @@ package io.stoker.dist.dashboard;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import com.microsoft.playwright.Browser;
 import com.microsoft.playwright.BrowserType;
 import com.microsoft.playwright.Page;
 import com.microsoft.playwright.Playwright;
@@ -40,9 +41,12 @@ class SignInBrowserIT {
             "async (word) => (await fetch('/api/v1/queues/default', {method: 'PUT', body: '{}',"
                     + " headers: {'Content-Type': 'application/json', 'X-Stoker-Csrf': word}})).status";
 
+    private static final String NEW_TOKEN =
+            "async (role) => (await (await import('/ui/core/api.js')).post('/api/v1/tokens', {user: 'ada', role})).token";
+
     @TempDir private Path folder;
 
-    private ClusterProcess controller() {
+    private ClusterProcess controller(Optional<ClusterPlan.DemoPlan> demo) {
         PrintStream nowhere = new PrintStream(OutputStream.nullOutputStream());
         Session session =
                 new Session(
@@ -57,8 +61,7 @@ class SignInBrowserIT {
         for (Setting port : List.of(Setting.HTTP, Setting.RAFT, Setting.AGENTS)) {
             settings = settings.with(port, FreePorts.nextAddress(), "test");
         }
-        return ClusterProcess.start(
-                new ClusterPlan(settings, folder.resolve("data"), false, Optional.empty()));
+        return ClusterProcess.start(new ClusterPlan(settings, folder.resolve("data"), false, demo));
     }
 
     @Test
@@ -66,7 +69,7 @@ class SignInBrowserIT {
         assumeTrue(
                 Files.isExecutable(CHROMIUM),
                 "skipped: no browser at " + CHROMIUM + " (Debian: chromium)");
-        try (ClusterProcess controller = controller();
+        try (ClusterProcess controller = controller(Optional.empty());
                 Playwright playwright =
                         Playwright.create(
                                 new Playwright.CreateOptions()
@@ -103,6 +106,57 @@ class SignInBrowserIT {
             page.click("sign-in button");
             page.waitForSelector("top-bar [data-state=live]");
             assertThat(page.content()).doesNotContain(token);
+        }
+    }
+
+    @Test
+    void eachRoleIsOfferedOnlyItsActions() throws Exception {
+        assumeTrue(
+                Files.isExecutable(CHROMIUM),
+                "skipped: no browser at " + CHROMIUM + " (Debian: chromium)");
+        var demo = new ClusterPlan.DemoPlan(8, 8, 100, 1, false, "H100", 0.1);
+        try (ClusterProcess controller = controller(Optional.of(demo));
+                Playwright playwright =
+                        Playwright.create(
+                                new Playwright.CreateOptions()
+                                        .setEnv(Map.of("PLAYWRIGHT_SKIP_BROWSER_DOWNLOAD", "1")))) {
+            Browser browser =
+                    playwright
+                            .chromium()
+                            .launch(
+                                    new BrowserType.LaunchOptions()
+                                            .setExecutablePath(CHROMIUM)
+                                            .setArgs(List.of("--headless", "--no-sandbox")));
+            Page admin = browser.newPage();
+            admin.navigate(controller.dashboard());
+            admin.waitForSelector("top-bar [data-state=live]");
+            for (String role : List.of("viewer", "submitter", "operator")) {
+                Page page = browser.newPage();
+                page.navigate(controller.url() + "/#/jobs");
+                page.fill("sign-in input", (String) admin.evaluate(NEW_TOKEN, role));
+                page.click("sign-in button");
+                page.waitForSelector("tr[data-job] td:text-is('ada')");
+                List<String> changeable =
+                        page.locator("tr:has([aria-label=Cancel]) td:nth-child(4)")
+                                .allTextContents();
+                switch (role) {
+                    case "viewer" -> assertThat(changeable).isEmpty();
+                    case "submitter" -> assertThat(changeable).containsOnly("ada");
+                    default -> assertThat(changeable).contains("ada", "eve");
+                }
+                assertThat(page.isVisible("text=Submit a job"))
+                        .as(role)
+                        .isEqualTo(!role.equals("viewer"));
+                for (String screen : List.of("nodes", "queues", "faults", "simulator")) {
+                    page.navigate(controller.url() + "/#/" + screen);
+                    page.waitForSelector(
+                            screen + "-screen " + (screen.endsWith("es") ? "tbody tr" : ".panel"));
+                    assertThat(page.locator("fault-form, .row-actions button").count() > 0)
+                            .as("%s on %s", role, screen)
+                            .isEqualTo(role.equals("operator"));
+                }
+                page.close();
+            }
         }
     }
 }

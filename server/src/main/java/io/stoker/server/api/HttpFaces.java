@@ -17,6 +17,7 @@ import io.stoker.server.api.cluster.ControllerRoutes;
 import io.stoker.server.api.cluster.Generator;
 import io.stoker.server.api.cluster.MetricsRoutes;
 import io.stoker.server.api.cluster.Pulse;
+import io.stoker.server.api.cluster.SeriesRoutes;
 import io.stoker.server.api.cluster.StateRoutes;
 import io.stoker.server.api.compat.SeedRoutes;
 import io.stoker.server.api.compat.SlurmRoutes;
@@ -25,6 +26,8 @@ import io.stoker.server.api.docs.DocsRoutes;
 import io.stoker.server.api.docs.StaticFiles;
 import io.stoker.server.api.explain.DecisionRoutes;
 import io.stoker.server.api.explain.EstimateRoutes;
+import io.stoker.server.api.explain.WhatIfRoutes;
+import io.stoker.server.api.explain.WhatIfRunner;
 import io.stoker.server.api.gateway.GatewayHub;
 import io.stoker.server.api.gateway.GatewayRoutes;
 import io.stoker.server.api.health.HealthRoutes;
@@ -70,6 +73,7 @@ public final class HttpFaces implements AutoCloseable {
     private final GatewayHub gateways;
     private final Optional<AuditLog> audit;
     private final Stream stream;
+    private final SeriesRoutes series;
     private final RouteTable table;
     private final HttpListener edge;
     private final AutoCloseable subscription;
@@ -83,11 +87,26 @@ public final class HttpFaces implements AutoCloseable {
     public static HttpFaces start(
             HttpConfig config, Controller whole, Optional<FaultInjector> injector, Metrics metrics)
             throws IOException {
-        return new HttpFaces(config, whole, injector, metrics);
+        return start(config, whole, injector, metrics, WhatIfRunner.NONE);
+    }
+
+    /// Opens the port, with a simulator behind `/api/v1/what-if`.
+    public static HttpFaces start(
+            HttpConfig config,
+            Controller whole,
+            Optional<FaultInjector> injector,
+            Metrics metrics,
+            WhatIfRunner whatIf)
+            throws IOException {
+        return new HttpFaces(config, whole, injector, metrics, whatIf);
     }
 
     private HttpFaces(
-            HttpConfig config, Controller whole, Optional<FaultInjector> injector, Metrics metrics)
+            HttpConfig config,
+            Controller whole,
+            Optional<FaultInjector> injector,
+            Metrics metrics,
+            WhatIfRunner whatIf)
             throws IOException {
         this.whole = whole;
         this.tokens = new Tokens(whole, config.access().issuer());
@@ -96,7 +115,11 @@ public final class HttpFaces implements AutoCloseable {
         this.audit =
                 folder.isPresent() ? Optional.of(AuditLog.open(folder.get())) : Optional.empty();
         Controller guarded = new GuardedController(whole, caller);
-        List<ResourceApi> kinds = kinds(config, guarded, injector, metrics);
+        Generator generator = new Generator(new Asking(guarded), injector.isPresent());
+        ClusterShape cluster = new ClusterShape(guarded, pulse, generator, config.version());
+        this.series = new SeriesRoutes(whole, () -> caller.as(Identity.ANYBODY, cluster::cluster));
+        List<ResourceApi> kinds =
+                kinds(config, guarded, injector, metrics, generator, cluster, whatIf);
         this.stream =
                 new Stream(
                         guarded, whole.views(), kinds, metrics.http(), caller, tokens::stillLetsIn);
@@ -118,6 +141,7 @@ public final class HttpFaces implements AutoCloseable {
             throw cannotOpen;
         }
         stream.start();
+        series.start();
     }
 
     /// {@return the API of every kind of resource, in the order of the documentation}
@@ -127,17 +151,20 @@ public final class HttpFaces implements AutoCloseable {
             HttpConfig config,
             Controller guarded,
             Optional<FaultInjector> injector,
-            Metrics metrics) {
+            Metrics metrics,
+            Generator generator,
+            ClusterShape cluster,
+            WhatIfRunner whatIf) {
         Asking asking = new Asking(guarded);
         EventShape events = new EventShape(guarded.views());
         JobRoutes jobs = new JobRoutes(asking, events);
-        Generator generator = new Generator(asking, injector.isPresent());
-        ClusterShape cluster = new ClusterShape(guarded, pulse, generator, config.version());
+
         List<ResourceApi> kinds =
                 List.of(
                         jobs,
                         new LogRoutes(guarded),
                         new EstimateRoutes(guarded),
+                        new WhatIfRoutes(guarded, whatIf),
                         new DecisionRoutes(guarded.views()),
                         new WorkflowRoutes(asking),
                         new ScheduleRoutes(asking),
@@ -154,6 +181,7 @@ public final class HttpFaces implements AutoCloseable {
                         new HistoryRoutes(guarded),
                         new HealthRoutes(guarded.views()),
                         new ClusterRoutes(guarded, cluster, events, config.version()),
+                        series,
                         new StateRoutes(guarded),
                         new ControllerRoutes(whole),
                         new MetricsRoutes(whole, metrics),
@@ -207,6 +235,7 @@ public final class HttpFaces implements AutoCloseable {
     @Override
     public void close() {
         stream.close();
+        series.close();
         end(subscription);
         gateways.close();
         edge.close();

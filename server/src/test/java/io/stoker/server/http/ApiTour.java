@@ -185,6 +185,11 @@ final class ApiTour {
                 GET /api/v1/jobs/1/profile
                 POST /api/v1/estimates {'run':'x','cpus':1}
                 POST /api/v1/estimates {'run':'x','gpus':4}
+                POST /api/v1/what-if {'policy':{'order':'fair'},'addNodes':2,'loseNode':'n1',
+                  'queue':'research','quotaGpus':8,'forecast':false}
+                POST /api/v1/what-if {'queue':'research'}
+                GET /api/v1/cluster/series => /kind
+                GET /api/v1/cluster/series?minutes=0
                 POST /api/v1/slurm/squeue {'options':{'format':'%i %t'},'words':[]}
                 GET /api/v1/queues
                 GET /api/v1/queues/research => /status

@@ -2,6 +2,9 @@ package io.stoker.server.http;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import io.stoker.api.explain.WhatIfRequest;
+import io.stoker.api.explain.WhatIfResult;
+import io.stoker.model.StateImage;
 import io.stoker.protocol.net.FreePorts;
 import io.stoker.server.api.HttpFaces;
 import io.stoker.server.api.node.FaultInjector;
@@ -38,7 +41,9 @@ public final class TestServer implements AutoCloseable {
         this.cluster = cluster;
         this.metrics = Metrics.of(cluster.controller(), "1.2.3");
         try {
-            faces = HttpFaces.start(config, cluster.controller(), injector, metrics);
+            faces =
+                    HttpFaces.start(
+                            config, cluster.controller(), injector, metrics, TestServer::whatIf);
         } catch (IOException failed) {
             throw new AssertionError(failed);
         }
@@ -134,5 +139,24 @@ public final class TestServer implements AutoCloseable {
         faces.close();
         metrics.close();
         cluster.close();
+    }
+
+    /// Stands in for the simulator, which `dist` adds and tests.
+    private static WhatIfResult whatIf(StateImage image, long now, WhatIfRequest request) {
+        return new WhatIfResult(
+                "stoker/v1",
+                "WhatIf",
+                "",
+                1,
+                "",
+                false,
+                List.of(
+                        new WhatIfResult.Row(
+                                "nodes",
+                                "nodes",
+                                "count",
+                                (double) image.nodes().size(),
+                                null,
+                                false)));
     }
 }

@@ -44,7 +44,11 @@ public record UpVerb(Kind kind) implements Verb {
                         "stoker up --http 127.0.0.1:9000 --data-dir /var/lib/stoker")),
         DEMO(
                 "Watch a cluster at work: 8 simulated nodes that fail, and jobs that keep coming.",
-                List.of("stoker demo", "stoker demo --real", "stoker demo --http 127.0.0.1:9000")),
+                List.of(
+                        "stoker demo",
+                        "stoker demo --real",
+                        "stoker demo --nodes 512 --gpu-type B200 --speed 5",
+                        "stoker demo --http 127.0.0.1:9000")),
         CONTROLLER(
                 "Run a controller, the first or one more; agents connect to it.",
                 List.of(
@@ -148,6 +152,7 @@ public record UpVerb(Kind kind) implements Verb {
                 Setting.LOG_FORMAT,
                 Setting.LOG_FILE);
         if (kind == Kind.DEMO) {
+            DemoOptions.declare(spec);
             Options.flag(
                     spec,
                     "Run small real jobs too, and kill their processes at random, to watch them recover.",
@@ -166,6 +171,8 @@ public record UpVerb(Kind kind) implements Verb {
 
     @Override
     public int run(Arguments arguments, Session session) throws IOException {
+        Optional<ClusterPlan.DemoPlan> fleet =
+                kind == Kind.DEMO ? Optional.of(DemoOptions.plan(arguments)) : Optional.empty();
         Settings settings = SettingsLoader.load(arguments, session);
         if (kind == Kind.CONTROLLER && settings.text(Setting.GATEWAY).isEmpty()) {
             settings = settings.with(Setting.GATEWAY, "off", "controller");
@@ -184,7 +191,7 @@ public record UpVerb(Kind kind) implements Verb {
         ClusterPlan plan;
         ClusterProcess process;
         try {
-            plan = plan(own, data, arguments, join, session);
+            plan = plan(own, data, fleet, join, session);
             process = ClusterProcess.start(plan);
         } catch (CliFailure refused) {
             Logging.stop();
@@ -208,11 +215,12 @@ public record UpVerb(Kind kind) implements Verb {
     }
 
     private ClusterPlan plan(
-            Settings own, Path data, Arguments arguments, Optional<String> join, Session session) {
-        Optional<ClusterPlan.DemoPlan> demo =
-                kind == Kind.DEMO
-                        ? Optional.of(ClusterPlan.DemoPlan.OCTET.withReal(arguments.has("--real")))
-                        : Optional.empty();
+            Settings own,
+            Path data,
+            Optional<ClusterPlan.DemoPlan> demo,
+            Optional<String> join,
+            Session session) {
+
         return new ClusterPlan(
                 own,
                 data,
@@ -264,10 +272,11 @@ public record UpVerb(Kind kind) implements Verb {
         plan.demo()
                 .ifPresent(demo ->
                         out.println(
-                                "  simulated  %d nodes with %d GPUs each, %.0f jobs a minute"
+                                "  simulated  %d nodes with %d %s GPUs each, three teams, %.0f more jobs a minute; prices are assumed"
                                         .formatted(
                                                 demo.nodes(),
                                                 demo.gpusPerNode(),
+                                                demo.gpuType(),
                                                 demo.milliJobsPerMinute() / 1_000.0)));
         if (plan.demo().filter(ClusterPlan.DemoPlan::real).isPresent()) {
             out.println("  real       " + RealWork.description());

@@ -74,6 +74,11 @@ final class JobFilter {
                         filter.add(
                                 job -> job.spec().task().filter(t -> t.arrayId() == id).isPresent(),
                                 filter.stored.in(JobColumn.ARRAY_ID, List.of(id == 0 ? -1L : id))));
+        if (query.flag("withoutTasks")) {
+            filter.add(
+                    job -> job.spec().task().isEmpty(),
+                    filter.stored.in(JobColumn.ARRAY_ID, List.of(0L)));
+        }
         query.value("q")
                 .map(text -> text.toLowerCase(Locale.ROOT))
                 .ifPresent(text -> filter.add(contains(text), filter.stored.containing(text)));

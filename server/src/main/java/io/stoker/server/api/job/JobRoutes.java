@@ -89,6 +89,10 @@ public final class JobRoutes implements ResourceApi {
                         .query("kind", "string", "training, batch or service")
                         .query("array", "integer", "only tasks of this array that have a record")
                         .query(
+                                "withoutTasks",
+                                "boolean",
+                                "an array is one item, and its tasks are left out")
+                        .query(
                                 "since",
                                 "string",
                                 "only jobs that had not ended before this time, such as 2026-11-01 or 7d")

@@ -59,10 +59,15 @@ public final class WallClockDriver implements Fleet {
         this.fleet = new SimulatedFleet(nodes, model, seed, new WallTimers(), new LinkPort());
     }
 
+    /// {@return the time between two readings: half a second, or a millisecond a node}
+    public long telemetryMillis() {
+        return Math.max(TELEMETRY_MILLIS, nodeCount);
+    }
+
     /// Powers every node on.
     public void start() {
         submit(fleet::start);
-        later(this::readTelemetry, TELEMETRY_MILLIS);
+        later(this::readTelemetry, telemetryMillis());
     }
 
     @Override
@@ -100,8 +105,8 @@ public final class WallClockDriver implements Fleet {
         }
     }
 
-    /// {@return a node's GPUs as they were half a second ago at most; empty when the node is down,
-    /// silent or not this fleet's}
+    /// {@return a node's GPUs as of the last reading; empty when the node is down, silent or not
+    /// this fleet's}
     public List<GpuReading> telemetry(int nodeId) {
         return readings.getOrDefault(nodeId, List.of());
     }
@@ -116,7 +121,7 @@ public final class WallClockDriver implements Fleet {
         for (int nodeId : owned.keySet()) {
             readings.put(nodeId, fleet.telemetry(nodeId));
         }
-        later(this::readTelemetry, TELEMETRY_MILLIS);
+        later(this::readTelemetry, telemetryMillis());
     }
 
     private void submit(Runnable step) {

@@ -1,0 +1,39 @@
+// What the signed-in role may do. The server decides; this only hides what it would refuse.
+import { session } from './session.js';
+
+/** @typedef {{user: string | null, role: string, queues: string[]}} Identity */
+
+const ROLES = ['viewer', 'submitter', 'operator', 'admin'];
+const USER_KEY = 'stoker-user';
+
+const who = () => /** @type {{who?: Identity}} */ (session).who;
+
+/** @param {string} role */
+const atLeast = (role) => ROLES.indexOf(who()?.role ?? '') >= ROLES.indexOf(role);
+
+/** Whether the caller is bound to no queues. */
+export const seesAll = () => who()?.queues.length === 0;
+
+/** @param {string} queue */
+export const mayUse = (queue) => seesAll() || (who()?.queues ?? []).some((own) => queue === own || queue.startsWith(`${own}/`));
+
+export const maySubmit = () => atLeast('submitter');
+
+export const mayOperate = () => atLeast('operator') && seesAll();
+
+/** @param {string} queue */
+export const mayPause = (queue) => atLeast('operator') && mayUse(queue);
+
+/** @param {{user: string, queue: string}} spec of a job, or of a service's replicas */
+export const mayChange = ({ user, queue }) => maySubmit() && mayUse(queue) && (atLeast('operator') || user === who()?.user);
+
+/** @param {{spec: {user: string, queue: string}, status: {heldBy: string | null}}} job */
+export const mayRelease = ({ spec, status }) => mayChange(spec) && (atLeast('operator') || status.heldBy === who()?.user);
+
+/** Whether the server knows no user, as in the demo; the visitor then chooses a name. */
+export const anonymous = () => !who()?.user;
+
+export const myName = () => who()?.user || localStorage.getItem(USER_KEY) || 'visitor';
+
+/** @param {string} name */
+export const chooseName = (name) => localStorage.setItem(USER_KEY, name);

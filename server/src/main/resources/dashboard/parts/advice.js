@@ -1,0 +1,37 @@
+// When a job will start, which jobs are in its way, and what would let it start sooner.
+import { html, nothing } from 'lit';
+import { clock, duration, now } from '../core/format.js';
+import { link } from '../core/router.js';
+
+/**
+ * @typedef {{p10: string | null, p50: string | null, p90: string | null, basis: string, ageSeconds: number}} Start
+ * @typedef {{job: number, owner: string, gpus: number, expectedRelease: string | null}} Blocker
+ * @typedef {{change: string, startsIn: string, who: string}} Remedy
+ * @typedef {{estimate: Start | null, blockers?: Blocker[], whatWouldHelp?: Remedy[]}} Advice
+ */
+
+/** @param {string | null} time */
+const fromNow = (time) => (time ? `in ${duration((Date.parse(time) - now()) / 1000)}` : 'not foreseen');
+
+/** @param {Start} start */
+const expectedStart = ({ p10, p50, p90, basis, ageSeconds }) => html`<h3>Expected start</h3>
+  <p data-estimate><b>${fromNow(p50)}</b>${p50 ? html`, at ${clock(Math.max(now(), Date.parse(p50)))}
+    <span class="muted">(P10 ${fromNow(p10)}, P90 ${fromNow(p90)})</span>` : nothing}</p>
+  <p class="faint">Forecast made ${duration(ageSeconds)} ago; ${basis}</p>`;
+
+/** @param {Blocker[]} blockers */
+const blockerTable = (blockers) => html`<h3>Blocked by</h3><div class="table-wrap capped"><table data-blockers>
+  <thead><tr><th>Job</th><th>User</th><th class="num">GPUs</th><th>Expected to end</th></tr></thead>
+  <tbody>${blockers.map((one) => html`<tr><td><a class="quiet-link mono" href=${link('job', String(one.job))}>${one.job}</a></td>
+    <td class="clip">${one.owner}</td><td class="num">${one.gpus}</td><td>${fromNow(one.expectedRelease)}</td></tr>`)}</tbody></table></div>`;
+
+/** @param {Remedy[]} remedies */
+const remedyTable = (remedies) => html`<h3>What would help</h3><div class="table-wrap"><table data-remedies>
+  <thead><tr><th>Change</th><th>Starts</th><th>Who can</th></tr></thead>
+  <tbody>${remedies.map((one) => html`<tr><td>${one.change}</td><td>${one.startsIn}</td><td>${one.who}</td></tr>`)}</tbody></table></div>`;
+
+/** @param {Advice} given a `Why` or an `Estimate` of the API */
+export const advice = ({ estimate, blockers, whatWouldHelp }) => html`<div class="advice">
+  ${estimate ? expectedStart(estimate) : nothing}
+  ${blockers?.length ? blockerTable(blockers) : nothing}
+  ${whatWouldHelp?.length ? remedyTable(whatWouldHelp) : nothing}</div>`;

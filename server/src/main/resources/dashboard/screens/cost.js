@@ -1,0 +1,155 @@
+import { html, nothing } from 'lit';
+import { get, query } from '../core/api.js';
+import { count, dollars, now, percent, trim } from '../core/format.js';
+import { live } from '../core/live.js';
+import { Fresh, Part, Watch } from '../core/part.js';
+import { router } from '../core/router.js';
+import { billingMap } from '../parts/billing-map.js';
+import { empty, problemMark, warningMark } from '../parts/marks.js';
+import { segments } from '../parts/segments.js';
+
+/**
+ * @typedef {object} Item
+ * @property {string} [user]
+ * @property {string} [queue]
+ * @property {string} [gpuType]
+ * @property {string} [hour]
+ * @property {string} [day]
+ * @property {string} [month]
+ * @property {number} jobs
+ * @property {number} gpuHours
+ * @property {number} wastedRatio
+ * @property {number} energyKwh
+ * @property {number | null} carbonKg
+ * @property {number | null} costDollars
+ * @property {number | null} wastedDollars
+ * @property {number} knownCostDollars
+ * @property {number} unpricedGpuHours
+ * @typedef {{items: Item[], total: Item, gaps: {from: string | null, until: string}[]}} Report
+ * @typedef {{key: string, label: string, from: number, until: number}} Period
+ * @typedef {{cost: {dollarsPerSecond: number | null} | null, nodes: {simulated: number}}} Cluster
+ */
+
+const HOUR_MILLIS = 3_600_000;
+const MAX_MAP_ROWS = 20;
+const MAX_TABLE_ROWS = 200;
+const GROUPS = [['queue', 'Queue'], ['user', 'User'], ['gpu-type', 'GPU type']];
+const RANGES = [['hour', '24 hours'], ['day', '30 days'], ['month', '12 months']];
+
+/** @param {Item} item */
+const groupName = (item) => item.queue ?? item.user ?? (item.gpuType || 'no GPU');
+
+/** @param {Item} item */
+const periodKey = (item) => item.day ?? item.month ?? String(Date.parse(item.hour ?? ''));
+
+/**
+ * Returns the columns up to now. Hours are those of UTC, as the history books them; days and months are local.
+ * @param {string} step
+ * @returns {Period[]}
+ */
+function periods(step) {
+  const today = new Date(now());
+  const length = step === 'hour' ? 24 : step === 'day' ? 30 : 12;
+  /** @param {number} back */
+  const start = (back) => {
+    if (step === 'hour') return new Date((Math.floor(today.getTime() / HOUR_MILLIS) - back) * HOUR_MILLIS);
+    return step === 'day' ? new Date(today.getFullYear(), today.getMonth(), today.getDate() - back) : new Date(today.getFullYear(), today.getMonth() - back);
+  };
+  /** @param {number} number */
+  const two = (number) => String(number).padStart(2, '0');
+  return Array.from({ length }, (_, i) => {
+    const at = start(length - 1 - i);
+    const span = { from: at.getTime(), until: start(length - 2 - i).getTime() };
+    const month = `${at.getFullYear()}-${two(at.getMonth() + 1)}`;
+    if (step === 'hour') return { ...span, key: String(span.from), label: `${two(at.getHours())}:${two(at.getMinutes())}` };
+    const day = `${month}-${two(at.getDate())}`;
+    return step === 'day' ? { ...span, key: day, label: day.slice(5) } : { ...span, key: month, label: month };
+  });
+}
+
+/** @type {(label: string, value: string, note: string) => unknown} */
+const tile = (label, value, note) => html`<div class="tile"><dt>${label}</dt><dd data-stat=${label.toLowerCase()}>${value}</dd><small>${note}</small></div>`;
+
+/** @param {number} value */
+const amount = (value) => count(Number(trim(value, value < 10 ? 2 : 0)));
+
+/** What GPU time cost, by queue, user or GPU type and over time. */
+class CostScreen extends Part {
+  constructor() {
+    super();
+    new Watch(this, live, 'cluster');
+    new Watch(this, router, 'route');
+    this.asked = '';
+    this.usage = new Fresh(this, (/** @type {AbortSignal} */ signal) => this.read(signal), 5_000);
+    this.prices = new Fresh(this, (/** @type {AbortSignal} */ signal) => get('/api/v1/prices?limit=200', signal), 30_000);
+  }
+
+  view() {
+    const { filters } = /** @type {{route: {filters: Record<string, string>}}} */ (/** @type {unknown} */ (router)).route;
+    return { by: (GROUPS.find(([key]) => key === filters.by) ?? GROUPS[0])[0], step: (RANGES.find(([key]) => key === filters.step) ?? RANGES[0])[0] };
+  }
+
+  willUpdate() {
+    if (this.asked !== JSON.stringify(this.view())) this.usage.refresh();
+  }
+
+  /** @param {AbortSignal} signal */
+  async read(signal) {
+    this.asked = JSON.stringify(this.view());
+    const { by, step } = this.view();
+    const columns = periods(step);
+    const range = { since: new Date(columns[0].from).toISOString(), zone: Intl.DateTimeFormat().resolvedOptions().timeZone };
+    const [sums, cells] = await Promise.all([by, `${by},${step}`].map((groups) => get(`/api/v1/usage${query({ by: groups, ...range })}`, signal)));
+    return { columns, sums, cells };
+  }
+
+  render() {
+    const { by, step } = this.view();
+    const cluster = /** @type {{cluster?: Cluster}} */ (live).cluster;
+    return html`<div class="screen-head"><h1>Cost</h1>
+        ${cluster?.nodes.simulated ? html`<span class="badge simulated">includes simulated work at assumed prices</span>` : nothing}<span class="grow"></span>
+        ${segments('Group by', 'by', GROUPS, by)}${segments('Time range', 'step', RANGES, step)}</div>
+      ${problemMark(this.usage.problem)}${this.usage.value ? this.report(this.usage.value, cluster?.cost?.dollarsPerSecond ?? null) : nothing}`;
+  }
+
+  /**
+   * @param {{columns: Period[], sums: Report, cells: Report}} usage
+   * @param {number | null} perSecond
+   */
+  report({ columns, sums, cells }, perSecond) {
+    const { total, gaps } = sums;
+    const items = sums.items.toSorted((a, b) => b.knownCostDollars - a.knownCostDollars || b.gpuHours - a.gpuHours);
+    const marked = columns.map((column) => ({
+      ...column, gap: gaps.some((gap) => Date.parse(gap.until) > column.from && (!gap.from || Date.parse(gap.from) < column.until)),
+    }));
+    return html`${warningMark(total.unpricedGpuHours > 0 && `${amount(total.unpricedGpuHours)} GPU-hours had no price; the rest cost ${dollars(total.knownCostDollars)}.`)}
+      ${gaps.map((gap) => warningMark(`The history has a gap ${gap.from ? `from ${new Date(gap.from).toLocaleString()} ` : ''}until ${new Date(gap.until).toLocaleString()}.`))}
+      <dl class="headline cost">${tile('Now', perSecond === null ? 'unknown' : `${dollars(perSecond * 3600)}/h`, perSecond === null ? 'no price' : `${dollars(perSecond)} a second`)}
+        ${tile('Cost', dollars(total.costDollars), `${amount(total.gpuHours)} GPU-hours`)}
+        ${tile('Wasted', dollars(total.wastedDollars), `${percent(total.wastedRatio, 1)} of GPU time`)}
+        ${tile('Energy', `${amount(total.energyKwh)} kWh`, total.carbonKg === null ? 'estimated' : `${amount(total.carbonKg)} kg CO₂, estimated`)}</dl>
+      <div class="stack"><section class="panel"><header><h2>Billing heat map</h2><span class="grow"></span>
+          ${items.length > MAX_MAP_ROWS ? `top ${MAX_MAP_ROWS} of ${count(items.length)}` : nothing}</header>
+        <div class="body">${items.length
+          ? billingMap(items.slice(0, MAX_MAP_ROWS).map(groupName), marked, new Map(cells.items.map((item) => [`${periodKey(item)} ${groupName(item)}`, item])))
+          : empty('No usage in this range', '')}</div></section>
+      <div class="halves"><section class="panel"><div class="table-wrap">${this.table(items)}</div></section>${this.priceList()}</div></div>`;
+  }
+
+  /** @param {Item[]} items */
+  table(items) {
+    return html`<table><thead><tr><th>Name</th>${['Cost', 'GPU-hours', 'Wasted', 'Jobs', 'kWh'].map((label) => html`<th class="num">${label}</th>`)}</tr></thead>
+      <tbody>${items.slice(0, MAX_TABLE_ROWS).map((item) => html`<tr data-usage=${groupName(item)}><td class="clip name">${groupName(item)}</td>
+        ${[dollars(item.costDollars), amount(item.gpuHours), percent(item.wastedRatio, 1), count(item.jobs), amount(item.energyKwh)].map((text) => html`<td class="num">${text}</td>`)}</tr>`)}
+      </tbody></table>${items.length > MAX_TABLE_ROWS ? html`<p class="pager muted">${MAX_TABLE_ROWS} of ${count(items.length)} shown</p>` : nothing}`;
+  }
+
+  priceList() {
+    /** @type {{name: string, unit: string, value: number | null}[]} */
+    const prices = this.prices.value?.items ?? [];
+    return html`<section class="panel"><header><h2>Prices now</h2></header><div class="body flush">${problemMark(this.prices.problem)}${prices.length
+      ? html`<table><tbody>${prices.map((price) => html`<tr><td class="clip mono">${price.name}</td><td class="num name">${price.value ?? 'unknown'}</td><td class="muted">${price.unit}</td></tr>`)}</tbody></table>`
+      : empty('No price is set', html`For example: <code>stoker price set H100 3</code>`)}</div></section>`;
+  }
+}
+customElements.define('cost-screen', CostScreen);

@@ -1,0 +1,86 @@
+import { html, nothing } from 'lit';
+import { get, post } from '../core/api.js';
+import { dollars, duration, percent, plural, trim } from '../core/format.js';
+import { Fresh, Part } from '../core/part.js';
+import { seesAll } from '../core/roles.js';
+import { empty, problemMark, warningMark } from '../parts/marks.js';
+
+/**
+ * @typedef {{key: string, label: string, unit: string, asItIs: number | null, changed: number | null, mayBeChance: boolean}} Measure
+ * @typedef {{change: string, runs: number, basis: string, cutShort: boolean, measures: Measure[]}} Result
+ */
+
+const POLICIES = [['order', 'Order'], ['place', 'Placement'], ['backfill', 'Backfill'], ['preemption', 'Preemption']];
+
+/** @type {Record<string, (value: number) => string>} */
+const UNITS = { seconds: duration, ratio: (value) => percent(value, 1), count: trim, gpu_hours: (value) => `${trim(value)} GPU-h`, dollars };
+
+/** @type {(unit: string, value: number | null) => string} */
+const shown = (unit, value) => (value === null ? '–' : UNITS[unit](value));
+
+/** @param {Measure} measure */
+function difference({ unit, asItIs, changed, mayBeChance }) {
+  if (asItIs === null || changed === null) return '';
+  const size = shown(unit, Math.abs(changed - asItIs));
+  return size === shown(unit, 0) ? '=' : `${mayBeChance ? '~' : ''}${changed > asItIs ? '+' : '−'}${size.replace('%', ' points')}`;
+}
+
+/** Simulates a copy of the cluster as it is and with changes. */
+class WhatIfScreen extends Part {
+  constructor() {
+    super();
+    this.policy = new Fresh(this, (/** @type {AbortSignal} */ signal) => get('/api/v1/policies', signal));
+    this.queues = new Fresh(this, (/** @type {AbortSignal} */ signal) => get('/api/v1/queues?limit=500', signal));
+    /** @type {{running?: boolean, result?: Result, problem?: unknown}} */
+    this.run = {};
+  }
+
+  /** @param {SubmitEvent} event */
+  async compare(event) {
+    event.preventDefault();
+    const form = new FormData(/** @type {HTMLFormElement} */ (event.target));
+    /** @param {string} name */
+    const text = (name) => String(form.get(name) ?? '').trim() || undefined;
+    /** @param {string} name */
+    const number = (name) => (text(name) ? Number(text(name)) : undefined);
+    this.run = { running: true };
+    this.requestUpdate();
+    this.run = await post('/api/v1/what-if', {
+      policy: Object.fromEntries(POLICIES.map(([key]) => [key, text(key)])),
+      addNodes: number('addNodes'), loseNode: text('loseNode'), queue: text('queue'), quotaGpus: number('quotaGpus'), forecast: form.has('forecast'),
+    }).then((result) => ({ result }), (problem) => ({ problem }));
+    this.requestUpdate();
+  }
+
+  render() {
+    if (!seesAll()) return html`<h1>What-if</h1>${empty('A what-if concerns all queues', 'Your token is bound to some of them.')}`;
+    const policy = this.policy.value;
+    const queues = (this.queues.value?.items ?? []).map((/** @type {{metadata: {name: string}}} */ one) => one.metadata.name);
+    /** @type {(name: string, label: string, unchanged: string, choices: string[]) => unknown} */
+    const choice = (name, label, unchanged, choices) => html`<label class="field"><span>${label}</span><select name=${name}>
+      <option value="">${unchanged}</option>${choices.map((one) => html`<option>${one}</option>`)}</select></label>`;
+    return html`<div class="screen-head"><h1>What-if</h1><span class="badge simulated">simulated</span>
+        <span class="muted">Runs a copy of the cluster until its work is done. Nothing is changed.</span></div>
+      <div class="job"><form class="panel" @submit=${this.compare}><header><h2>Changes</h2></header><div class="body stack"><div class="fields">
+          ${policy ? POLICIES.map(([key, label]) => choice(key, label, `as now (${policy.spec[key]})`, policy.choices[key])) : nothing}
+          <label class="field"><span>Add nodes</span><input name="addNodes" type="number" min="1" max="10000"></label>
+          <label class="field"><span>Lose a node or rack</span><input name="loseNode" maxlength="200" placeholder="NAME or rack:NAME"></label>
+          ${choice('queue', 'Quota of queue', 'none', queues)}
+          <label class="field"><span>Quota in GPUs</span><input name="quotaGpus" type="number" min="0" max="1000000"></label></div>
+        <div class="row"><label class="row"><input type="checkbox" name="forecast">Jobs keep coming like the recent ones</label><span class="grow"></span>
+          <button class="primary" ?disabled=${this.run.running}>${this.run.running ? 'Simulating…' : 'Compare'}</button></div>
+        ${problemMark(this.run.problem ?? this.policy.problem)}</div></form>
+      <section class="panel" aria-live="polite">${this.run.result ? this.table(this.run.result) : empty('No comparison yet', 'Choose a change, then Compare.')}</section></div>`;
+  }
+
+  /** @param {Result} result */
+  table({ change, runs, basis, cutShort, measures }) {
+    return html`<header><h2>${change}</h2></header><div class="table-wrap"><table>
+      <thead><tr><th>Measure</th><th class="num">As it is</th><th class="num">Changed</th><th class="num">Difference</th></tr></thead>
+      <tbody>${measures.map((one) => html`<tr data-measure=${one.key}><td>${one.label}</td><td class="num">${shown(one.unit, one.asItIs)}</td>
+        <td class="num">${shown(one.unit, one.changed)}</td><td class="num name">${difference(one)}</td></tr>`)}</tbody></table></div>
+      <div class="body">${warningMark(cutShort && 'A run reached its step limit; what came later is missing.')}
+        <p class="faint">Means of ${plural(runs, 'run')}; ${basis}. ~ marks a difference that may be chance, – a value that was never reached.</p></div>`;
+  }
+}
+customElements.define('whatif-screen', WhatIfScreen);
