@@ -32,8 +32,13 @@ pids+=($!)
 # Panels about prices, waiting and failures need some.
 for price in '*=2' energy=0.12 carbon=350; do stoker price set "${price%=*}" "${price#*=}" >/dev/null; done
 stoker submit --begin +2h --gpus 1 -- true >/dev/null
-for name in sim-1 sim-2 sim-3; do stoker fault inject "gpu:$name/0" --class xid79 --for 5m >/dev/null; done
+for turn in {0..31}; do
+  stoker fault inject "gpu:sim-$((turn % 8))/$((turn / 8))" --class xid79 --for 15s >>"$work/faults.out" 2>&1 || true
+  sleep 4
+done &
+pids+=($!)
 python3 system/monitoring/check.py demo "$prometheus"
+kill "${pids[@]:1}" 2>/dev/null || true
 
 serves() { curl -sf -m 20 "http://127.0.0.1:$1/metrics" >"$work/page" && grep -E "$2" "$work/page"; }
 stoker gateway --gateway "127.0.0.1:$gateway" --insecure-loopback >"$work/gateway.out" 2>&1 &

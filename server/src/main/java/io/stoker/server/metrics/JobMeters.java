@@ -252,6 +252,8 @@ final class JobMeters {
         decisions.initLabelValues("place");
         decisions.initLabelValues("claim");
         decisions.initLabelValues("reject");
+        // A series that appears with its first event hides that event from `rate`.
+        recovery.initLabelValues("restart");
     }
 
     private static Counter counter(
