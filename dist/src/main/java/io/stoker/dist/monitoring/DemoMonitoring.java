@@ -30,6 +30,10 @@ public final class DemoMonitoring implements AutoCloseable {
     private static final String HOST = "127.0.0.1";
     private static final int PROMETHEUS_PORT = 9090;
     private static final int GRAFANA_PORT = 3000;
+
+    /// Each GPU has 15 series, and a scrape of many more would not fit the demo's heap.
+    private static final int MAX_NODES_WITH_GPU_SERIES = 500;
+
     private static final Duration START_TIMEOUT = Duration.ofSeconds(60);
 
     private final Path assets;
@@ -88,11 +92,18 @@ public final class DemoMonitoring implements AutoCloseable {
     /// Starts the servers, and prints where they are or why one is not.
     ///
     /// @param data the demo's directory
-    public void start(Address controller, Path data, PrintStream out) {
+    public void start(Address controller, int nodes, Path data, PrintStream out) {
+        boolean gpus = nodes <= MAX_NODES_WITH_GPU_SERIES;
         try {
             Path folder = Files.createDirectories(data.resolve("monitoring"));
-            String url = startPrometheus(controller, folder);
+            String url = startPrometheus(controller, gpus, folder);
             out.println("  prometheus " + url);
+            if (!gpus) {
+                out.println(
+                        "             without single GPUs: more than "
+                                + MAX_NODES_WITH_GPU_SERIES
+                                + " nodes");
+            }
             out.println(
                     "  grafana    "
                             + (grafana.isPresent()
@@ -104,7 +115,8 @@ public final class DemoMonitoring implements AutoCloseable {
         out.flush();
     }
 
-    private String startPrometheus(Address controller, Path folder) throws IOException {
+    private String startPrometheus(Address controller, boolean gpus, Path folder)
+            throws IOException {
         Path config =
                 Files.writeString(
                         folder.resolve("prometheus.yml"),
@@ -116,10 +128,13 @@ public final class DemoMonitoring implements AutoCloseable {
                             static_configs: [{targets: ['%1$s']}]
                           - job_name: stoker-gpu
                             metrics_path: /metrics/gpu
-                            static_configs: [{targets: ['%1$s']}]
+                            static_configs: [{targets: [%3$s]}]
                             metric_relabel_configs: [{source_labels: [hostname], target_label: instance}]
                         """
-                                .formatted(controller, assets.toString().replace("'", "''")));
+                                .formatted(
+                                        controller,
+                                        assets.toString().replace("'", "''"),
+                                        gpus ? "'" + controller + "'" : ""));
         int port = freePort(PROMETHEUS_PORT);
         return run(
                 new ProcessBuilder(

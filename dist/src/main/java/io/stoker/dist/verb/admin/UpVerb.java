@@ -204,7 +204,9 @@ public record UpVerb(Kind kind) implements Verb {
                     noted.close();
                 };
         greet(process, plan, log, session);
-        monitoring.ifPresent(servers -> servers.start(process.http(), data, session.out()));
+        monitoring.ifPresent(servers ->
+                servers.start(
+                        process.http(), plan.demo().orElseThrow().nodes(), data, session.out()));
         AutoCloseable whole = demo ? Demo.deleting(running, data) : running;
         String farewell =
                 demo
