@@ -10,6 +10,7 @@ import io.stoker.cli.config.Settings;
 import io.stoker.cli.config.SettingsLoader;
 import io.stoker.cli.core.Session;
 import io.stoker.cli.core.Terminal;
+import io.stoker.protocol.net.FreePorts;
 import io.stoker.server.listener.HttpListener;
 import java.io.IOException;
 import java.net.Socket;
@@ -44,7 +45,7 @@ class MetricsPortTest {
     private HttpListener open(String token) throws IOException {
         PrometheusRegistry registry = new PrometheusRegistry();
         Gauge.builder().name("answer").register(registry).set(42);
-        return port("127.0.0.1:0", token).orElseThrow().open(registry);
+        return port("127.0.0.1:" + FreePorts.next(), token).orElseThrow().open(registry);
     }
 
     private static String ask(HttpListener listener, String request, String host, String token)
