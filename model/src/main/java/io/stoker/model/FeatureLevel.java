@@ -1,5 +1,6 @@
 package io.stoker.model;
 
+import io.stoker.model.cost.WaitFor;
 import java.util.List;
 
 /// What all controllers of a cluster understand, as a number that only grows.
@@ -56,6 +57,7 @@ public final class FeatureLevel {
                             .mapToInt(step -> of(step.job()))
                             .max()
                             .orElse(FIRST);
+            case Command.PutQueue c -> c.queue().limits().any() ? SIXTH : FIRST;
             case Command.PutSchedule c -> of(c.schedule().job());
             case Command.RegisterNode c ->
                     c.spec().gpus().stream().mapToInt(FeatureLevel::of).max().orElse(FIRST);
@@ -86,7 +88,6 @@ public final class FeatureLevel {
                     Command.RemoveNode _,
                     Command.ReportFault _,
                     Command.ClearFault _,
-                    Command.PutQueue _,
                     Command.DeleteQueue _,
                     Command.SetGenerator _,
                     Command.DeleteSchedule _,
@@ -128,6 +129,9 @@ public final class FeatureLevel {
     }
 
     private static int of(JobSpec job) {
+        if (job.time().waitFor() != WaitFor.NONE) {
+            return SIXTH;
+        }
         if (job.elastic().active() && job.topology().spares() > 0) {
             return SIXTH;
         }

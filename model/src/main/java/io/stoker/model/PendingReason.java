@@ -11,6 +11,9 @@ public sealed interface PendingReason {
     /// {@return one sentence for people}
     String message();
 
+    /// A reason that comes from prices or from a queue's [io.stoker.model.cost.QueueLimits].
+    non-sealed interface OfCost extends PendingReason {}
+
     /// No cycle has looked at it yet.
     record NotEvaluated() implements PendingReason {
         public String code() {

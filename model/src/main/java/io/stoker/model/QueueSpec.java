@@ -1,5 +1,7 @@
 package io.stoker.model;
 
+import io.stoker.model.cost.QueueLimits;
+
 /// A tenant's place: its share of the cluster and its limits.
 ///
 /// Limits stop new starts only: a limit below what runs already evicts nobody. Quotas count a queue
@@ -23,6 +25,7 @@ package io.stoker.model;
 ///   exactly when there is no budget
 /// @param order the order of its own jobs among themselves, empty for the cluster's
 /// @param place the placement of its jobs, empty for the cluster's
+/// @param limits its budget in dollars and its limits on memory, network and storage
 public record QueueSpec(
         String name,
         boolean paused,
@@ -37,7 +40,8 @@ public record QueueSpec(
         long budgetGpuMillis,
         long budgetWindowMillis,
         String order,
-        String place) {
+        String place,
+        QueueLimits limits) {
 
     /// No limit on what is borrowed or lent.
     public static final long UNLIMITED = -1;
@@ -79,6 +83,40 @@ public record QueueSpec(
                     "queue.budgetWindowMillis: a budget and its window come together, found %d for a budget of %d"
                             .formatted(budgetWindowMillis, budgetGpuMillis));
         }
+    }
+
+    /// A queue without [QueueLimits].
+    public QueueSpec(
+            String name,
+            boolean paused,
+            int weight,
+            long quotaGpuMilli,
+            long borrowGpuMilli,
+            long lendGpuMilli,
+            long maxGpuMilli,
+            int maxJobsRunning,
+            long maxGpuMilliPerUser,
+            int maxJobsPerUser,
+            long budgetGpuMillis,
+            long budgetWindowMillis,
+            String order,
+            String place) {
+        this(
+                name,
+                paused,
+                weight,
+                quotaGpuMilli,
+                borrowGpuMilli,
+                lendGpuMilli,
+                maxGpuMilli,
+                maxJobsRunning,
+                maxGpuMilliPerUser,
+                maxJobsPerUser,
+                budgetGpuMillis,
+                budgetWindowMillis,
+                order,
+                place,
+                QueueLimits.NONE);
     }
 
     /// A queue of weight 1 without limits.
@@ -148,6 +186,31 @@ public record QueueSpec(
         return maxGpuMilliPerUser > 0 || maxJobsPerUser > 0;
     }
 
+    /// The state's digest is made of this text, so what feature level 6 added shows only where it
+    /// is set.
+    @Override
+    public String toString() {
+        return ("QueueSpec[name=%s, paused=%s, weight=%s, quotaGpuMilli=%s, borrowGpuMilli=%s, lendGpuMilli=%s, "
+                        + "maxGpuMilli=%s, maxJobsRunning=%s, maxGpuMilliPerUser=%s, maxJobsPerUser=%s, "
+                        + "budgetGpuMillis=%s, budgetWindowMillis=%s, order=%s, place=%s%s]")
+                .formatted(
+                        name,
+                        paused,
+                        weight,
+                        quotaGpuMilli,
+                        borrowGpuMilli,
+                        lendGpuMilli,
+                        maxGpuMilli,
+                        maxJobsRunning,
+                        maxGpuMilliPerUser,
+                        maxJobsPerUser,
+                        budgetGpuMillis,
+                        budgetWindowMillis,
+                        order,
+                        place,
+                        limits.any() ? ", limits=" + limits : "");
+    }
+
     /// Collects the parts of a [QueueSpec]. Mutable, for one thread.
     public static final class Builder {
         private String name;
@@ -164,6 +227,7 @@ public record QueueSpec(
         private long budgetWindowMillis;
         private String order;
         private String place;
+        private QueueLimits limits;
 
         private Builder(QueueSpec from) {
             name = from.name;
@@ -180,6 +244,7 @@ public record QueueSpec(
             budgetWindowMillis = from.budgetWindowMillis;
             order = from.order;
             place = from.place;
+            limits = from.limits;
         }
 
         public Builder name(String value) {
@@ -252,6 +317,11 @@ public record QueueSpec(
             return this;
         }
 
+        public Builder limits(QueueLimits value) {
+            limits = value;
+            return this;
+        }
+
         /// {@return the finished value}
         ///
         /// @throws IllegalArgumentException when a part is out of range or two contradict
@@ -270,7 +340,8 @@ public record QueueSpec(
                     budgetGpuMillis,
                     budgetWindowMillis,
                     order,
-                    place);
+                    place,
+                    limits);
         }
     }
 }

@@ -1,5 +1,7 @@
 package io.stoker.model;
 
+import io.stoker.model.cost.WaitFor;
+
 /// When a job may run and how long.
 ///
 /// @param limitMillis longest run of one attempt, 0 for none
@@ -7,8 +9,14 @@ package io.stoker.model;
 /// @param beginAt when the job may start at the earliest (epoch milliseconds), 0 for at once
 /// @param expectedMillis how long a run is expected to take, 0 when nobody said
 /// @param admission whether the deadline is to be promised
+/// @param waitFor the hours by which `beginAt` is chosen at submission
 public record TimeRules(
-        long limitMillis, long deadlineAt, long beginAt, long expectedMillis, Admission admission) {
+        long limitMillis,
+        long deadlineAt,
+        long beginAt,
+        long expectedMillis,
+        Admission admission,
+        WaitFor waitFor) {
 
     /// No rules.
     public static final TimeRules NONE = new TimeRules(0, 0, 0, 0);
@@ -23,11 +31,27 @@ public record TimeRules(
                     "time.deadline.admission: expected a deadline beside it, found "
                             + admission.word());
         }
+        if (waitFor != WaitFor.NONE
+                && (deadlineAt == 0 || limitMillis == 0 && expectedMillis == 0)) {
+            throw new IllegalArgumentException(
+                    "time.waitFor: expected time.deadline, and time.limit or time.expected, beside "
+                            + waitFor.word());
+        }
         if (admission.wantsPromise() && limitMillis == 0) {
             throw new IllegalArgumentException(
                     "time.limit: expected the longest run beside a deadline that is %s, found none"
                             .formatted(admission.word()));
         }
+    }
+
+    /// Rules of a job that waits for no particular hours.
+    public TimeRules(
+            long limitMillis,
+            long deadlineAt,
+            long beginAt,
+            long expectedMillis,
+            Admission admission) {
+        this(limitMillis, deadlineAt, beginAt, expectedMillis, admission, WaitFor.NONE);
     }
 
     /// Rules whose deadline, if there is one, is not to be promised.
@@ -37,7 +61,15 @@ public record TimeRules(
 
     /// {@return the same with another wish for a promise}
     public TimeRules withAdmission(Admission value) {
-        return new TimeRules(limitMillis, deadlineAt, beginAt, expectedMillis, value);
+        return new TimeRules(limitMillis, deadlineAt, beginAt, expectedMillis, value, waitFor);
+    }
+
+    public TimeRules withWaitFor(WaitFor value) {
+        return new TimeRules(limitMillis, deadlineAt, beginAt, expectedMillis, admission, value);
+    }
+
+    public TimeRules withBeginAt(long value) {
+        return new TimeRules(limitMillis, deadlineAt, value, expectedMillis, admission, waitFor);
     }
 
     /// {@return the expected run time, else the limit, else 0}
@@ -49,5 +81,19 @@ public record TimeRules(
         if (value < 0) {
             throw new IllegalArgumentException(field + ": expected 0 or more, found " + value);
         }
+    }
+
+    /// The state's digest is made of this text, so what feature level 6 added shows only where it
+    /// is set.
+    @Override
+    public String toString() {
+        return "TimeRules[limitMillis=%s, deadlineAt=%s, beginAt=%s, expectedMillis=%s, admission=%s%s]"
+                .formatted(
+                        limitMillis,
+                        deadlineAt,
+                        beginAt,
+                        expectedMillis,
+                        admission,
+                        waitFor == WaitFor.NONE ? "" : ", waitFor=" + waitFor);
     }
 }

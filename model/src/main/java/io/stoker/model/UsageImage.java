@@ -10,7 +10,9 @@ import java.util.List;
 ///   in thousandths and MiB, each times 2^20
 /// @param spentGpuMillis GPU-milliseconds held in the budget's window that `at` lies in, times
 ///   thousandths of a GPU
-public record UsageImage(String queue, long at, List<Long> averages, long spentGpuMillis) {
+/// @param spentMicroDollars the cost of what was held in the window of the budget in dollars
+public record UsageImage(
+        String queue, long at, List<Long> averages, long spentGpuMillis, long spentMicroDollars) {
 
     /// How many averages there are.
     public static final int AVERAGES = 3 * Realm.values().length;
@@ -21,5 +23,22 @@ public record UsageImage(String queue, long at, List<Long> averages, long spentG
             throw new IllegalArgumentException(
                     "usage.averages: expected %d, found %d".formatted(AVERAGES, averages.size()));
         }
+    }
+
+    public UsageImage(String queue, long at, List<Long> averages, long spentGpuMillis) {
+        this(queue, at, averages, spentGpuMillis, 0);
+    }
+
+    /// The state's digest is made of this text, so what feature level 6 added shows only where it
+    /// is set.
+    @Override
+    public String toString() {
+        return "UsageImage[queue=%s, at=%s, averages=%s, spentGpuMillis=%s%s]"
+                .formatted(
+                        queue,
+                        at,
+                        averages,
+                        spentGpuMillis,
+                        spentMicroDollars == 0 ? "" : ", spentMicroDollars=" + spentMicroDollars);
     }
 }

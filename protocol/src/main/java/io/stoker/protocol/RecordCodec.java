@@ -9,6 +9,7 @@ import io.stoker.model.PolicySpec;
 import io.stoker.model.QueueSpec;
 import io.stoker.model.UsageImage;
 import io.stoker.model.WorkerExit;
+import io.stoker.model.cost.QueueLimits;
 import io.stoker.protocol.proto.CauseRecord;
 import io.stoker.protocol.proto.ExitRecord;
 import io.stoker.protocol.proto.FaultKindRecord;
@@ -78,7 +79,12 @@ final class RecordCodec {
                         .setBudgetGpuMillis(queue.budgetGpuMillis())
                         .setBudgetWindowMillis(queue.budgetWindowMillis())
                         .setOrder(queue.order())
-                        .setPlace(queue.place());
+                        .setPlace(queue.place())
+                        .setBudgetMicroDollars(queue.limits().budgetMicroDollars())
+                        .setDollarWindowMillis(queue.limits().budgetWindowMillis())
+                        .setMaxMemoryMib(queue.limits().maxMemoryMib())
+                        .setMaxNetworkMbps(queue.limits().maxNetworkMbps())
+                        .setMaxStorageMib(queue.limits().maxStorageMib());
         if (queue.borrowGpuMilli() != QueueSpec.UNLIMITED) {
             record.setBorrowGpuMilli(queue.borrowGpuMilli());
         }
@@ -103,7 +109,13 @@ final class RecordCodec {
                 record.getBudgetGpuMillis(),
                 record.getBudgetWindowMillis(),
                 record.getOrder(),
-                record.getPlace());
+                record.getPlace(),
+                new QueueLimits(
+                        record.getBudgetMicroDollars(),
+                        record.getDollarWindowMillis(),
+                        record.getMaxMemoryMib(),
+                        record.getMaxNetworkMbps(),
+                        record.getMaxStorageMib()));
     }
 
     static UsageRecord encode(UsageImage usage) {
@@ -112,6 +124,7 @@ final class RecordCodec {
                 .setAt(usage.at())
                 .addAllAverages(usage.averages())
                 .setSpentGpuMillis(usage.spentGpuMillis())
+                .setSpentMicroDollars(usage.spentMicroDollars())
                 .build();
     }
 
@@ -126,7 +139,8 @@ final class RecordCodec {
                 record.getQueue(),
                 record.getAt(),
                 record.getAveragesList(),
-                record.getSpentGpuMillis());
+                record.getSpentGpuMillis(),
+                record.getSpentMicroDollars());
     }
 
     static PolicyRecord encode(PolicySpec policy) {

@@ -16,6 +16,7 @@ import io.stoker.model.StopRules;
 import io.stoker.model.TimeRules;
 import io.stoker.model.WorkerRequest;
 import io.stoker.model.Workload;
+import io.stoker.model.cost.WaitFor;
 import io.stoker.protocol.proto.Builtin;
 import io.stoker.protocol.proto.Exec;
 import io.stoker.protocol.proto.Gpu;
@@ -249,6 +250,12 @@ public final class WordsCodec {
                 .setDeadlineAt(rules.deadlineAt())
                 .setBeginAt(rules.beginAt())
                 .setExpectedMillis(rules.expectedMillis())
+                .setWaitFor(
+                        switch (rules.waitFor()) {
+                            case NONE -> io.stoker.protocol.proto.WaitFor.WAIT_FOR_NONE;
+                            case CHEAP -> io.stoker.protocol.proto.WaitFor.WAIT_FOR_CHEAP;
+                            case CLEAN -> io.stoker.protocol.proto.WaitFor.WAIT_FOR_CLEAN;
+                        })
                 .setAdmission(
                         switch (rules.admission()) {
                             case NONE -> io.stoker.protocol.proto.Admission.ADMISSION_UNSET;
@@ -274,6 +281,15 @@ public final class WordsCodec {
                     case ADMISSION_PREFERRED -> Admission.PREFERRED;
                     case ADMISSION_GUARANTEED -> Admission.GUARANTEED;
                     case UNRECOGNIZED -> throw unknown("time.admission", message.getAdmission());
+                },
+                switch (message.getWaitFor()) {
+                    case WAIT_FOR_NONE -> WaitFor.NONE;
+                    case WAIT_FOR_CHEAP -> WaitFor.CHEAP;
+                    case WAIT_FOR_CLEAN -> WaitFor.CLEAN;
+                    case UNRECOGNIZED ->
+                            throw new MalformedException(
+                                    "time.waitFor",
+                                    "expected 0 to 2, found " + message.getWaitForValue());
                 });
     }
 

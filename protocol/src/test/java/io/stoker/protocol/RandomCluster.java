@@ -27,6 +27,7 @@ import io.stoker.model.SigningKey;
 import io.stoker.model.TimeRules;
 import io.stoker.model.WorkerExit;
 import io.stoker.model.cost.Curve;
+import io.stoker.model.cost.QueueLimits;
 import io.stoker.model.cost.Rate;
 import java.util.List;
 import java.util.Optional;
@@ -128,20 +129,25 @@ abstract class RandomCluster extends RandomJobs {
         int quota = draws.below(1_000_000);
         int budget = draws.below(2) * draws.below(1_000_000);
         return new QueueSpec(
-                text(1, 128),
-                draws.happens(0.5),
-                1 + draws.below(QueueSpec.MAX_WEIGHT),
-                quota,
-                draws.below(1_000_000) - 1,
-                draws.below(quota + 2) - 1,
-                draws.below(1_000_000),
-                draws.below(1_000),
-                draws.below(1_000_000),
-                draws.below(1_000),
-                budget,
-                budget == 0 ? 0 : 1 + draws.below(1_000_000),
-                text(0, 9),
-                text(0, 9));
+                        text(1, 128),
+                        draws.happens(0.5),
+                        1 + draws.below(QueueSpec.MAX_WEIGHT),
+                        quota,
+                        draws.below(1_000_000) - 1,
+                        draws.below(quota + 2) - 1,
+                        draws.below(1_000_000),
+                        draws.below(1_000),
+                        draws.below(1_000_000),
+                        draws.below(1_000),
+                        budget,
+                        budget == 0 ? 0 : 1 + draws.below(1_000_000),
+                        text(0, 9),
+                        text(0, 9))
+                .toBuilder()
+                        .limits(
+                                new QueueLimits(
+                                        7L * budget, 3L * budget, quota, 2L * quota, 5L * quota))
+                        .build();
     }
 
     PolicySpec policy() {

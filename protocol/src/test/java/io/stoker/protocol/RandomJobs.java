@@ -27,6 +27,7 @@ import io.stoker.model.TimeRules;
 import io.stoker.model.TopologyRules;
 import io.stoker.model.WorkerRequest;
 import io.stoker.model.Workload;
+import io.stoker.model.cost.WaitFor;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -182,11 +183,13 @@ abstract class RandomJobs extends RandomValues {
     private TimeRules time() {
         Admission admission = one(Admission.values());
         return new TimeRules(
-                admission.wantsPromise() ? 1 + draws.below(9_999) : positiveLong(),
-                admission == Admission.NONE ? positiveLong() : 1 + draws.below(9_999),
-                positiveLong(),
-                positiveLong(),
-                admission);
+                        admission.wantsPromise() ? 1 + draws.below(9_999) : positiveLong(),
+                        admission == Admission.NONE ? positiveLong() : 1 + draws.below(9_999),
+                        positiveLong(),
+                        positiveLong(),
+                        admission)
+                .withWaitFor(
+                        admission.wantsPromise() ? WaitFor.values()[draws.below(3)] : WaitFor.NONE);
     }
 
     private GpuRequest gpus() {

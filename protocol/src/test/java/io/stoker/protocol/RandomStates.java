@@ -246,6 +246,7 @@ final class RandomStates extends RandomCluster {
                 text(1, 20),
                 number(),
                 Stream.generate(this::number).limit(UsageImage.AVERAGES).toList(),
+                number(),
                 number());
     }
 

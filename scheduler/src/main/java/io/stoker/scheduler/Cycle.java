@@ -73,7 +73,7 @@ final class Cycle {
         this.free = state.free();
         this.view = new WindowView(state.windows(), state.free());
         boolean preempts = !policy.preemption().equals("off");
-        this.gate = new QueueGate(state.running(), now, preempts);
+        this.gate = new QueueGate(state.running(), state.free(), now, preempts);
         this.policy = policy;
         this.now = now;
         this.mostPlacements = mostPlacements;

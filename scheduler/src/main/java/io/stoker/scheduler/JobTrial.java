@@ -9,6 +9,7 @@ import io.stoker.scheduler.backfill.TimeGuard;
 import io.stoker.scheduler.capacity.FreeIndex;
 import io.stoker.scheduler.capacity.Shortage;
 import io.stoker.scheduler.capacity.Target;
+import io.stoker.scheduler.cost.LimitReached;
 import io.stoker.scheduler.placement.Placer;
 import io.stoker.scheduler.placement.StartSizes;
 import io.stoker.scheduler.queue.Demand;
@@ -122,6 +123,8 @@ final class JobTrial {
             shape.setLimitedAt(cycle.state.running().tenants().version(shape.key().queue()));
             if (closed.get() instanceof PendingReason.BudgetExhausted exhausted) {
                 queue.alarms().set(shape, exhausted.fitsAt());
+            } else if (closed.get() instanceof LimitReached reached && reached.retryAt() != 0) {
+                queue.alarms().set(shape, reached.retryAt());
             }
             rest(demand, shape, closed.get(), Shape.Rest.LIMITED);
             return false;

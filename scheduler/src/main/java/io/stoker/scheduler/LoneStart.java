@@ -88,6 +88,7 @@ final class LoneStart {
                 && !tenants.anyQuota()
                 && !queue.limitsUsers()
                 && !queue.hasBudget()
+                && !queue.limits().any()
                 && queue.maxGpuMilli() == 0
                 && queue.maxJobsRunning() == 0;
     }

@@ -1,5 +1,6 @@
 package io.stoker.api.explain;
 
+import io.stoker.api.cost.CostEstimate;
 import io.stoker.api.job.EstimatedStart;
 import io.stoker.api.schema.Doc;
 import io.stoker.api.schema.Omitted;
@@ -18,7 +19,8 @@ public record Estimate(
         @Omitted @Nullable WaitReason primary,
         List<WaitReason> all,
         @Nullable EstimatedStart estimate,
-        @Doc("where it would start now") List<WorkerPlace> place) {
+        @Doc("where it would start now") List<WorkerPlace> place,
+        @Nullable CostEstimate cost) {
 
     public record WorkerPlace(int rank, String node, double gpus) {}
 }

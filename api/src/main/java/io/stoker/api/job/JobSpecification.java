@@ -73,7 +73,9 @@ public record JobSpecification(
             @Timestamp @Nullable String deadline,
             @Nullable String admission,
             @Timestamp @Nullable String begin,
-            @Nullable Double expectedSeconds) {}
+            @Nullable Double expectedSeconds,
+            @Doc("`cheap` or `clean`; `begin` is then the chosen start") @Omitted
+                    @Nullable String waitFor) {}
 
     public record Retries(
             int max,

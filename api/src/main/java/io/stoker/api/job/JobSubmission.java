@@ -117,7 +117,10 @@ public record JobSubmission(
                     @AnyOf({String.class, Double.class, Deadline.class})
                     @Nullable Object deadline,
             @Quantity @Nullable Object begin,
-            @Quantity @Nullable Object expected) {}
+            @Quantity @Nullable Object expected,
+            @Doc("starts in the cheapest or cleanest hours that the deadline allows")
+                    @Values({"none", "cheap", "clean"})
+                    @Nullable String waitFor) {}
 
     public record Deadline(
             @Nullable String at,

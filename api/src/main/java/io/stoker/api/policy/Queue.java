@@ -22,7 +22,12 @@ public record Queue(
             double budgetGpuSeconds,
             double budgetWindowSeconds,
             String order,
-            String place) {}
+            String place,
+            @Doc("for each window; 0 for no budget") double budgetDollars,
+            double dollarWindowSeconds,
+            @Doc("0 for no limit, as for the next two") long maxMemoryMib,
+            long maxNetworkMbps,
+            long maxStorageMib) {}
 
     public record Status(
             int pending,
@@ -36,5 +41,12 @@ public record Queue(
             long recentGpuMilli,
             double spentGpuSeconds,
             @Timestamp @Nullable String budgetRefillsAt,
-            @Nullable Double oldestPendingSeconds) {}
+            @Nullable Double oldestPendingSeconds,
+            @Doc("in the window of `budgetDollars`; null without that budget")
+                    @Nullable Double spentDollars,
+            @Timestamp @Nullable String dollarsRefillAt,
+            long heldMemoryMib,
+            long heldNetworkMbps,
+            @Doc("scratch space that is held, and the newest checkpoints of unfinished jobs")
+                    long storageMib) {}
 }

@@ -22,4 +22,9 @@ public record QueueChange(
         @Nullable String order,
         @Nullable String place,
         @Doc("lets a quota or limit fall below what the queue's jobs use now")
-                @Nullable Boolean belowUse) {}
+                @Nullable Boolean belowUse,
+        @Doc("for each window; 0 with a window of 0 for no budget") @Nullable Double budgetDollars,
+        @Nullable Double dollarWindowSeconds,
+        @Range(min = 0, max = 1_000_000_000_000L) @Nullable Long maxMemoryMib,
+        @Range(min = 0, max = 1_000_000_000_000L) @Nullable Long maxNetworkMbps,
+        @Range(min = 0, max = 1_000_000_000_000L) @Nullable Long maxStorageMib) {}

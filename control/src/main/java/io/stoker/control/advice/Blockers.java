@@ -6,6 +6,7 @@ import io.stoker.control.state.Job;
 import io.stoker.model.Allocation;
 import io.stoker.model.DependencyRules;
 import io.stoker.model.PendingReason;
+import io.stoker.scheduler.cost.LimitReached;
 import io.stoker.scheduler.explain.Obstacles;
 import io.stoker.scheduler.job.PendingJob;
 import io.stoker.scheduler.job.RunningGang;
@@ -35,6 +36,8 @@ final class Blockers {
             case PendingReason.QueueLimit no -> running(gang -> inQueue(gang, no.queue()));
             case PendingReason.QueueQuota no -> running(gang -> inQueue(gang, no.queue()));
             case PendingReason.BudgetExhausted no -> running(gang -> inQueue(gang, no.queue()));
+            case LimitReached.Budget no -> running(gang -> inQueue(gang, no.queue()));
+            case LimitReached.Amount no -> running(gang -> inQueue(gang, no.queue()));
             case PendingReason.UserLimit no ->
                     running(gang ->
                             inQueue(gang, no.queue())

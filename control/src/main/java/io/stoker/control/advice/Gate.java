@@ -1,5 +1,6 @@
 package io.stoker.control.advice;
 
+import io.stoker.control.cost.PriceDecisions;
 import io.stoker.control.decide.DependencyDecisions;
 import io.stoker.control.state.ClusterState;
 import io.stoker.control.state.Job;
@@ -9,6 +10,9 @@ import io.stoker.model.DependencyRules.Kind;
 import io.stoker.model.JobSpec;
 import io.stoker.model.JobState;
 import io.stoker.model.PendingReason;
+import io.stoker.model.TimeRules;
+import io.stoker.model.cost.WaitFor;
+import io.stoker.scheduler.cost.BetterHours;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -26,7 +30,7 @@ record Gate(PendingReason reason, String change) {
         }
         if (job.pausedUntil() != 0) {
             boolean backoff = job.cause() != null && job.cause() != Cause.REQUEUED;
-            gates.add(paused(backoff, job.pausedUntil()));
+            gates.add(paused(backoff, job.spec().time(), job.pausedUntil()));
         }
         dependencies(state, job.spec().dependencies()).ifPresent(gates::add);
         return gates;
@@ -38,8 +42,9 @@ record Gate(PendingReason reason, String change) {
         if (spec.held()) {
             gates.add(held(spec.user()));
         }
-        if (spec.time().beginAt() > now) {
-            gates.add(paused(false, spec.time().beginAt()));
+        TimeRules time = PriceDecisions.withBestStart(state, spec, now).time();
+        if (time.beginAt() > now) {
+            gates.add(paused(false, time, time.beginAt()));
         }
         dependencies(state, DependencyDecisions.open(state, now, spec)).ifPresent(gates::add);
         return gates;
@@ -49,10 +54,12 @@ record Gate(PendingReason reason, String change) {
         return new Gate(new PendingReason.Held(by), "release");
     }
 
-    private static Gate paused(boolean backoff, long until) {
-        return new Gate(
-                new PendingReason.Paused(backoff, until),
-                backoff ? "retries.backoff: 0s" : "time.begin: now");
+    private static Gate paused(boolean backoff, TimeRules time, long until) {
+        return backoff
+                ? new Gate(new PendingReason.Paused(true, until), "retries.backoff: 0s")
+                : new Gate(
+                        BetterHours.orBeginTime(time, until),
+                        time.waitFor() == WaitFor.NONE ? "time.begin: now" : "time.waitFor: none");
     }
 
     private static Optional<Gate> dependencies(ClusterState state, DependencyRules rules) {

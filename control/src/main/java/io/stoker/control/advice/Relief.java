@@ -6,6 +6,8 @@ import io.stoker.model.Event;
 import io.stoker.model.PendingReason;
 import io.stoker.model.PowerBudget;
 import io.stoker.model.QueueSpec;
+import io.stoker.model.cost.QueueLimits;
+import io.stoker.scheduler.cost.LimitReached;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 
@@ -53,6 +55,33 @@ record Relief(String change, Runnable make, Runnable undo) {
                         no.queue(),
                         "a budget of %d GPU-hours".formatted(Math.ceilDiv(wanted, 3_600_000L)),
                         spec -> spec.withBudget(wanted, spec.budgetWindowMillis()));
+            }
+            case LimitReached.Budget no -> {
+                long dollars = (no.spent() + no.committed() + no.wanted()) / 1_000_000 + 1;
+                long micro = Math.min(dollars * 1_000_000, QueueLimits.MAX_MICRO_DOLLARS);
+                yield queue(
+                        fork,
+                        no.queue(),
+                        "a budget of $" + dollars,
+                        spec ->
+                                spec.toBuilder()
+                                        .limits(
+                                                spec.limits()
+                                                        .withBudget(
+                                                                micro,
+                                                                spec.limits().budgetWindowMillis()))
+                                        .build());
+            }
+            case LimitReached.Amount no -> {
+                long max = Math.min(no.used() + no.wanted(), QueueLimits.MAX_AMOUNT);
+                yield queue(
+                        fork,
+                        no.queue(),
+                        "room for %d %s".formatted(max, no.kind().words()),
+                        spec ->
+                                spec.toBuilder()
+                                        .limits(no.kind().withMax(spec.limits(), max))
+                                        .build());
             }
             case PendingReason.QueueQuota no -> {
                 long quota = no.quotaGpuMilli() + no.wantedGpuMilli() - no.availableGpuMilli();

@@ -5,7 +5,6 @@ import io.stoker.model.ArrayTask;
 import io.stoker.model.ElasticRules;
 import io.stoker.model.GpuRequest;
 import io.stoker.model.JobSpec;
-import io.stoker.model.QueueSpec;
 import io.stoker.model.ReservationImage;
 import io.stoker.model.TimeRules;
 import io.stoker.model.TopologyRules;
@@ -45,7 +44,7 @@ final class Variants {
         host(spec, changes);
         boolean budget =
                 Optional.ofNullable(state.queues().get(spec.queue()))
-                        .filter(QueueSpec::hasBudget)
+                        .filter(queue -> queue.hasBudget() || queue.limits().hasBudget())
                         .isPresent();
         if (!state.policy().backfill().equals("none")
                 || !state.reservations().isEmpty()

@@ -1,5 +1,6 @@
 package io.stoker.control.decide;
 
+import io.stoker.control.cost.PriceDecisions;
 import io.stoker.control.state.Attempt;
 import io.stoker.control.state.ClusterState;
 import io.stoker.control.state.Job;
@@ -26,7 +27,9 @@ final class JobDecisions {
         }
         JobSpec spec = c.spec();
         Optional<Rejection> refusal = refuses(state, spec);
-        return refusal.isPresent() ? Decision.refused(refusal.get()) : accept(state, c, spec);
+        return refusal.isPresent()
+                ? Decision.refused(refusal.get())
+                : accept(state, c, PriceDecisions.withBestStart(state, spec, c.at()));
     }
 
     /// {@return why a job may not be submitted, whatever its size}

@@ -1,5 +1,6 @@
 package io.stoker.control.decide;
 
+import io.stoker.control.cost.PriceDecisions;
 import io.stoker.control.state.ClusterState;
 import io.stoker.model.ArrayRules;
 import io.stoker.model.Command;
@@ -42,7 +43,11 @@ final class WorkflowDecisions {
                 return Decision.refused(new Rejection.WorkflowRefused(job.name(), refusal.get()));
             }
             events.add(
-                    JobDecisions.submitted(numbers.get(i), waiting(steps.get(i), numbers), c.at()));
+                    JobDecisions.submitted(
+                            numbers.get(i),
+                            PriceDecisions.withBestStart(
+                                    state, waiting(steps.get(i), numbers), c.at()),
+                            c.at()));
         }
         Keys.remember(state, c.at(), c.idempotencyKey(), numbers.getFirst(), events);
         return Decision.done(events, numbers.getFirst());

@@ -6,6 +6,7 @@ import io.stoker.control.state.Job;
 import io.stoker.model.Command;
 import io.stoker.model.Event;
 import io.stoker.model.Plan;
+import io.stoker.model.PriceEvent;
 import io.stoker.model.RecoveryCommand.RecoverJob;
 import io.stoker.scheduler.CyclePlan;
 import io.stoker.scheduler.Planner;
@@ -285,6 +286,7 @@ public final class SchedulingLoop implements Loop {
                     Event.FaultOpened _,
                     Event.FaultClosed _,
                     Event.QueueChanged _,
+                    PriceEvent _,
                     Event.PowerBudgetChanged _,
                     Event.PowerBudgetDeleted _,
                     Event.QueueDeleted _,

@@ -67,6 +67,7 @@ final class PoolDemand {
                     PendingReason.QueueLimit _,
                     PendingReason.QueueQuota _,
                     PendingReason.BudgetExhausted _,
+                    PendingReason.OfCost _,
                     PendingReason.UserLimit _,
                     PendingReason.ArrayLimit _,
                     PendingReason.ReservationNotOpen _,

@@ -14,11 +14,13 @@ final class CheckpointEvolver {
 
     static void reported(
             ClusterState state, Job job, Attempt attempt, long at, Event.CheckpointReported e) {
+        countStored(state, job, -1);
         job.checkpoints =
                 job.checkpoints.with(
                         new Checkpoints.Heard(
                                 e.epoch(), e.rank(), e.number(), at, e.why(), e.report()),
                         attempt.at(e.rank()).allocation.nodeId());
+        countStored(state, job, 1);
         if (e.complete()) {
             long begunAt = job.checkpoints.newest().orElseThrow().begunAt();
             SavedWork.reported(job, attempt, begunAt);
@@ -27,6 +29,17 @@ final class CheckpointEvolver {
                 state.pending.remove(job.id);
                 Evolver.reindex(state, job);
             }
+        }
+    }
+
+    /// Adds an unfinished job's newest checkpoint to its queue's storage (`sign` 1), or takes it
+    /// out.
+    static void countStored(ClusterState state, Job job, int sign) {
+        if (!job.state.terminal() && job.checkpoints.newest().isPresent()) {
+            state.scheduling
+                    .running()
+                    .tenants()
+                    .checkpoints(job.spec.queue(), sign * job.checkpoints.newest().get().bytes());
         }
     }
 

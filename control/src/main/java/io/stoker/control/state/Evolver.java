@@ -337,6 +337,7 @@ public final class Evolver {
         Invariant.require(!job.state.terminal(), "I3: job %d is terminal already", job.id, 0);
         Invariant.require(
                 e.state().terminal(), "I3: job %d finished in no terminal state", job.id, 0);
+        CheckpointEvolver.countStored(state, job, -1);
         job.state = e.state();
         job.finishedAt = at;
         job.cause = e.cause();

@@ -127,6 +127,7 @@ public final class StateRestorer {
         job.promise = image.promise().orElse(null);
         job.keptMillis = image.keptMillis();
         job.checkpoints = image.checkpoints();
+        CheckpointEvolver.countStored(state, job, 1);
         job.retriesSince = image.retriesSince();
         job.claimed = !image.claim().isEmpty();
         image.tasks()

@@ -54,6 +54,13 @@ public final class Curve {
         return values[Math.floorMod(Math.floorDiv(at - originAt, stepMillis), values.length)];
     }
 
+    /// {@return when the next step after `at` begins; never for a constant}
+    long nextStepAt(long at) {
+        return values.length == 1
+                ? Long.MAX_VALUE
+                : at - Math.floorMod(at - originAt, stepMillis) + stepMillis;
+    }
+
     /// {@return the value times milliseconds, summed between two times}
     public double area(long from, long until) {
         if (values.length == 1) {

@@ -35,6 +35,15 @@ public final class Prices {
         return own.isPresent() || others == null ? own : others.valueAt(at);
     }
 
+    /// {@return the first time after `at` at which one of the named rates may change}
+    public long nextChangeAt(Collection<String> names, long at) {
+        return names.stream()
+                .map(rates::get)
+                .mapToLong(rate -> rate == null ? Long.MAX_VALUE : rate.nextChangeAt(at))
+                .min()
+                .orElse(Long.MAX_VALUE);
+    }
+
     /// {@return what a holding costs in an hour at the rates of one moment; empty without a price}
     public OptionalDouble dollarsPerHour(Holding held, long at) {
         if (held.gpuMilli() == 0) {
@@ -75,15 +84,24 @@ public final class Prices {
         Rate.Sum energy = sum(rates.get(Rate.ENERGY), null, from, until);
         Rate.Sum carbon = sum(rates.get(Rate.CARBON), null, from, until);
         double dollars =
-                gpus.area() * held.gpuMilli() / 1_000 / Curve.HOUR_MILLIS
-                        + energy.area() * held.watts() / WATT_MILLIS_PER_KWH;
+                ofGpus(gpus.area(), held.gpuMilli()) + ofEnergy(energy.area(), held.watts());
         return new Cost(
                 held.gpuMilli() * millis,
                 held.gpuMilli() * gpus.knownMillis(),
                 Math.round(dollars * 1e6),
                 Math.round(held.watts() * millis / 1_000),
                 held.gpuMilli() * carbon.knownMillis(),
-                Math.round(carbon.area() * held.watts() / WATT_MILLIS_PER_KWH * 1_000));
+                Math.round(ofEnergy(carbon.area(), held.watts()) * 1_000));
+    }
+
+    /// {@return dollars for the [Curve#area] of a price per GPU-hour}
+    public static double ofGpus(double area, long gpuMilli) {
+        return area * gpuMilli / 1_000 / Curve.HOUR_MILLIS;
+    }
+
+    /// {@return dollars or grams for the [Curve#area] of a rate per kilowatt-hour}
+    public static double ofEnergy(double area, double watts) {
+        return area * watts / WATT_MILLIS_PER_KWH;
     }
 
     private static Rate.Sum sum(

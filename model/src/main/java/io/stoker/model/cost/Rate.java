@@ -84,6 +84,17 @@ public record Rate(String name, List<Period> periods) {
                 : OptionalDouble.of(curve.get().valueAt(at));
     }
 
+    /// {@return the first time after `at` at which the rate may change; `Long.MAX_VALUE` for never}
+    public long nextChangeAt(long at) {
+        int index = indexAt(at);
+        long next = index + 1 < periods.size() ? periods.get(index + 1).fromAt() : Long.MAX_VALUE;
+        return index < 0
+                ? next
+                : Math.min(
+                        next,
+                        periods.get(index).curve().map(curve -> curve.nextStepAt(at)).orElse(next));
+    }
+
     /// @param fallback applies where this rate is unknown
     Sum sum(long from, long until, @Nullable Rate fallback) {
         double area = 0;

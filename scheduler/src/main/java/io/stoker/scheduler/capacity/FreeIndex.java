@@ -294,6 +294,11 @@ public final class FreeIndex {
         return classes.gpuTypes(realm);
     }
 
+    /// {@return the same without variants: the types that prices are set for}
+    public List<String> baseGpuTypes(Realm realm) {
+        return classes.baseGpuTypes(realm);
+    }
+
     /// {@return the MIG profiles that the nodes' GPUs may have, by name}
     public List<String> migProfiles(Realm realm) {
         return classes.migProfiles(realm);

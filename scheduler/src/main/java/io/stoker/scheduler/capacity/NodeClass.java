@@ -244,6 +244,10 @@ public final class NodeClass {
         return key.gpus().stream().flatMap(gpu -> Stream.of(gpu.type(), gpu.exactType()));
     }
 
+    Stream<String> baseGpuTypes() {
+        return key.gpus().stream().map(gpu -> gpu.type());
+    }
+
     public int gpuCount() {
         return key.gpus().size();
     }

@@ -125,6 +125,15 @@ public final class NodeClasses {
                 .toList();
     }
 
+    List<String> baseGpuTypes(Realm realm) {
+        return all.stream()
+                .filter(each -> each.realm() == realm && each.nodeCount > 0)
+                .flatMap(NodeClass::baseGpuTypes)
+                .distinct()
+                .sorted()
+                .toList();
+    }
+
     int mostWorkers(Realm realm, WorkerRequest request) {
         if (counted.isPresent() && counted.get().answers(realm, request, nodes.roster)) {
             return counted.get().most();

@@ -128,8 +128,7 @@ public final class ElasticGrowth {
 
     private boolean takesStep(Growing one) {
         int step = one.step();
-        long gpuMilli = one.spec.gpuMilliOf(step);
-        if (step == 0 || one.target.fitting() < step || gpuMilli > gate.room(one.spec)) {
+        if (step == 0 || one.target.fitting() < step || !gate.mayGrow(one.spec, step)) {
             return false;
         }
         List<Allocation> places = place(one, step);
@@ -137,7 +136,7 @@ public final class ElasticGrowth {
             one.joining.add(place.withRank(one.gang.nextRank() + one.joining.size()));
         }
         if (!places.isEmpty()) {
-            gate.grown(one.spec, gpuMilli);
+            gate.grown(one.spec, step);
         }
         return !places.isEmpty();
     }

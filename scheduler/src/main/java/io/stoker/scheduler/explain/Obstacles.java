@@ -48,7 +48,7 @@ public final class Obstacles {
     /// {@return what keeps the job from starting, limits first; empty when nothing but its turn
     /// does}
     public List<PendingReason> of(PendingJob job) {
-        QueueGate gate = new QueueGate(state.running(), now, false);
+        QueueGate gate = new QueueGate(state.running(), state.free(), now, false);
         Placer placer = Placer.of(state, policy);
         StartSizes sizes = new StartSizes(placer, gate, policy.elastic());
         Shape.Key least = sizes.leastOf(Shape.Key.of(job.spec(), job.avoidNodes(), false));

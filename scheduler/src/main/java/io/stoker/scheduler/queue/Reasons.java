@@ -4,6 +4,7 @@ import io.stoker.model.JobSpec;
 import io.stoker.model.PendingReason;
 import io.stoker.model.Realm;
 import io.stoker.scheduler.capacity.Shortage;
+import io.stoker.scheduler.cost.LimitReached;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -130,6 +131,7 @@ public final class Reasons {
                 || reason instanceof PendingReason.QueueLimit
                 || reason instanceof PendingReason.QueueQuota
                 || reason instanceof PendingReason.BudgetExhausted
+                || reason instanceof LimitReached
                 || reason instanceof PendingReason.ReservationNotOpen
                 || reason instanceof PendingReason.ReservationGone
                 || reason instanceof PendingReason.UserLimit

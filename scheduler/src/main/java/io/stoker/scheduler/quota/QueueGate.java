@@ -5,6 +5,7 @@ import io.stoker.model.ArrayTask;
 import io.stoker.model.JobSpec;
 import io.stoker.model.PendingReason;
 import io.stoker.model.QueueSpec;
+import io.stoker.scheduler.capacity.FreeIndex;
 import io.stoker.scheduler.job.PendingJob;
 import io.stoker.scheduler.job.RunningGang;
 import io.stoker.scheduler.running.RunningJobs;
@@ -52,13 +53,15 @@ public final class QueueGate {
     private final Optional<QuotaTree> asPlanned;
 
     private final RunningJobs running;
+    private final LimitGate limits;
     private final long now;
     private final Map<String, Long> committed = new TreeMap<>();
     private boolean committedKnown;
 
     /// @param now the time of the cycle
     /// @param preempts whether the cycle may stop gangs
-    public QueueGate(RunningJobs running, long now, boolean preempts) {
+    public QueueGate(RunningJobs running, FreeIndex free, long now, boolean preempts) {
+        this.limits = new LimitGate(running, free, now);
         this.running = running;
         this.tenants = running.tenants();
         this.now = now;
@@ -102,6 +105,11 @@ public final class QueueGate {
         if (user.isPresent()) {
             return user;
         }
+        List<PendingReason> reached =
+                queue.limits().any() ? limits.refusals(job, gpuMilli) : List.of();
+        if (!reached.isEmpty()) {
+            return Optional.of(reached.getFirst());
+        }
         Optional<PendingReason> budget =
                 queue.hasBudget() ? refusesBudget(job, queue, gpuMilli) : Optional.empty();
         return budget.isPresent()
@@ -122,6 +130,7 @@ public final class QueueGate {
         if (queue.hasBudget()) {
             refusesBudget(job, queue, gpuMilli).ifPresent(all::add);
         }
+        all.addAll(limits.refusals(job, gpuMilli));
         quotas.flatMap(tree -> refusesQuota(gpuMilli, queue, tree)).ifPresent(all::add);
         return all;
     }
@@ -273,7 +282,12 @@ public final class QueueGate {
             // As if what joins stayed until the window ends.
             room = Math.min(room, left / Math.max(1, (queue.windowEnd(now) - now) / 1_000));
         }
-        return Math.max(0, room);
+        return Math.max(0, Math.min(room, limits.room(job)));
+    }
+
+    /// {@return whether a running gang may take so many more workers}
+    public boolean mayGrow(JobSpec job, int workers) {
+        return job.gpuMilliOf(workers) <= room(job) && limits.mayGrow(job, workers);
     }
 
     /// {@return whether a running job could not start again elsewhere once it is stopped; what it
@@ -293,6 +307,8 @@ public final class QueueGate {
         // An elastic gang may hold less than it starts again with.
         long held = gpuMilli(gang);
         spec.task().ifPresent(task -> byArray.merge(task.arrayId(), sign, Integer::sum));
+        limits.count(
+                spec, Math.min(held, spec.totalGpuMilli()), gang.job().remainingMillis(), sign);
         countHeld(spec, sign, sign * Math.min(held, spec.totalGpuMilli()));
     }
 
@@ -317,11 +333,14 @@ public final class QueueGate {
     public void placed(PendingJob job, long gpuMilli) {
         job.spec().task().ifPresent(task -> byArray.merge(task.arrayId(), 1, Integer::sum));
         commit(job.spec(), gpuMilli, job.remainingMillis());
+        limits.count(job.spec(), gpuMilli, job.remainingMillis(), 1);
         count(job.spec(), 1, gpuMilli);
     }
 
     /// The cycle gave a running gang more workers.
-    public void grown(JobSpec job, long gpuMilli) {
+    public void grown(JobSpec job, int workers) {
+        long gpuMilli = job.gpuMilliOf(workers);
+        limits.grown(job, workers, gpuMilli);
         commit(job, gpuMilli, Long.MAX_VALUE);
         count(job, 0, gpuMilli);
     }

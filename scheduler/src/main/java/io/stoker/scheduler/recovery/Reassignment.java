@@ -50,7 +50,7 @@ public final class Reassignment {
             boolean reorder) {
         FreeIndex free = state.free();
         int mark = free.mark();
-        var gate = new QueueGate(state.running(), now, false);
+        var gate = new QueueGate(state.running(), state.free(), now, false);
         for (Claims.Claim claim : state.claims().all()) {
             JobSpec spec = claim.job().spec();
             gate.placed(

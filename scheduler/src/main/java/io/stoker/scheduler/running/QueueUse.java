@@ -1,6 +1,7 @@
 package io.stoker.scheduler.running;
 
 import io.stoker.model.cost.Meter;
+import io.stoker.model.cost.Prices;
 import java.util.List;
 
 /// What a queue uses, for people. Immutable; anybody may read it, at any later time.
@@ -12,6 +13,9 @@ public final class QueueUse {
     private final long heldGpuMilli;
     private final long halfLifeMillis;
     private final List<Meter> meters;
+    private final Prices prices;
+    private final long networkMbps;
+    private final long storageMib;
 
     QueueUse(
             Usage usage,
@@ -19,7 +23,13 @@ public final class QueueUse {
             long[] held,
             long heldGpuMilli,
             long halfLifeMillis,
-            List<Meter> meters) {
+            List<Meter> meters,
+            Prices prices,
+            long networkMbps,
+            long storageMib) {
+        this.prices = prices;
+        this.networkMbps = networkMbps;
+        this.storageMib = storageMib;
         this.meters = meters;
         this.usage = usage;
         this.queue = queue;
@@ -46,5 +56,34 @@ public final class QueueUse {
     /// {@return what it holds and has used of each GPU type, since the state was loaded}
     public List<Meter> meters() {
         return meters;
+    }
+
+    /// {@return what is spent of its budget in dollars in the window that `now` lies in}
+    public long spentMicroDollars(long now) {
+        return usage.microDollarsAt(now, meters, prices, queue.limits());
+    }
+
+    /// {@return what it would cost to keep what it holds between two times}
+    public long microDollarsBetween(long from, long until) {
+        return meters.stream()
+                .mapToLong(meter -> prices.cost(meter.holding(from), until).microDollars())
+                .sum();
+    }
+
+    public long memoryMib() {
+        long sum = 0;
+        for (int i = 2; i < held.length; i += 3) {
+            sum += held[i];
+        }
+        return sum;
+    }
+
+    public long networkMbps() {
+        return networkMbps;
+    }
+
+    /// {@return scratch space that is held, and the newest checkpoints of its unfinished jobs}
+    public long storageMib() {
+        return storageMib;
     }
 }

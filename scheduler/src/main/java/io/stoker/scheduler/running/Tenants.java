@@ -33,6 +33,8 @@ public final class Tenants {
     /// What somebody holds.
     public static final class Held {
         private int jobs;
+        private long networkMbps;
+        private long scratchMib;
 
         /// GPUs in thousandths, CPUs in thousandths and MiB, realm after realm.
         private final long[] amounts = new long[RESOURCES * Realm.values().length];
@@ -67,6 +69,8 @@ public final class Tenants {
             amounts[from] += (long) sign * worker.gpuMilli();
             amounts[from + 1] += (long) sign * worker.cpuMilli();
             amounts[from + 2] += sign * worker.memoryMib();
+            networkMbps += (long) sign * worker.networkMbps();
+            scratchMib += sign * worker.scratchMib();
         }
     }
 
@@ -81,6 +85,7 @@ public final class Tenants {
         private Held latestHeld = NOTHING;
         private long version;
         private final Usage usage = new Usage();
+        private long checkpointBytes;
         private final TreeMap<String, Meter> meters = new TreeMap<>();
 
         private Tenant(QueueSpec spec) {
@@ -121,11 +126,25 @@ public final class Tenants {
             return;
         }
         Tenant tenant = tenant(queue);
+        if (!tenant.usage.isNone()) {
+            settle(tenant);
+        }
         Meter meter = tenant.meters.get(held.gpuType());
         tenant.meters.put(
                 held.gpuType(),
                 (meter == null ? Meter.start(held.gpuType(), now) : meter)
                         .change(prices, now, held, sign));
+    }
+
+    /// The newest checkpoints of the queue's unfinished jobs grew by so many bytes, or shrank.
+    public void checkpoints(String queue, long bytes) {
+        if (bytes != 0) {
+            Tenant tenant = tenant(queue);
+            tenant.checkpointBytes += bytes;
+            if (bytes < 0) {
+                eased(tenant);
+            }
+        }
     }
 
     /// Past usage counts half after this time from now on; 0 for never at all.
@@ -138,6 +157,7 @@ public final class Tenants {
 
     private void settle(Tenant tenant) {
         if (!tenant.usage.isSettled(now)) {
+            tenant.usage.charge(now, tenant.meters.values(), prices, tenant.spec.limits());
             tenant.usage.settle(
                     now, tenant.held.amounts, tenant.held.gpuMilli(), tenant.spec, halfLifeMillis);
         }
@@ -152,6 +172,9 @@ public final class Tenants {
         withQuota += (spec.hasQuota() ? 1 : 0) - (tenant.spec.hasQuota() ? 1 : 0);
         if (spec.budgetWindowMillis() != tenant.spec.budgetWindowMillis()) {
             tenant.usage.unspend();
+        }
+        if (spec.limits().budgetWindowMillis() != tenant.spec.limits().budgetWindowMillis()) {
+            tenant.usage.resetDollars();
         }
         tenant.spec = spec;
         eased(tenant);
@@ -176,8 +199,12 @@ public final class Tenants {
     public long longestWindow(Predicate<String> wanted) {
         long longest = 0;
         for (Tenant tenant : queues.values()) {
-            if (tenant.spec.hasBudget() && wanted.test(tenant.spec.name())) {
-                longest = Math.max(longest, tenant.spec.budgetWindowMillis());
+            long window =
+                    Math.max(
+                            tenant.spec.budgetWindowMillis(),
+                            tenant.spec.limits().budgetWindowMillis());
+            if (window > 0 && wanted.test(tenant.spec.name())) {
+                longest = Math.max(longest, window);
             }
         }
         return longest;
@@ -219,7 +246,10 @@ public final class Tenants {
                 tenant.held.all(),
                 tenant.held.gpuMilli(),
                 halfLifeMillis,
-                List.copyOf(tenant.meters.values()));
+                List.copyOf(tenant.meters.values()),
+                prices,
+                tenant.held.networkMbps,
+                tenant.held.scratchMib + Math.ceilDiv(tenant.checkpointBytes, 1 << 20));
     }
 
     /// {@return a copy of what all queues have used, by name}

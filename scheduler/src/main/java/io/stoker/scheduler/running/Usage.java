@@ -2,7 +2,11 @@ package io.stoker.scheduler.running;
 
 import io.stoker.model.QueueSpec;
 import io.stoker.model.UsageImage;
+import io.stoker.model.cost.Meter;
+import io.stoker.model.cost.Prices;
+import io.stoker.model.cost.QueueLimits;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 
 /// What a queue has used: a decayed average of what it held, and what it spent of its budget.
@@ -33,6 +37,7 @@ final class Usage {
     private long at;
     private final long[] averages = new long[UsageImage.AVERAGES];
     private long spent;
+    private long spentMicroDollars;
 
     /// {@return whether nothing was ever held}
     boolean isNone() {
@@ -95,6 +100,28 @@ final class Usage {
                 : spent + heldGpuMilli * Math.max(0, now - at);
     }
 
+    /// Counts the cost of what was held since the last time; to be called before [#settle].
+    void charge(long now, Collection<Meter> held, Prices prices, QueueLimits limits) {
+        spentMicroDollars = microDollarsAt(now, held, prices, limits);
+    }
+
+    /// {@return the cost of what was held in the window that `now` lies in}
+    long microDollarsAt(long now, Collection<Meter> held, Prices prices, QueueLimits limits) {
+        if (!limits.hasBudget() || at == 0) {
+            return 0;
+        }
+        long began = limits.windowStart(now);
+        long sum = at < began ? 0 : spentMicroDollars;
+        for (Meter meter : held) {
+            sum += prices.cost(meter.holding(Math.max(at, began)), now).microDollars();
+        }
+        return sum;
+    }
+
+    void resetDollars() {
+        spentMicroDollars = 0;
+    }
+
     /// Begins to count the budget anew.
     void unspend() {
         spent = 0;
@@ -106,7 +133,7 @@ final class Usage {
         for (long average : averages) {
             copy.add(average);
         }
-        return new UsageImage(queue, at, copy, spent);
+        return new UsageImage(queue, at, copy, spent, spentMicroDollars);
     }
 
     /// Takes over what a copy says.
@@ -116,5 +143,6 @@ final class Usage {
             averages[i] = image.averages().get(i);
         }
         spent = image.spentGpuMillis();
+        spentMicroDollars = image.spentMicroDollars();
     }
 }

@@ -1,23 +1,32 @@
 package io.stoker.server.cost;
 
 import io.stoker.api.cost.ClusterCost;
+import io.stoker.api.cost.CostEstimate;
 import io.stoker.api.cost.JobCost;
+import io.stoker.model.Allocation;
 import io.stoker.model.ArrayImage;
+import io.stoker.model.ArrayRules;
 import io.stoker.model.AttemptImage;
 import io.stoker.model.GpuPower;
+import io.stoker.model.GpuSpec;
 import io.stoker.model.GpuTime;
 import io.stoker.model.JobImage;
+import io.stoker.model.JobSpec;
 import io.stoker.model.QueueSpec;
+import io.stoker.model.TimeRules;
 import io.stoker.model.WorkerImage;
 import io.stoker.model.cost.Cost;
 import io.stoker.model.cost.Holding;
 import io.stoker.model.cost.Meter;
 import io.stoker.model.cost.Prices;
+import io.stoker.scheduler.cost.JobPricing;
 import io.stoker.scheduler.running.QueueUse;
+import io.stoker.server.http.Json;
 import io.stoker.server.view.Views;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalDouble;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// What jobs and the cluster cost at one moment. One instance serves one reply.
@@ -73,6 +82,48 @@ public final class Costs {
                 }
             }
         }
+    }
+
+    /// {@return what a job that is not submitted would cost}
+    ///
+    /// @param place where it would start now, which narrows the GPU types; empty when it would wait
+    public CostEstimate estimate(JobSpec spec, List<Allocation> place) {
+        Stream<String> types =
+                place.isEmpty()
+                        ? views.nodes().stream()
+                                .filter(node -> node.spec().realm() == spec.realm())
+                                .flatMap(node -> node.spec().gpus().stream())
+                                .map(GpuSpec::type)
+                        : place.stream()
+                                .filter(worker -> worker.gpuMilli() > 0)
+                                .flatMap(worker ->
+                                        views.node(worker.nodeId()).stream()
+                                                .map(node ->
+                                                        GpuPower.holding(worker, node.spec(), now)
+                                                                .gpuType()));
+        JobPricing pricing = new JobPricing(spec, prices, types.distinct().toList());
+        TimeRules time = pricing.withBestStart(now).time();
+        long from = Math.max(now, time.beginAt());
+        int tasks = spec.array().map(ArrayRules::count).orElse(1);
+        long run = time.estimateMillis();
+        Cost cost = pricing.highest(from, run);
+        return new CostEstimate(
+                Json.time(from),
+                orNull(pricing.perHour(from, true)),
+                orNull(pricing.perHour(from, false)),
+                Json.secondsOrNull(run),
+                total(cost.dollars(), run, tasks),
+                total(pricing.lowest(from, run).dollars(), run, tasks),
+                total(
+                        pricing.highest(from, time.limitMillis()).dollars(),
+                        time.limitMillis(),
+                        tasks),
+                total(OptionalDouble.of(cost.energyKwh()), run, tasks),
+                total(cost.carbonKg(), run, tasks));
+    }
+
+    private static @Nullable Double total(OptionalDouble each, long runMillis, int tasks) {
+        return runMillis == 0 || each.isEmpty() ? null : each.getAsDouble() * tasks;
     }
 
     /// {@return the sum over the queues that the caller may see}

@@ -16,6 +16,7 @@ import io.stoker.model.NodeImage;
 import io.stoker.model.PendingReason;
 import io.stoker.model.PolicySpec;
 import io.stoker.model.PowerBudget;
+import io.stoker.model.PriceEvent;
 import io.stoker.model.QueueSpec;
 import io.stoker.model.Resource;
 import io.stoker.model.Service;
@@ -170,6 +171,10 @@ public final class ViewStore implements Views {
                 touchedQueues.add(e.name());
                 queues.compute(e.name(), (name, _) -> state.queues().get(name));
             }
+            case PriceEvent e -> {
+                touchedQueues.addAll(queues.keySet());
+                touchResource(e.subject(), state);
+            }
             case Event.PowerEvent _ -> powerBudgets = List.copyOf(state.powerBudgets().values());
             case Event.AccessEvent _ -> access = AccessBook.of(state.access());
             case Event.ClusterEvent _ -> {
@@ -179,12 +184,13 @@ public final class ViewStore implements Views {
                 touchedQueues.addAll(queues.keySet());
             }
             case Event.KeyEvent _ -> {}
-            default -> {
-                Subject subject = event.subject();
-                ofKind(subject.kind())
-                        .compute(subject.id(), (_, _) -> state.resource(subject).orElse(null));
-            }
+            default -> touchResource(event.subject(), state);
         }
+    }
+
+    private void touchResource(Subject subject, ClusterState state) {
+        ofKind(subject.kind())
+                .compute(subject.id(), (_, _) -> state.resource(subject).orElse(null));
     }
 
     private void touchJob(Event.JobEvent event, ClusterState state) {
@@ -198,6 +204,8 @@ public final class ViewStore implements Views {
                 state.queueOf(e.jobId()).ifPresent(touchedQueues::add);
                 e.joining().forEach(worker -> touchedNodes.add(worker.nodeId()));
             }
+            case Event.CheckpointReported _, Event.JobFinished _ ->
+                    state.queueOf(event.jobId()).ifPresent(touchedQueues::add);
             case Event.AllocationReleased e -> {
                 state.queueOf(e.jobId()).ifPresent(touchedQueues::add);
                 touchedNodes.add(state.nodeOf(e.jobId(), e.epoch(), e.rank()));

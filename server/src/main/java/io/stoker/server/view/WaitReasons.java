@@ -9,6 +9,7 @@ import io.stoker.model.PendingReason;
 import io.stoker.model.Pool;
 import io.stoker.model.QueueSpec;
 import io.stoker.model.WorkerImage;
+import io.stoker.scheduler.cost.BetterHours;
 import java.util.Map;
 import java.util.Optional;
 
@@ -30,7 +31,9 @@ record WaitReasons(Views views, MovingJobs moving, Map<String, QueueSpec> queues
         }
         if (job.pausedUntil() != 0) {
             boolean backoff = job.cause().isPresent();
-            return new PendingReason.Paused(backoff, job.pausedUntil());
+            return backoff
+                    ? new PendingReason.Paused(true, job.pausedUntil())
+                    : BetterHours.orBeginTime(job.spec().time(), job.pausedUntil());
         }
         DependencyRules dependencies = job.spec().dependencies();
         if (!dependencies.isNone()) {

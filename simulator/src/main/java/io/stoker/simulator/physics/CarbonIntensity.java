@@ -1,5 +1,12 @@
 package io.stoker.simulator.physics;
 
+import io.stoker.model.cost.Curve;
+import io.stoker.model.cost.Prices;
+import io.stoker.model.cost.Rate;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
 /// How much carbon dioxide a kilowatt-hour of the grid stands for, over time, in even steps that
 /// begin again after the last. The area below it is known at once, so that what a GPU emits is
 /// exact at a constant cost.
@@ -8,15 +15,7 @@ package io.stoker.simulator.physics;
 /// 0:30 to 1:30 emits 0.7 kW x (0.5 h x 100 + 0.5 h x 300) = 140 g.
 public final class CarbonIntensity {
 
-    /// Watts times milliseconds in a kilowatt-hour.
-    private static final double WATT_MILLIS_PER_KWH = 3.6e9;
-
-    private final long startAt;
-    private final long stepMillis;
-    private final double[] gramsPerKwh;
-
-    /// Areas before each step, in grams for each kWh times ms.
-    private final double[] before;
+    private final Curve curve;
 
     /// @param startAt when the first step begins, epoch ms
     /// @param gramsPerKwh one value a step
@@ -26,13 +25,7 @@ public final class CarbonIntensity {
                     "carbon: expected values at a distance, found %d every %d ms"
                             .formatted(gramsPerKwh.length, stepMillis));
         }
-        this.startAt = startAt;
-        this.stepMillis = stepMillis;
-        this.gramsPerKwh = gramsPerKwh.clone();
-        this.before = new double[gramsPerKwh.length + 1];
-        for (int i = 0; i < gramsPerKwh.length; i++) {
-            before[i + 1] = before[i] + gramsPerKwh[i] * stepMillis;
-        }
+        this.curve = new Curve(startAt, stepMillis, gramsPerKwh);
     }
 
     /// {@return the same at all times}
@@ -42,15 +35,24 @@ public final class CarbonIntensity {
 
     /// {@return what a steady draw emits between two times}
     public double grams(double watts, long from, long until) {
-        return watts * (area(until) - area(from)) / WATT_MILLIS_PER_KWH;
+        return Prices.ofEnergy(curve.area(from, until), watts);
     }
 
-    private double area(long at) {
-        long length = stepMillis * gramsPerKwh.length;
-        long within = Math.floorMod(at - startAt, length);
-        int step = (int) (within / stepMillis);
-        return Math.floorDiv(at - startAt, length) * before[gramsPerKwh.length]
-                + before[step]
-                + gramsPerKwh[step] * (within % stepMillis);
+    /// {@return the intensity as the ledger's rate, in periods of as many values as one may have}
+    public Rate rate() {
+        List<Double> all = curve.values();
+        List<Rate.Period> periods = new ArrayList<>();
+        for (int i = 0; i < all.size(); i += Rate.MAX_VALUES) {
+            long from = curve.originAt() + i * curve.stepMillis();
+            double[] values =
+                    all.subList(i, Math.min(all.size(), i + Rate.MAX_VALUES)).stream()
+                            .mapToDouble(Double::doubleValue)
+                            .toArray();
+            periods.add(
+                    new Rate.Period(
+                            i == 0 ? 0 : from,
+                            Optional.of(new Curve(from, curve.stepMillis(), values))));
+        }
+        return new Rate(Rate.CARBON, periods);
     }
 }

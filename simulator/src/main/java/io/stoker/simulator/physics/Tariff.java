@@ -1,6 +1,13 @@
 package io.stoker.simulator.physics;
 
+import io.stoker.model.GpuPower;
+import io.stoker.model.cost.Cost;
+import io.stoker.model.cost.Curve;
+import io.stoker.model.cost.Prices;
+import io.stoker.model.cost.Rate;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 
 /// What a GPU-hour costs, by type and by hour of the day (UTC).
@@ -12,7 +19,6 @@ import java.util.TreeMap;
 /// to 23 costs 3 + 1.5 dollars.
 public final class Tariff {
 
-    private static final long HOUR_MILLIS = 3_600_000;
     private static final int HOURS = 24;
 
     /// The assumed prices, at all hours.
@@ -20,8 +26,12 @@ public final class Tariff {
 
     private final Map<String, Long> microDollars;
 
-    /// Factors added up before each hour; empty when every hour costs the same.
-    private final double[] before;
+    private final Curve factors;
+
+    /// A live cluster's prices: they count after the stated and before the assumed ones.
+    private final Prices live;
+
+    private final boolean journalled;
 
     /// @param microDollars stated prices of a GPU-hour by type, millionths of a dollar
     /// @param factorByHour what each of 24 hours costs of that; none for all the same
@@ -31,22 +41,41 @@ public final class Tariff {
                     "factors: expected 24, found " + factorByHour.length);
         }
         this.microDollars = new TreeMap<>(microDollars);
-        this.before = new double[factorByHour.length == 0 ? 0 : HOURS + 1];
-        for (int hour = 0; hour < factorByHour.length; hour++) {
-            before[hour + 1] = before[hour] + factorByHour[hour];
-        }
+        this.factors =
+                factorByHour.length == 0
+                        ? Curve.constant(1)
+                        : new Curve(0, Curve.HOUR_MILLIS, factorByHour);
+        this.live = Prices.NONE;
+        this.journalled = false;
     }
 
-    private Tariff(Map<String, Long> microDollars, Tariff hours) {
+    private Tariff(Map<String, Long> microDollars, Curve factors, Prices live, boolean journalled) {
         this.microDollars = microDollars;
-        this.before = hours.before;
+        this.factors = factors;
+        this.live = live;
+        this.journalled = journalled;
+    }
+
+    /// {@return the same with a cluster's own prices for the types that have no stated one}
+    public Tariff over(Prices cluster) {
+        return new Tariff(microDollars, factors, cluster, journalled);
+    }
+
+    /// {@return the same, to be written into the simulated cluster's state, whose decisions then
+    /// use it}
+    public Tariff journalled() {
+        return new Tariff(microDollars, factors, live, true);
+    }
+
+    public boolean isJournalled() {
+        return journalled;
     }
 
     /// {@return the same with another price of one type, millionths of a dollar for a GPU-hour}
     public Tariff with(String type, long price) {
         TreeMap<String, Long> changed = new TreeMap<>(microDollars);
         changed.put(type, price);
-        return new Tariff(changed, this);
+        return new Tariff(changed, factors, live, journalled);
     }
 
     /// {@return millionths of a dollar for one GPU-hour at the usual hours}
@@ -70,14 +99,33 @@ public final class Tariff {
 
     /// {@return milliseconds between two times, each weighted by what its hour costs}
     public double pricedMillis(long from, long until) {
-        return before.length == 0 ? until - from : area(until) - area(from);
+        return factors.area(from, until);
     }
 
-    private double area(long at) {
-        long hours = Math.floorDiv(at, HOUR_MILLIS);
-        int hour = Math.floorMod(hours, HOURS);
-        double whole = Math.floorDiv(hours, HOURS) * before[HOURS] + before[hour];
-        double factor = before[hour + 1] - before[hour];
-        return whole * HOUR_MILLIS + factor * Math.floorMod(at, HOUR_MILLIS);
+    /// {@return what so many thousandths of GPUs of a type cost between two times}
+    public double dollars(String type, long gpuMilli, long from, long until) {
+        double own =
+                Prices.ofGpus(factors.area(from, until), gpuMilli)
+                        * microDollarsPerGpuHour(type)
+                        / 1e6;
+        if (live.rates().isEmpty() || microDollars.containsKey(type)) {
+            return own;
+        }
+        Cost cost = live.cost(GpuPower.holding(type, gpuMilli, 0, from), until);
+        return cost.microDollars() / 1e6
+                + own * (cost.gpuTime() - cost.pricedGpuTime()) / Math.max(1, cost.gpuTime());
+    }
+
+    /// {@return the stated or assumed price of a type as the ledger's rate}
+    ///
+    /// @throws IllegalArgumentException above [Rate#MAX_VALUE]
+    public Rate rate(String type) {
+        double[] values =
+                factors.values().stream()
+                        .mapToDouble(factor -> factor * microDollarsPerGpuHour(type) / 1e6)
+                        .toArray();
+        return new Rate(
+                Rate.gpu(type),
+                List.of(new Rate.Period(0, Optional.of(new Curve(0, Curve.HOUR_MILLIS, values)))));
     }
 }

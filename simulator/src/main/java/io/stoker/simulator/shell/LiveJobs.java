@@ -10,6 +10,7 @@ final class LiveJobs {
     private int paused;
     private int registrations;
     private long latestDeadline;
+    private long latestBeginAt;
     private long lastJobEventAt;
 
     LiveJobs(long startAt) {
@@ -27,6 +28,7 @@ final class LiveJobs {
                 unfinished++;
                 paused += e.pausedUntil() != 0 ? 1 : 0;
                 latestDeadline = Math.max(latestDeadline, e.spec().time().deadlineAt());
+                latestBeginAt = Math.max(latestBeginAt, e.pausedUntil());
                 lastJobEventAt = now;
             }
             case Event.JobRequeued e -> {
@@ -63,6 +65,10 @@ final class LiveJobs {
 
     long latestDeadline() {
         return latestDeadline;
+    }
+
+    long latestBeginAt() {
+        return latestBeginAt;
     }
 
     int registrations() {

@@ -12,9 +12,11 @@ import io.stoker.model.NodeCondition;
 import io.stoker.model.PolicySpec;
 import io.stoker.model.PoolEvent;
 import io.stoker.model.PowerBudget;
+import io.stoker.model.PriceCommand;
 import io.stoker.model.QueueSpec;
 import io.stoker.model.ReservationSpec;
 import io.stoker.model.StateImage;
+import io.stoker.model.cost.Rate;
 import io.stoker.simulator.engine.EventQueue;
 import io.stoker.simulator.failure.FailureProfile;
 import io.stoker.simulator.fleet.FleetPort;
@@ -121,10 +123,19 @@ public final class SimulatedCluster {
                         ? world.policy().withHealth("off")
                         : world.policy();
         inbox.add(new Input.Request(0, new Command.SetPolicy(now, policy, "experiment")));
-        if (policy.recordsHealth()) {
+        List<Rate> rates = world.rates();
+        if (policy.recordsHealth() || !rates.isEmpty()) {
             inbox.add(new Input.Request(0, new Command.RaiseFeatureLevel(now, FeatureLevel.SIXTH)));
-            if (!world.fleet().failures().equals(FailureProfile.NONE)) {
-                queue.add(now + FINDINGS_MILLIS, FINDINGS);
+        }
+        if (policy.recordsHealth() && !world.fleet().failures().equals(FailureProfile.NONE)) {
+            queue.add(now + FINDINGS_MILLIS, FINDINGS);
+        }
+        for (Rate rate : rates) {
+            for (Rate.Period period : rate.periods()) {
+                inbox.add(
+                        new Input.Request(
+                                0,
+                                new PriceCommand.SetRate(now, rate.name(), period, "experiment")));
             }
         }
         for (QueueSpec each : world.queues()) {
@@ -400,7 +411,8 @@ public final class SimulatedCluster {
                                 .sum();
         // Where nothing is left to happen, time passes until the horizon.
         long next = Math.min(nextAt(), horizonAt());
-        return next - live.lastJobEventAt() > quiet + world.fleet().startupMillis();
+        return next - Math.max(live.lastJobEventAt(), live.latestBeginAt())
+                > quiet + world.fleet().startupMillis();
     }
 
     private void arrive() {

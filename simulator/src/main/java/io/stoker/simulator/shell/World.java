@@ -1,15 +1,19 @@
 package io.stoker.simulator.shell;
 
+import io.stoker.model.GpuSpec;
 import io.stoker.model.NodeSpec;
 import io.stoker.model.PolicySpec;
 import io.stoker.model.PowerBudget;
 import io.stoker.model.QueueSpec;
 import io.stoker.model.ReservationSpec;
+import io.stoker.model.cost.Rate;
 import io.stoker.simulator.fleet.FleetModel;
+import io.stoker.simulator.physics.CarbonIntensity;
 import io.stoker.simulator.physics.Tariff;
 import io.stoker.simulator.pool.SimulatedPool;
 import io.stoker.simulator.serve.SimulatedService;
 import java.util.List;
+import java.util.stream.Stream;
 
 /// Everything that decides a run but its jobs. A new model of how the world behaves belongs into
 /// [FleetModel] when machines follow it, else here. Start from [#of] and refine with [#toBuilder].
@@ -74,6 +78,22 @@ public record World(
                 tariff,
                 List.of(),
                 List.of());
+    }
+
+    /// {@return the rates that the cluster's decisions need; none unless a queue has
+    /// [io.stoker.model.cost.QueueLimits] or the tariff says so}
+    public List<Rate> rates() {
+        if (!tariff.isJournalled() && queues.stream().noneMatch(queue -> queue.limits().any())) {
+            return List.of();
+        }
+        Stream<String> types =
+                nodes.stream().flatMap(node -> node.gpus().stream()).map(GpuSpec::type);
+        return Stream.concat(
+                        Stream.concat(types, Stream.of(Rate.OTHER_TYPES))
+                                .distinct()
+                                .map(tariff::rate),
+                        fleet.physics().carbon().map(CarbonIntensity::rate).stream())
+                .toList();
     }
 
     /// {@return ideal machines under the default policies, without a horizon, seed 1}

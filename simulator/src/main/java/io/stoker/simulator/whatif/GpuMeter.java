@@ -2,13 +2,16 @@ package io.stoker.simulator.whatif;
 
 import io.stoker.model.Allocation;
 import io.stoker.model.Event;
-import io.stoker.model.GpuSpec;
+import io.stoker.model.GpuPower;
 import io.stoker.model.NodeImage;
 import io.stoker.model.NodeSpec;
 import io.stoker.model.NodeState;
+import io.stoker.model.RateImage;
 import io.stoker.model.StateImage;
 import io.stoker.model.WorkerImage;
+import io.stoker.model.cost.Prices;
 import io.stoker.simulator.physics.Tariff;
+import io.stoker.simulator.report.HeldCost;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -18,28 +21,31 @@ import java.util.TreeMap;
 /// costs the workers that it names.
 final class GpuMeter {
 
-    private static final double HOUR_MILLIS = 3_600_000;
-
-    private final Tariff tariff;
+    private final HeldCost heldCost = new HeldCost();
+    private final HeldCost fleetCost = new HeldCost();
     private final Map<Integer, Machine> machines = new LinkedHashMap<>();
     private final Map<Long, Map<Integer, Allocation>> heldBy = new LinkedHashMap<>();
     private double heldGpus;
     private double gpus;
-    private double heldDollarsPerHour;
-    private double dollarsPerHour;
+
     private double heldGpuMillis;
     private double gpuMillis;
-    private double heldDollars;
-    private double dollars;
 
-    /// @param perGpu dollars an hour for one of its GPUs, the mean where they differ
-    private record Machine(int gpus, double perGpu, boolean there) {}
+    private record Machine(NodeSpec spec, boolean there) {}
 
     /// GPU time and cost up to a moment.
     record Reading(double heldGpuMillis, double gpuMillis, double heldDollars, double dollars) {}
 
     GpuMeter(StateImage image, Tariff tariff) {
-        this.tariff = tariff;
+        Tariff withLive =
+                tariff.over(
+                        new Prices(
+                                image.allResources()
+                                        .filter(RateImage.class::isInstance)
+                                        .map(one -> ((RateImage) one).rate())
+                                        .toList()));
+        heldCost.charge(withLive);
+        fleetCost.charge(withLive);
         for (NodeImage node : image.nodes()) {
             put(node.id(), node.spec(), node.state() != NodeState.LOST);
         }
@@ -58,9 +64,8 @@ final class GpuMeter {
     void passes(long from, long until) {
         heldGpuMillis += heldGpus * (until - from);
         gpuMillis += gpus * (until - from);
-        double pricedHours = tariff.pricedMillis(from, until) / HOUR_MILLIS;
-        heldDollars += heldDollarsPerHour * pricedHours;
-        dollars += dollarsPerHour * pricedHours;
+        heldCost.settle(from, until);
+        fleetCost.settle(from, until);
     }
 
     void happens(Event event) {
@@ -76,32 +81,29 @@ final class GpuMeter {
     }
 
     Reading read() {
-        return new Reading(heldGpuMillis, gpuMillis, heldDollars, dollars);
+        return new Reading(
+                heldGpuMillis, gpuMillis, heldCost.dollars(0, 0), fleetCost.dollars(0, 0));
     }
 
     private void put(int id, NodeSpec spec, boolean there) {
         lose(id);
-        double perGpu =
-                spec.gpus().stream()
-                        .map(GpuSpec::type)
-                        .mapToDouble(type -> tariff.microDollarsPerGpuHour(type) / 1e6)
-                        .average()
-                        .orElse(0);
-        Machine machine = new Machine(spec.gpus().size(), perGpu, there);
-        machines.put(id, machine);
+        machines.put(id, new Machine(spec, there));
         if (there) {
-            gpus += machine.gpus();
-            dollarsPerHour += machine.gpus() * perGpu;
+            count(spec, 1);
         }
     }
 
     private void lose(int id) {
         Machine machine = machines.get(id);
         if (machine != null && machine.there()) {
-            gpus -= machine.gpus();
-            dollarsPerHour -= machine.gpus() * machine.perGpu();
-            machines.put(id, new Machine(machine.gpus(), machine.perGpu(), false));
+            count(machine.spec(), -1);
+            machines.put(id, new Machine(machine.spec(), false));
         }
+    }
+
+    private void count(NodeSpec node, int sign) {
+        gpus += sign * node.gpus().size();
+        node.gpus().forEach(gpu -> fleetCost.change(gpu.type(), sign * 1_000L));
     }
 
     private void hold(long epoch, List<Allocation> workers) {
@@ -126,6 +128,10 @@ final class GpuMeter {
         double share = sign * worker.gpuMilli() / 1_000.0;
         Machine machine = machines.get(worker.nodeId());
         heldGpus += share;
-        heldDollarsPerHour += machine == null ? 0 : share * machine.perGpu();
+        if (machine != null) {
+            heldCost.change(
+                    GpuPower.holding(worker, machine.spec(), 0).gpuType(),
+                    (long) sign * worker.gpuMilli());
+        }
     }
 }

@@ -34,7 +34,8 @@ public interface Load {
                                 moved(time.deadlineAt(), laterMillis),
                                 moved(time.beginAt(), laterMillis),
                                 time.expectedMillis(),
-                                time.admission()))
+                                time.admission(),
+                                time.waitFor()))
                 .dependencies(DependencyRules.NONE)
                 .externalId(Optional.empty())
                 .reservation(Optional.empty())

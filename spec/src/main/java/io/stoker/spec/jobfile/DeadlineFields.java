@@ -1,10 +1,13 @@
 package io.stoker.spec.jobfile;
 
 import io.stoker.model.Admission;
+import io.stoker.model.cost.WaitFor;
 import io.stoker.spec.document.BeginTimes;
 import io.stoker.spec.document.Fields;
 import io.stoker.spec.document.Tree;
 import java.time.ZoneOffset;
+import java.util.LinkedHashMap;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 
@@ -22,6 +25,15 @@ record DeadlineFields(long at, Admission admission) {
         return time.map("deadline")
                 .map(fields -> map(fields, now))
                 .orElse(new DeadlineFields(0, Admission.NONE));
+    }
+
+    /// {@return `time.waitFor`, the hours to wait for within the deadline}
+    static WaitFor waitFor(Fields time) {
+        Map<String, WaitFor> words = new LinkedHashMap<>();
+        for (WaitFor each : WaitFor.values()) {
+            words.put(each.word(), each);
+        }
+        return time.choice("waitFor", words).orElse(WaitFor.NONE);
     }
 
     private static DeadlineFields map(Fields fields, long now) {

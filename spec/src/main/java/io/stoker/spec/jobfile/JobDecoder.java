@@ -9,6 +9,7 @@ import io.stoker.model.Realm;
 import io.stoker.model.ScheduleSpec;
 import io.stoker.model.TimeRules;
 import io.stoker.model.Workload;
+import io.stoker.model.cost.WaitFor;
 import io.stoker.spec.document.BeginTimes;
 import io.stoker.spec.document.Fields;
 import io.stoker.spec.document.FileProblem;
@@ -372,13 +373,18 @@ final class JobDecoder {
                                     Instant.ofEpochMilli(deadline.at())));
         }
         long usual = inner.durationMillis("expected").orElse(0);
+        WaitFor waitFor = DeadlineFields.waitFor(inner);
         inner.notYet("min", "leave it out");
         inner.notYet("minRuntimeBeforePreemption", "say `preemption: {minRun: 10m}`");
         inner.finish();
-        return inner.made(
-                "limit",
-                TimeRules.NONE,
-                () -> new TimeRules(limit, deadline.at(), begin, usual, deadline.admission()));
+        TimeRules rules =
+                inner.made(
+                        "limit",
+                        TimeRules.NONE,
+                        () ->
+                                new TimeRules(
+                                        limit, deadline.at(), begin, usual, deadline.admission()));
+        return inner.made("waitFor", rules, () -> rules.withWaitFor(waitFor));
     }
 
     private static OptionalLong begin(Fields fields, long now) {

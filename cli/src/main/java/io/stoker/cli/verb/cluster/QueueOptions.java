@@ -5,9 +5,12 @@ import io.stoker.cli.core.Arguments;
 import io.stoker.cli.core.CliFailure;
 import io.stoker.cli.core.Options;
 import io.stoker.cli.output.Spans;
+import io.stoker.spec.document.Quantities;
 import java.math.BigDecimal;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -58,6 +61,26 @@ final class QueueOptions {
                 "HOURS/WINDOW",
                 "GPU-hours for each window, such as 100/24h or 5000/7d; or none.",
                 "--budget");
+        Options.text(
+                spec,
+                "DOLLARS/WINDOW",
+                "Dollars for each window, such as 500/24h or 20000/30d; or none.",
+                "--budget-dollars");
+        Options.text(
+                spec,
+                "SIZE",
+                "Memory its jobs may hold together, such as 2Ti; or none.",
+                "--max-memory");
+        Options.text(
+                spec,
+                "RATE",
+                "Network bandwidth its jobs may hold together, such as 400Gbps; or none.",
+                "--max-network");
+        Options.text(
+                spec,
+                "SIZE",
+                "Scratch space and checkpoints of its jobs together; or none.",
+                "--max-storage");
         Options.text(spec, "NAME", "The order of its own jobs; or cluster.", "--order");
         Options.text(spec, "NAME", "The placement of its jobs; or cluster.", "--place");
         Options.flag(spec, "Let a quota or limit fall below what its jobs use now.", "--below-use");
@@ -66,7 +89,14 @@ final class QueueOptions {
     /// {@return what the options name; the rest is null}
     static QueueChange read(Arguments arguments) {
         Integer weight = arguments.whole("--weight", 1, 1_000_000).map(Long::intValue).orElse(null);
-        Optional<Budget> budget = arguments.text("--budget").map(QueueOptions::budget);
+        Optional<Budget> budget =
+                arguments
+                        .text("--budget")
+                        .map(text -> budget("--budget", "GPU-hours", 3_600, text));
+        Optional<Budget> dollars =
+                arguments
+                        .text("--budget-dollars")
+                        .map(text -> budget("--budget-dollars", "dollars", 1, text));
         return new QueueChange(
                 null,
                 weight,
@@ -77,11 +107,34 @@ final class QueueOptions {
                 jobs(arguments, "--max-jobs"),
                 gpus(arguments, "--max-gpus-per-user"),
                 jobs(arguments, "--max-jobs-per-user"),
-                budget.map(Budget::gpuSeconds).orElse(null),
+                budget.map(Budget::amount).orElse(null),
                 budget.map(Budget::windowSeconds).orElse(null),
                 policy(arguments, "--order"),
                 policy(arguments, "--place"),
-                arguments.has("--below-use") ? Boolean.TRUE : null);
+                arguments.has("--below-use") ? Boolean.TRUE : null,
+                dollars.map(Budget::amount).orElse(null),
+                dollars.map(Budget::windowSeconds).orElse(null),
+                amount(arguments, "--max-memory", "512Gi", Quantities::memoryMib),
+                amount(arguments, "--max-network", "400Gbps", Quantities::networkMbps),
+                amount(arguments, "--max-storage", "2Ti", Quantities::memoryMib));
+    }
+
+    private static @Nullable Long amount(
+            Arguments arguments,
+            String option,
+            String example,
+            Function<String, OptionalLong> parser) {
+        return arguments
+                .text(option)
+                .map(text ->
+                        text.equals("none")
+                                ? 0
+                                : parser.apply(text)
+                                        .orElseThrow(() ->
+                                                CliFailure.usage(
+                                                        "%s: expected an amount such as %s, or none; found %s"
+                                                                .formatted(option, example, text))))
+                .orElse(null);
     }
 
     private static @Nullable Long gpus(Arguments arguments, String option) {
@@ -101,20 +154,20 @@ final class QueueOptions {
         return arguments.whole(option, 1, MOST_JOBS).map(Long::intValue).orElse(null);
     }
 
-    private record Budget(double gpuSeconds, double windowSeconds) {}
+    private record Budget(double amount, double windowSeconds) {}
 
-    private static Budget budget(String text) {
+    private static Budget budget(String option, String unit, long factor, String text) {
         if (text.equals("none")) {
             return new Budget(0, 0);
         }
         Matcher matcher = BUDGET.matcher(text);
         if (!matcher.matches()) {
             throw CliFailure.usage(
-                    "--budget: expected GPU-hours and a window such as 100/24h or 5000/7d, or none; found "
-                            + text);
+                    "%s: expected %s and a window such as 100/24h or 5000/7d, or none; found %s"
+                            .formatted(option, unit, text));
         }
         return new Budget(
-                new BigDecimal(matcher.group(1)).multiply(BigDecimal.valueOf(3_600)).doubleValue(),
+                new BigDecimal(matcher.group(1)).multiply(BigDecimal.valueOf(factor)).doubleValue(),
                 Spans.millis(matcher.group(2)) / 1_000.0);
     }
 

@@ -37,6 +37,28 @@ final class QueueText {
         if (spec.budgetGpuSeconds() > 0) {
             lines.add("  budget   " + budget(spec, status));
         }
+        if (spec.budgetDollars() > 0) {
+            lines.add(
+                    "  dollars  %s of %s spent, the next budget begins at %s"
+                            .formatted(
+                                    Cells.dollars(status.spentDollars()),
+                                    Cells.dollars(spec.budgetDollars()),
+                                    status.dollarsRefillAt()));
+        }
+        if (spec.maxMemoryMib() > 0) {
+            lines.add(
+                    "  memory   %d of %d MiB"
+                            .formatted(status.heldMemoryMib(), spec.maxMemoryMib()));
+        }
+        if (spec.maxNetworkMbps() > 0) {
+            lines.add(
+                    "  network  %d of %d Mbit/s"
+                            .formatted(status.heldNetworkMbps(), spec.maxNetworkMbps()));
+        }
+        if (spec.maxStorageMib() > 0) {
+            lines.add(
+                    "  storage  %d of %d MiB".formatted(status.storageMib(), spec.maxStorageMib()));
+        }
         if (!spec.order().isEmpty() || !spec.place().isEmpty()) {
             lines.add(
                     "  policies order %s, place %s"

@@ -7,6 +7,7 @@ import io.stoker.cli.core.NamedVerb;
 import io.stoker.cli.core.Options;
 import io.stoker.cli.core.OutputFormat;
 import io.stoker.cli.core.Session;
+import io.stoker.cli.output.CostText;
 import io.stoker.cli.output.Listing;
 import io.stoker.cli.verb.Servers;
 import io.stoker.client.Reply;
@@ -50,7 +51,14 @@ public final class EstimateVerb extends NamedVerb {
     public static int estimate(
             StokerClient client, JobRequest request, OutputFormat format, Session session) {
         Reply<Estimate> reply = request.estimate(client, session);
-        Listing.printDocument(session, format, reply.json(), () -> print(reply.value(), session));
+        Listing.printDocument(
+                session,
+                format,
+                reply.json(),
+                () -> {
+                    print(reply.value(), session);
+                    CostText.estimate(reply.value().cost()).ifPresent(session.out()::println);
+                });
         return ExitCode.OK;
     }
 

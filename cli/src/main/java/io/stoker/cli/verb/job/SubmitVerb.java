@@ -4,6 +4,7 @@ import static io.stoker.cli.output.Listing.Column.left;
 import static io.stoker.cli.output.Listing.Column.right;
 
 import io.stoker.api.job.Job;
+import io.stoker.api.job.JobDryRun;
 import io.stoker.api.job.Schedule;
 import io.stoker.api.job.SubmittedWorkflow;
 import io.stoker.api.service.InferenceService;
@@ -15,6 +16,7 @@ import io.stoker.cli.core.Options;
 import io.stoker.cli.core.OutputFormat;
 import io.stoker.cli.core.Session;
 import io.stoker.cli.output.Cells;
+import io.stoker.cli.output.CostText;
 import io.stoker.cli.output.Listing;
 import io.stoker.cli.verb.Servers;
 import io.stoker.client.Reply;
@@ -105,6 +107,9 @@ public final class SubmitVerb extends NamedVerb {
         if (!(reply.value() instanceof Job job)) {
             Listing.printDocument(session, format, reply.json(), () -> {});
             session.say("The job is valid. Nothing was submitted.");
+            if (reply.value() instanceof JobDryRun checked) {
+                CostText.estimate(checked.cost()).ifPresent(session::say);
+            }
             return ExitCode.OK;
         }
         String id = Long.toString(job.metadata().id());

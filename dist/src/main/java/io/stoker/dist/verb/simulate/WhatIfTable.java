@@ -26,7 +26,7 @@ import java.util.function.Function;
 /// @param changed the others
 record WhatIfTable(WhatIfSource source, List<Long> jobs, Outlook asItIs, List<Outlook> changed) {
 
-    private static final String PRICES = "prices that you did not give are assumed";
+    private static final String PRICES = "prices that neither you nor the cluster gave are assumed";
 
     /// Measures that are absent when it never comes to that.
     private static final Set<Measure> ENDS = Set.of(Measure.QUEUE_EMPTY, Measure.WORK_DONE);

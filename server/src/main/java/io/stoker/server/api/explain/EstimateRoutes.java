@@ -23,6 +23,7 @@ import io.stoker.scheduler.explain.Standing;
 import io.stoker.server.api.job.JobNumbers;
 import io.stoker.server.api.job.JobShape;
 import io.stoker.server.api.resource.ResourceApi;
+import io.stoker.server.cost.Costs;
 import io.stoker.server.http.Asking;
 import io.stoker.server.http.Bodies;
 import io.stoker.server.http.Problem;
@@ -172,7 +173,8 @@ public final class EstimateRoutes implements ResourceApi {
                         advice.reason().map(AdviceShape::reason).orElse(null),
                         advice.reasons().stream().map(AdviceShape::reason).toList(),
                         start,
-                        place));
+                        place,
+                        new Costs(controller.views(), now).estimate(spec, advice.startsNow())));
     }
 
     private static String name(StateImage image, int nodeId) {

@@ -32,6 +32,7 @@ import io.stoker.server.api.resource.EventFamily;
 import io.stoker.server.api.resource.EventShape;
 import io.stoker.server.api.resource.ResourceApi;
 import io.stoker.server.api.resource.Topic;
+import io.stoker.server.cost.Costs;
 import io.stoker.server.http.Asking;
 import io.stoker.server.http.Bodies;
 import io.stoker.server.http.Callers;
@@ -307,7 +308,8 @@ public final class JobRoutes implements ResourceApi {
                             "Job",
                             new JobDryRun.Metadata(null, spec.name(), spec.labels()),
                             JobSpecShape.of(spec),
-                            true));
+                            true,
+                            new Costs(views, now).estimate(spec, List.of())));
         }
         Asking.Done done = submit(request, spec);
         JobImage job = job(done.subject());

@@ -17,6 +17,7 @@ import io.stoker.model.TimeRules;
 import io.stoker.model.TopologyRules;
 import io.stoker.model.WorkerRequest;
 import io.stoker.model.Workload;
+import io.stoker.model.cost.WaitFor;
 import io.stoker.server.http.Json;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -116,7 +117,8 @@ public final class JobSpecShape {
                 Json.time(time.deadlineAt()),
                 time.admission() == Admission.NONE ? null : time.admission().word(),
                 Json.time(time.beginAt()),
-                Json.secondsOrNull(time.expectedMillis()));
+                Json.secondsOrNull(time.expectedMillis()),
+                time.waitFor() == WaitFor.NONE ? null : time.waitFor().word());
     }
 
     private static JobSpecification.Retries retries(RetryRules rules, FailureRules failures) {

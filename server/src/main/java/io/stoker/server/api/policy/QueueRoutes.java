@@ -8,10 +8,12 @@ import io.stoker.api.policy.QueueChange;
 import io.stoker.model.AccessRole;
 import io.stoker.model.Command;
 import io.stoker.model.Event;
+import io.stoker.model.FeatureLevel;
 import io.stoker.model.JobImage;
 import io.stoker.model.JobState;
 import io.stoker.model.QueueSpec;
 import io.stoker.model.Rejection;
+import io.stoker.model.cost.QueueLimits;
 import io.stoker.scheduler.running.QueueUse;
 import io.stoker.server.api.job.JobShape;
 import io.stoker.server.api.resource.EventFamily;
@@ -35,6 +37,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 
 /// `/api/v1/queues`.
 public final class QueueRoutes implements ResourceApi {
@@ -191,13 +194,30 @@ public final class QueueRoutes implements ResourceApi {
                 .order(fields.text("order").orElse(known.order()))
                 .place(fields.text("place").orElse(known.place()));
         try {
-            return wanted.build();
+            return wanted.limits(limits(known.limits(), fields)).build();
         } catch (IllegalArgumentException contradiction) {
             String message = String.valueOf(contradiction.getMessage());
             int colon = message.indexOf(": ");
             fields.wrong(message.substring("queue.".length(), colon), message.substring(colon + 2));
             return known;
         }
+    }
+
+    private static QueueLimits limits(QueueLimits known, Fields fields) {
+        OptionalLong milliDollars =
+                fields.thousandths("budgetDollars", 0, QueueLimits.MAX_MICRO_DOLLARS / 1_000);
+        return new QueueLimits(
+                milliDollars.isPresent()
+                        ? milliDollars.getAsLong() * 1_000
+                        : known.budgetMicroDollars(),
+                fields.thousandths("dollarWindowSeconds", 0, QueueLimits.MAX_WINDOW_MILLIS)
+                        .orElse(known.budgetWindowMillis()),
+                fields.whole("maxMemoryMib", 0, QueueLimits.MAX_AMOUNT)
+                        .orElse(known.maxMemoryMib()),
+                fields.whole("maxNetworkMbps", 0, QueueLimits.MAX_AMOUNT)
+                        .orElse(known.maxNetworkMbps()),
+                fields.whole("maxStorageMib", 0, QueueLimits.MAX_AMOUNT)
+                        .orElse(known.maxStorageMib()));
     }
 
     private static long limit(Fields fields, String name, long known) {
@@ -234,6 +254,11 @@ public final class QueueRoutes implements ResourceApi {
     }
 
     private Reply change(Request request, QueueSpec queue) {
+        if (queue.limits().any()) {
+            asking.requireFeatureLevel(
+                    FeatureLevel.SIXTH,
+                    "budgets in dollars and limits on memory, network and storage");
+        }
         asking.ask(at -> new Command.PutQueue(at, queue, Callers.by(request)));
         return reply(queue(queue.name()));
     }
@@ -256,7 +281,12 @@ public final class QueueRoutes implements ResourceApi {
                         queue.budgetGpuMillis() / 1000.0,
                         queue.budgetWindowMillis() / 1000.0,
                         queue.order(),
-                        queue.place()),
+                        queue.place(),
+                        queue.limits().budgetMicroDollars() / 1e6,
+                        queue.limits().budgetWindowMillis() / 1000.0,
+                        queue.limits().maxMemoryMib(),
+                        queue.limits().maxNetworkMbps(),
+                        queue.limits().maxStorageMib()),
                 status(queue, loads));
     }
 
@@ -278,7 +308,14 @@ public final class QueueRoutes implements ResourceApi {
                 Json.time(queue.hasBudget() ? queue.windowEnd(now) : 0),
                 load.oldestQueuedAt == Long.MAX_VALUE
                         ? null
-                        : Math.max(0, now - load.oldestQueuedAt) / 1000.0);
+                        : Math.max(0, now - load.oldestQueuedAt) / 1000.0,
+                queue.limits().hasBudget()
+                        ? use.map(each -> each.spentMicroDollars(now)).orElse(0L) / 1e6
+                        : null,
+                Json.time(queue.limits().hasBudget() ? queue.limits().windowEnd(now) : 0),
+                use.map(QueueUse::memoryMib).orElse(0L),
+                use.map(QueueUse::networkMbps).orElse(0L),
+                use.map(QueueUse::storageMib).orElse(0L));
     }
 
     /// {@return what a queue and those below it hold beyond their quotas}

@@ -2,6 +2,7 @@ package io.stoker.server.api.policy;
 
 import io.stoker.model.Event;
 import io.stoker.model.QueueSpec;
+import io.stoker.model.cost.QueueLimits;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -25,6 +26,10 @@ final class QueueWords {
                     new Part("limit of a user", queue -> limit(queue.maxGpuMilliPerUser())),
                     new Part("jobs of a user", queue -> limitOfJobs(queue.maxJobsPerUser())),
                     new Part("budget", QueueWords::budget),
+                    new Part("dollars", QueueWords::dollars),
+                    new Part("memory", queue -> amount(queue.limits().maxMemoryMib(), "MiB")),
+                    new Part("network", queue -> amount(queue.limits().maxNetworkMbps(), "Mbit/s")),
+                    new Part("storage", queue -> amount(queue.limits().maxStorageMib(), "MiB")),
                     new Part("order", queue -> own(queue.order())),
                     new Part("place", queue -> own(queue.place())));
 
@@ -74,6 +79,21 @@ final class QueueWords {
                         queue.budgetGpuMillis() / 3_600_000.0,
                         queue.budgetWindowMillis() / 3_600_000.0)
                 : "none";
+    }
+
+    private static String dollars(QueueSpec queue) {
+        QueueLimits limits = queue.limits();
+        return limits.hasBudget()
+                ? String.format(
+                        Locale.ROOT,
+                        "$%.2f every %.2f h",
+                        limits.budgetMicroDollars() / 1e6,
+                        limits.budgetWindowMillis() / 3_600_000.0)
+                : "none";
+    }
+
+    private static String amount(long max, String unit) {
+        return max == 0 ? "any" : max + " " + unit;
     }
 
     private static String own(String name) {

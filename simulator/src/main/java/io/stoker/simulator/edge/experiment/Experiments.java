@@ -96,7 +96,9 @@ public final class Experiments {
                     "stop",
                     "commitDelay",
                     "powerBudgets",
-                    "prices");
+                    "prices",
+                    "waitFor",
+                    "slack");
 
     private static final List<String> KEYS =
             Stream.concat(OWN_KEYS.stream(), PhysicsReader.KEYS.stream()).toList();
@@ -181,7 +183,8 @@ public final class Experiments {
                 PoolReader.withNodes(fields, pools, fixed).stream()
                         .map(node -> node.withLease(failures.leaseMillis()))
                         .toList();
-        ArrivalSource workload = workload(fields, folder, nodes, notices);
+        ArrivalSource workload =
+                PricesReader.waiting(fields, workload(fields, folder, nodes, notices));
         List<QueueSpec> queues = QueueReader.read(fields.tree("queues"));
         if (!queues.isEmpty() && fields.text("engine").filter("repack"::equals).isPresent()) {
             throw new ExperimentException(
@@ -212,7 +215,7 @@ public final class Experiments {
                         .build();
         return new Experiment(
                 fields.text("name").orElse(name),
-                world,
+                PricesReader.journalled(fields, world),
                 flag(fields, "shuffleNodes", false),
                 queues.isEmpty()
                         ? workload

@@ -2,11 +2,17 @@ package io.stoker.simulator.edge.experiment;
 
 import io.stoker.model.GpuSpec;
 import io.stoker.model.NodeSpec;
+import io.stoker.model.cost.Curve;
+import io.stoker.model.cost.WaitFor;
 import io.stoker.simulator.physics.Tariff;
+import io.stoker.simulator.shell.World;
+import io.stoker.simulator.workload.ArrivalSource;
+import io.stoker.simulator.workload.WaitingArrivals;
 import io.stoker.spec.document.Tree;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -47,6 +53,48 @@ final class PricesReader {
         return new Tariff(
                 stated,
                 section.get().tree(BY_HOUR).map(PricesReader::factors).orElse(new double[0]));
+    }
+
+    /// {@return the workload with `waitFor: cheap | clean` and `slack: 24h` applied}
+    static ArrivalSource waiting(Section fields, ArrivalSource workload) {
+        WaitFor waitFor = waitFor(fields);
+        if (waitFor == WaitFor.NONE && fields.tree("slack").isPresent()) {
+            throw new ExperimentException(
+                    fields.at("slack"), "slack: only jobs that wait use it; set waitFor");
+        }
+        if (waitFor == WaitFor.CLEAN && fields.tree("carbon").isEmpty()) {
+            throw new ExperimentException(
+                    fields.at("waitFor"), "waitFor: clean hours need an intensity; set carbon");
+        }
+        if (waitFor != WaitFor.NONE && fields.text("engine").filter("repack"::equals).isPresent()) {
+            throw new ExperimentException(
+                    fields.at("waitFor"), "waitFor: the engine repack knows no prices");
+        }
+        return waitFor == WaitFor.NONE
+                ? workload
+                : new WaitingArrivals(
+                        workload, waitFor, fields.duration("slack").orElse(24 * Curve.HOUR_MILLIS));
+    }
+
+    /// {@return the world, with its prices in the state where jobs wait for them}
+    static World journalled(Section fields, World world) {
+        World result =
+                waitFor(fields) == WaitFor.NONE
+                        ? world
+                        : world.toBuilder().tariff(world.tariff().journalled()).build();
+        try {
+            result.rates();
+        } catch (IllegalArgumentException tooHigh) {
+            throw new ExperimentException(fields.mark(), String.valueOf(tooHigh.getMessage()));
+        }
+        return result;
+    }
+
+    private static WaitFor waitFor(Section fields) {
+        return WaitFor.valueOf(
+                fields.oneOf("waitFor", List.of("none", "cheap", "clean"))
+                        .orElse("none")
+                        .toUpperCase(Locale.ROOT));
     }
 
     private static double[] factors(Tree tree) {

@@ -1,6 +1,7 @@
 package io.stoker.simulator.edge.experiment;
 
 import io.stoker.model.QueueSpec;
+import io.stoker.model.cost.QueueLimits;
 import io.stoker.scheduler.state.Policies;
 import io.stoker.spec.document.Tree;
 import java.math.BigDecimal;
@@ -18,8 +19,8 @@ import java.util.Optional;
 ///   research/vision: {budget: 500, budgetWindow: 7d, order: sjf, place: spread}      # GPU-hours
 /// ```
 ///
-/// Further keys: `maxGpus`, `maxJobs`, `maxGpusPerUser`. Each job of the workload goes to a queue
-/// that the seed draws; one with `jobs: 0` gets none.
+/// Further keys: `budgetDollars`, `maxGpus`, `maxJobs`, `maxGpusPerUser`. Each job of the workload
+/// goes to a queue that the seed draws; one with `jobs: 0` gets none.
 final class QueueReader {
 
     private static final List<String> KEYS =
@@ -34,6 +35,7 @@ final class QueueReader {
                     "maxJobsPerUser",
                     "budget",
                     "budgetWindow",
+                    "budgetDollars",
                     "order",
                     "place",
                     "jobs");
@@ -88,6 +90,13 @@ final class QueueReader {
     }
 
     private static QueueSpec queue(String name, Section fields) {
+        long microDollars = 1_000 * gpus(fields, "budgetDollars", 0);
+        long window = fields.duration("budgetWindow").orElse(0);
+        if (microDollars > 0 && window == 0) {
+            throw new ExperimentException(
+                    fields.at("budgetDollars"),
+                    "budgetDollars: expected budgetWindow beside it, such as 7d");
+        }
         try {
             return new QueueSpec(name, false)
                     .toBuilder()
@@ -104,7 +113,13 @@ final class QueueReader {
                                             fields.whole("maxJobsPerUser", 0, QueueSpec.MAX_JOBS)
                                                     .orElse(0))
                             .budgetGpuMillis(3_600 * gpus(fields, "budget", 0))
-                            .budgetWindowMillis(fields.duration("budgetWindow").orElse(0))
+                            .budgetWindowMillis(
+                                    microDollars > 0 && fields.text("budget").isEmpty()
+                                            ? 0
+                                            : window)
+                            .limits(
+                                    QueueLimits.NONE.withBudget(
+                                            microDollars, microDollars > 0 ? window : 0))
                             .order(fields.oneOf("order", Policies.ownOrderNames()).orElse(""))
                             .place(fields.oneOf("place", Policies.placementNames()).orElse(""))
                             .build();
