@@ -22,6 +22,7 @@ import io.stoker.agent.process.ProcessWorkers;
 import io.stoker.agent.sandbox.WorkerEnvironment;
 import io.stoker.agent.slurm.SlurmDesk;
 import io.stoker.agent.trust.SecureLines;
+import io.stoker.agent.tunnel.TunnelDesk;
 import io.stoker.agent.work.InsideWorkers;
 import io.stoker.agent.workdir.Directories;
 import io.stoker.agent.workdir.EndedFolders;
@@ -83,13 +84,13 @@ public final class Agent implements AutoCloseable {
     private final Directories directories;
     private final ProcessWorkers processes;
     private final SlurmDesk slurm;
+    private final TunnelDesk tunnels;
     private final InsideWorkers inside;
     private final ProgressBoard progress = new ProgressBoard();
     private final Voices voices;
     private final CheckpointKeeper checkpoints;
     private final LogKeeper logs;
-    private final LogPieces pieces;
-    private final LogLineReads lines;
+    private final SideRequests requests;
     private final OldFiles oldFiles;
     private final LeaseShell lease;
     private final Launches launches;
@@ -158,6 +159,14 @@ public final class Agent implements AutoCloseable {
                         word -> say(FromAgent.newBuilder().setGangWord(word).build()),
                         ask -> say(FromAgent.newBuilder().setSlurmAsk(ask).build()),
                         timer);
+        this.tunnels =
+                new TunnelDesk(
+                        processes.access(),
+                        timer,
+                        key ->
+                                tell(
+                                        new AgentInput.StopOrdered(
+                                                key, Cause.TIMEOUT, SHUTDOWN_GRACE_MILLIS)));
         this.inside = new InsideWorkers(config.executors(), directories.workers(), listener);
         this.logs = new LogKeeper(directories.workers(), config.logs().mostBytes());
         this.voices =
@@ -179,8 +188,7 @@ public final class Agent implements AutoCloseable {
                 new Inheritance(journal, processes, directories, voices, this::hear, this::keep);
         journal.ends().keySet().forEach(key -> ended.put(key, true));
         Predicate<WorkerKey> known = key -> running.contains(key) || endedHere(key);
-        this.pieces = new LogPieces(directories.workers(), known);
-        this.lines = new LogLineReads(directories.workers(), known);
+
         this.oldFiles =
                 new OldFiles(
                         new Retention(directories.workers(), config.logs()),
@@ -197,6 +205,15 @@ public final class Agent implements AutoCloseable {
                         inside,
                         lease::endsAt);
         this.link = new Link(config, callable, new StreamEars());
+        this.requests =
+                new SideRequests(
+                        link,
+                        new LogPieces(directories.workers(), known),
+                        new LogLineReads(directories.workers(), known),
+                        slurm,
+                        tunnels,
+                        jobs -> timer.execute(() -> oldFiles.prune(jobs)),
+                        list -> SecureLines.learn(config.credentials(), list));
         this.speaker = new Wire.Speaker(spec, directory.incarnation(), config.version());
         this.core =
                 new AgentCore(
@@ -511,6 +528,7 @@ public final class Agent implements AutoCloseable {
         vitals.close();
         inside.close();
         slurm.close();
+        tunnels.close();
         processes.close();
         voices.close();
         logs.close();
@@ -547,36 +565,7 @@ public final class Agent implements AutoCloseable {
     private final class StreamEars implements Link.Hearer {
         @Override
         public void heard(long stream, ToAgent message) {
-            if (message.hasReadLog()) {
-                Thread.startVirtualThread(() ->
-                        link.send(
-                                FromAgent.newBuilder()
-                                        .setLog(pieces.read(message.getReadLog()))
-                                        .build()));
-                return;
-            }
-            if (message.hasReadLines()) {
-                Thread.startVirtualThread(() ->
-                        link.send(
-                                FromAgent.newBuilder()
-                                        .setLines(lines.read(message.getReadLines()))
-                                        .build()));
-                return;
-            }
-            if (message.hasSlurmAnswer()) {
-                slurm.heard(message.getSlurmAnswer());
-                return;
-            }
-            if (message.hasEndedJobs()) {
-                timer.execute(() -> oldFiles.prune(message.getEndedJobs()));
-                return;
-            }
-            if (message.hasGangWord()) {
-                slurm.heard(message.getGangWord());
-                return;
-            }
-            if (message.hasRevocations()) {
-                SecureLines.learn(config.credentials(), message.getRevocations());
+            if (requests.serve(message)) {
                 return;
             }
             checkpoints.heard(message, running);

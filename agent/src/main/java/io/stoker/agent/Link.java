@@ -33,6 +33,7 @@ final class Link {
     private final ReentrantLock sending = new ReentrantLock();
     private Optional<ClientCallStreamObserver<FromAgent>> out = Optional.empty();
     private volatile long stream;
+    private volatile Optional<Channel> leader = Optional.empty();
     private volatile Optional<Incoming> newest = Optional.empty();
 
     Link(AgentConfig config, ControllerLines controllers, Hearer hearer) {
@@ -52,6 +53,7 @@ final class Link {
         long number = stream + 1;
         stream = number;
         Channel channel = controllers.to(controller);
+        leader = Optional.of(channel);
         if (channel instanceof ManagedChannel managed) {
             managed.resetConnectBackoff();
         }
@@ -64,6 +66,11 @@ final class Link {
         } finally {
             sending.unlock();
         }
+    }
+
+    /// {@return the channel of the newest stream}
+    Optional<Channel> channel() {
+        return leader;
     }
 
     void send(FromAgent message) {

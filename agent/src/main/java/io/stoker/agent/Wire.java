@@ -274,6 +274,7 @@ final class Wire {
             case READ_LOG,
                     READ_LINES,
                     GANG_WORD,
+                    OPEN_TUNNEL,
                     SLURM_ANSWER,
                     COPY_CHECKPOINT,
                     ENDED_JOBS,

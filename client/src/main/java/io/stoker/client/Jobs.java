@@ -15,6 +15,7 @@ import io.stoker.api.job.Schedule;
 import io.stoker.api.job.SubmittedWorkflow;
 import io.stoker.api.service.InferenceService;
 import io.stoker.client.wire.ServerClient;
+import io.stoker.model.edge.Frames;
 import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -104,5 +105,13 @@ public final class Jobs extends Resources<Job> {
     /// {@return one page of the job's log; its `cursor` leads to the next}
     public Reply<LogLines> lines(String id, Query query) {
         return collection().at(id).at("lines").with(query).get(LogLines.class);
+    }
+
+    /// {@return a tunnel to one of a job's workers}
+    ///
+    /// @param kind `exec`, `stdin` or `port`
+    public Frames tunnel(String id, String kind, Query query) {
+        Endpoint target = collection().at(id).at(kind).with(query);
+        return target.server().tunnel(target.path());
     }
 }

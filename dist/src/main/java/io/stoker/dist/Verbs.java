@@ -3,6 +3,8 @@ package io.stoker.dist;
 import io.stoker.cli.core.Verb;
 import io.stoker.cli.verb.access.DashboardVerb;
 import io.stoker.cli.verb.access.TokenVerb;
+import io.stoker.cli.verb.attach.ExecVerb;
+import io.stoker.cli.verb.attach.PortForwardVerb;
 import io.stoker.cli.verb.cluster.ControllersVerb;
 import io.stoker.cli.verb.cluster.DecommissionVerb;
 import io.stoker.cli.verb.cluster.EventsVerb;
@@ -81,6 +83,8 @@ public final class Verbs {
                 AuditVerb.verb(),
                 new SubmitVerb(),
                 new RunVerb(),
+                new ExecVerb(),
+                new PortForwardVerb(),
                 new ImportVerb(),
                 new JobsVerb(),
                 new JobVerb(),

@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.concurrent.TimeUnit;
 
@@ -110,6 +111,28 @@ public record Container(Path folder, String name) {
                                 image.root().toString()));
         command.addAll(engine(engine));
         command.addAll(List.of("run", "--bundle", folder.toString(), name));
+        return command;
+    }
+
+    /// {@return the command that runs `argv` in the running container, as its program's user}
+    ///
+    /// @param enginePid the engine's process, whose namespaces its state refers to
+    public List<String> exec(
+            Engine engine, long enginePid, Optional<String> terminal, List<String> argv) {
+        List<String> command =
+                new ArrayList<>(
+                        List.of(
+                                "nsenter",
+                                "--target",
+                                Long.toString(enginePid),
+                                "--mount",
+                                "--pid",
+                                "--"));
+        command.addAll(engine(engine));
+        command.add("exec");
+        terminal.ifPresent(type -> command.addAll(List.of("--tty", "--env", "TERM=" + type)));
+        command.add(name);
+        command.addAll(argv);
         return command;
     }
 

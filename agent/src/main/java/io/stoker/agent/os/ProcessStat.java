@@ -209,4 +209,25 @@ public record ProcessStat(long pid, long parent, char state, long group, long st
             return "unknown";
         }
     }
+
+    /// {@return the live processes of a session}
+    public static List<ProcessStat> ofSession(long session) {
+        return all().stream()
+                .filter(process -> {
+                    try {
+                        String line =
+                                Files.readString(
+                                        PROC.resolve(process.pid() + "/stat"),
+                                        StandardCharsets.ISO_8859_1);
+                        return Long.parseLong(
+                                        line.substring(line.lastIndexOf(')') + 1)
+                                                .strip()
+                                                .split(" ")[3])
+                                == session;
+                    } catch (IOException | RuntimeException gone) {
+                        return false;
+                    }
+                })
+                .toList();
+    }
 }

@@ -77,6 +77,16 @@ public final class Spawn {
     /// @return empty when nothing was started; Java's own way says why in words
     public Optional<Child> start(
             List<String> argv, Map<String, String> environment, Path directory, Path log) {
+        return start(argv, environment, directory, Path.of("/dev/null"), log);
+    }
+
+    /// The same for a program that reads `input`.
+    public Optional<Child> start(
+            List<String> argv,
+            Map<String, String> environment,
+            Path directory,
+            Path input,
+            Path log) {
         List<String> variables = new ArrayList<>(environment.size());
         for (Map.Entry<String, String> one : environment.entrySet()) {
             if (one.getKey().contains("=")) {
@@ -89,7 +99,7 @@ public final class Spawn {
         }
         int pid;
         try (Arena arena = Arena.ofConfined()) {
-            pid = start(arena, texts(arena, argv), texts(arena, variables), directory, log);
+            pid = start(arena, texts(arena, argv), texts(arena, variables), directory, input, log);
         } catch (Throwable unexpected) {
             throw new IllegalStateException("posix_spawn(3) threw", unexpected);
         }
@@ -103,7 +113,12 @@ public final class Spawn {
 
     /// {@return the number of the process, 0 for none}
     private int start(
-            Arena arena, MemorySegment argv, MemorySegment variables, Path directory, Path log)
+            Arena arena,
+            MemorySegment argv,
+            MemorySegment variables,
+            Path directory,
+            Path input,
+            Path log)
             throws Throwable {
         MemorySegment actions = arena.allocate(STRUCTURE_BYTES, Long.BYTES);
         MemorySegment attributes = arena.allocate(STRUCTURE_BYTES, Long.BYTES);
@@ -112,7 +127,13 @@ public final class Spawn {
         MemorySegment allSignals = arena.allocate(STRUCTURE_BYTES, Long.BYTES).fill((byte) -1);
         boolean started =
                 (int) beginActions.invokeExact(actions) == 0
-                        && (int) open.invokeExact(actions, 0, arena.allocateFrom("/dev/null"), 0, 0)
+                        && (int)
+                                        open.invokeExact(
+                                                actions,
+                                                0,
+                                                arena.allocateFrom(input.toString()),
+                                                0,
+                                                0)
                                 == 0
                         && (int)
                                         open.invokeExact(

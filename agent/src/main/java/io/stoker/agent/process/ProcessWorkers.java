@@ -80,6 +80,8 @@ public final class ProcessWorkers implements AutoCloseable {
     private final UseMeter use = new UseMeter();
     private final DiskWatch disk;
     private final ReplicaProbes probes;
+    private final Attachments attachments = new Attachments();
+    private final WorkerAccess access;
     private final WorkerListener listener;
     private final Map<WorkerKey, LiveWorker> live = new ConcurrentHashMap<>();
     private final Map<WorkerKey, LiveWorker> adopted = new ConcurrentHashMap<>();
@@ -122,11 +124,15 @@ public final class ProcessWorkers implements AutoCloseable {
                                 engine, confinement.images(directories.tools()), searchPath),
                         leftovers,
                         probes,
+                        attachments,
                         bootId);
         this.adoption = new Adoption(directories.workers(), cgroups, leftovers, bootId);
         this.stops = new StopSignals(signals);
         this.disk = new DiskWatch(directories.workers(), stops);
         this.steps = new StepProcesses(key -> Optional.ofNullable(live.get(key)), stops, enclosure);
+        this.access =
+                new WorkerAccess(
+                        key -> Optional.ofNullable(live.get(key)), enclosure, engine, attachments);
         this.listener = listener;
         this.launchers = pool("stoker-launch-");
         this.finishers = pool("stoker-finish-");
@@ -218,6 +224,7 @@ public final class ProcessWorkers implements AutoCloseable {
     private void refuse(WorkerKey key, int code, Cause cause, String message) {
         gangs.forget(key);
         probes.forget(key);
+        attachments.forget(key);
         WorkerDirectory.of(directories.workers(), key).explain(message);
         listener.down(key, new WorkerExit(code, cause, message));
     }
@@ -237,6 +244,10 @@ public final class ProcessWorkers implements AutoCloseable {
         }
     }
 
+    public WorkerAccess access() {
+        return access;
+    }
+
     /// {@return programs that run beside those of the workers}
     public StepProcesses steps() {
         return steps;
@@ -253,6 +264,7 @@ public final class ProcessWorkers implements AutoCloseable {
         return switch (adoption.look(key)) {
             case Adoption.Fate.Alive(LiveWorker found) -> {
                 stops.resume(found);
+                attachments.adopt(key, found.directory());
                 enter(key, found);
                 adopted.put(key, found);
                 yield new Found.Alive(
@@ -311,6 +323,7 @@ public final class ProcessWorkers implements AutoCloseable {
             silence.look(now(), live);
             use.look(now(), live);
             disk.look(now(), live);
+            attachments.closeUnclaimed();
         } catch (RuntimeException unexpected) {
             LOG.warn("signs of life could not be looked for", unexpected);
         }
@@ -382,6 +395,7 @@ public final class ProcessWorkers implements AutoCloseable {
         attempt(key, () -> use.ended(key, worker.directory()));
         attempt(key, () -> DiskWatch.clear(worker.directory()));
         probes.forget(key);
+        attachments.forget(key);
         asking.remove(key);
         gangs.forget(key);
         attempt(key, () -> listener.down(key, exit));

@@ -63,6 +63,7 @@ record WorkerLaunch(
         ContainerLaunch containers,
         Leftovers leftovers,
         ReplicaProbes probes,
+        Attachments attachments,
         String bootId) {
 
     /// Starts a worker.
@@ -122,6 +123,7 @@ record WorkerLaunch(
         ApiToken.settle(variables, directory.temporary());
         new Secrets(directories.secrets()).settle(variables, order.spec().user());
         outputs(order, directory, variables);
+        attachments.prepare(key, order, directory, variables);
         enclosure.renumber(order, variables);
         List<String> program =
                 MapProgram.withListIn(
@@ -204,6 +206,7 @@ record WorkerLaunch(
                             enclosure.command(directory.path(), cell.joins(), argv),
                             outside,
                             contained || user.isPresent() ? Path.of("/") : work,
+                            attachments.input(key, order, directory),
                             directory.log());
         } catch (IOException failed) {
             leftovers.remove(cell);

@@ -170,24 +170,25 @@ public final class Enclosure {
         return builder.start();
     }
 
-    /// Starts a worker's shim, which reads nothing and prints into the log.
+    /// Starts a worker's shim, which reads `input` and prints into the log.
     ///
     /// @param command one of [#command]
     public Spawn.Child start(
-            List<String> command, Map<String, String> environment, Path work, Path log)
+            List<String> command, Map<String, String> environment, Path work, Path input, Path log)
             throws IOException {
         if (!confinement.newPrivileges()) {
             privileges.giveUp();
         }
         Optional<Spawn.Child> child =
-                spawn.flatMap(one -> one.start(Shim.inItsSession(command), environment, work, log));
+                spawn.flatMap(one ->
+                        one.start(Shim.inItsSession(command), environment, work, input, log));
         if (child.isPresent()) {
             return child.get();
         }
         ProcessBuilder builder =
                 new ProcessBuilder(command)
                         .directory(work.toFile())
-                        .redirectInput(Path.of("/dev/null").toFile())
+                        .redirectInput(input.toFile())
                         .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()))
                         .redirectErrorStream(true);
         builder.environment().clear();

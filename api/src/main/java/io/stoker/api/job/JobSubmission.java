@@ -21,6 +21,8 @@ public record JobSubmission(
         @Doc("the long form: the other keys, one level down") @Nullable Map<String, Object> spec,
         @Nullable String name,
         @Nullable Map<String, String> labels,
+        @Nullable List<String> ports,
+        @Quantity @Nullable Object idleTimeout,
         @Nullable String queue,
         @Doc("default: the `user` query parameter, or the caller") @Nullable String user,
         @Doc(

@@ -85,7 +85,11 @@ public final class HttpWire implements Transport {
                 .append(request.pathAndQuery())
                 .append(" HTTP/1.1\r\n");
         head.append("Host: ").append(server.getAuthority()).append("\r\n");
-        head.append("Connection: close\r\nUser-Agent: stoker-cli\r\n");
+        head.append(
+                        request.headers().containsKey("Upgrade")
+                                ? "Connection: Upgrade"
+                                : "Connection: close")
+                .append("\r\nUser-Agent: stoker-cli\r\n");
         request.headers()
                 .forEach((name, value) ->
                         head.append(name).append(": ").append(value).append("\r\n"));
@@ -116,7 +120,7 @@ public final class HttpWire implements Transport {
                             line.substring(colon + 1).strip());
                 }
             }
-            if (code >= 200) {
+            if (code >= 200 || code == 101) {
                 return new Answer(code, headers, body(in, headers, code), socket);
             }
         }
@@ -124,6 +128,9 @@ public final class HttpWire implements Transport {
 
     private static InputStream body(InputStream in, Map<String, String> headers, int code)
             throws IOException {
+        if (code == 101) {
+            return in;
+        }
         if (code == 204 || code == 304) {
             return InputStream.nullInputStream();
         }

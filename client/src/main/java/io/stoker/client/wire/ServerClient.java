@@ -1,12 +1,15 @@
 package io.stoker.client.wire;
 
 import io.stoker.client.wire.ClientException.Kind;
+import io.stoker.model.edge.Duplex;
+import io.stoker.model.edge.Frames;
 import io.stoker.spec.json.Json;
 import io.stoker.spec.json.JsonReader;
 import io.stoker.spec.json.JsonWriter;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
+import java.net.Socket;
 import java.net.SocketTimeoutException;
 import java.net.URI;
 import java.net.URLEncoder;
@@ -435,5 +438,35 @@ public final class ServerClient {
 
     private static ClientException problem(int status, String text) {
         return new ApiProblem(status, text).failure();
+    }
+
+    /// {@return a tunnel to a worker's agent} It needs the transport [HttpWire].
+    public Frames tunnel(String path) {
+        try {
+            Transport.Answer answer =
+                    open(
+                            "GET",
+                            path,
+                            new LinkedHashMap<>(Map.of("Upgrade", Frames.PROTOCOL)),
+                            "",
+                            READ_MILLIS);
+            if (answer.status() == 101 && answer.connection() instanceof Socket socket) {
+                socket.setSoTimeout(0);
+                return Frames.over(
+                        new Duplex(
+                                answer.body(),
+                                socket.getOutputStream(),
+                                () -> {
+                                    // Closing TLS would wait for a blocked write.
+                                    socket.setSoLinger(true, 0);
+                                    socket.close();
+                                }));
+            }
+            try (answer) {
+                throw problem(answer.status(), text(answer));
+            }
+        } catch (IOException broken) {
+            throw unreachable(broken);
+        }
     }
 }

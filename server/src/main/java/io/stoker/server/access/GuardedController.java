@@ -6,9 +6,11 @@ import io.stoker.model.AccessRole;
 import io.stoker.model.Command;
 import io.stoker.model.JobImage;
 import io.stoker.model.StateImage;
+import io.stoker.model.edge.Duplex;
 import io.stoker.server.port.Controller;
 import io.stoker.server.port.LeaderLookout;
 import io.stoker.server.port.Members;
+import io.stoker.server.port.TunnelRequest;
 import io.stoker.server.port.WorkerLines;
 import io.stoker.server.view.Views;
 import java.util.concurrent.CompletableFuture;
@@ -107,6 +109,25 @@ public final class GuardedController implements Controller {
     public CompletableFuture<WorkerLines> readLines(WorkerLines.Question question) {
         requireReader(question.worker().jobId());
         return all.readLines(question);
+    }
+
+    /// A tunnel acts as the job's Unix account, so operators have none to the jobs of others.
+    @Override
+    public CompletableFuture<Duplex> tunnel(TunnelRequest request) {
+        Identity who = caller.identity();
+        JobImage job =
+                all.views()
+                        .anyJob(request.jobId())
+                        .filter(one -> who.uses(one.spec().queue()))
+                        .orElseThrow(() ->
+                                new NotAllowedException(
+                                        "job %d is not known here".formatted(request.jobId())));
+        if (!who.changes(job) || !who.owns(job) && who.role() != AccessRole.ADMIN) {
+            throw new NotAllowedException(
+                    "only %s and administrators may enter job %d"
+                            .formatted(job.spec().user(), job.id()));
+        }
+        return all.tunnel(request);
     }
 
     /// Whoever may cancel a job may signal it.

@@ -12,6 +12,7 @@ import io.stoker.model.JobImage;
 import io.stoker.model.NodeImage;
 import io.stoker.model.NodeState;
 import io.stoker.model.Order;
+import io.stoker.model.edge.Duplex;
 import io.stoker.protocol.proto.AgentsGrpc;
 import io.stoker.protocol.proto.Bundle;
 import io.stoker.protocol.proto.FromAgent;
@@ -26,6 +27,7 @@ import io.stoker.protocol.proto.SlurmAnswer;
 import io.stoker.protocol.proto.SlurmAsk;
 import io.stoker.protocol.proto.StepSignal;
 import io.stoker.protocol.proto.ToAgent;
+import io.stoker.protocol.proto.TunnelBytes;
 import io.stoker.raft.api.JournalMember;
 import io.stoker.raft.api.JournalStatus;
 import io.stoker.server.port.Controller;
@@ -34,6 +36,7 @@ import io.stoker.server.port.LeadListener;
 import io.stoker.server.port.LeaderLookout;
 import io.stoker.server.port.NodeLogs;
 import io.stoker.server.port.ScriptCommands;
+import io.stoker.server.port.TunnelRequest;
 import io.stoker.server.port.WorkerLines;
 import io.stoker.server.shell.LiveShell;
 import io.stoker.server.trust.Refusals;
@@ -67,6 +70,7 @@ public final class AgentsEndpoint extends AgentsGrpc.AgentsImplBase
     private final long heartbeatMillis;
     private final Map<Integer, AgentSession> sessions = new ConcurrentHashMap<>();
     private final LogQuestions logs = new LogQuestions(sessions);
+    private final Tunnels tunnels = new Tunnels(sessions);
     private final CheckpointDispatch checkpoints;
     private final LeaderLookout lookout;
     private final LeadProof proof;
@@ -145,6 +149,16 @@ public final class AgentsEndpoint extends AgentsGrpc.AgentsImplBase
     @Override
     public StreamObserver<FromAgent> connect(StreamObserver<ToAgent> toAgent) {
         return new AgentSession(this, shell, toAgent, heartbeatMillis);
+    }
+
+    @Override
+    public StreamObserver<TunnelBytes> tunnel(StreamObserver<TunnelBytes> toAgent) {
+        return tunnels.accept(toAgent);
+    }
+
+    @Override
+    public CompletableFuture<Duplex> tunnel(TunnelRequest request) {
+        return tunnels.open(request);
     }
 
     /// A second agent under one name would end the jobs of the first, which still run.

@@ -48,6 +48,7 @@ import io.stoker.server.api.policy.ReservationRoutes;
 import io.stoker.server.api.resource.EventShape;
 import io.stoker.server.api.resource.ResourceApi;
 import io.stoker.server.api.stream.Stream;
+import io.stoker.server.api.tunnel.TunnelRoutes;
 import io.stoker.server.http.Asking;
 import io.stoker.server.http.Route;
 import io.stoker.server.http.RouteTable;
@@ -163,6 +164,7 @@ public final class HttpFaces implements AutoCloseable {
                 List.of(
                         jobs,
                         new LogRoutes(guarded),
+                        new TunnelRoutes(guarded, tokens::stillLetsIn),
                         new EstimateRoutes(guarded),
                         new WhatIfRoutes(guarded, whatIf),
                         new DecisionRoutes(guarded.views()),

@@ -1,5 +1,7 @@
 package io.stoker.server.http;
 
+import io.stoker.model.edge.Duplex;
+import io.stoker.model.edge.Frames;
 import io.stoker.server.access.Caller;
 import io.stoker.server.access.Identity;
 import java.io.IOException;
@@ -94,5 +96,20 @@ public sealed interface Reply {
         return problem.retryAfterSeconds() > 0
                 ? reply.with("Retry-After", Integer.toString(problem.retryAfterSeconds()))
                 : reply;
+    }
+
+    /// Switches the connection to a tunnel.
+    ///
+    /// @param other what the client is connected to from now on
+    record Tunnel(Duplex other) implements Reply {
+        @Override
+        public int status() {
+            return 101;
+        }
+
+        @Override
+        public Map<String, String> headers() {
+            return Map.of("Upgrade", Frames.PROTOCOL, "Connection", "Upgrade");
+        }
     }
 }

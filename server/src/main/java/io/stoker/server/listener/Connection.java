@@ -19,6 +19,7 @@ public final class Connection extends ChannelInboundHandlerAdapter {
     private boolean serving;
     private boolean inputClosed;
     private int pendingWrites;
+    private Runnable onInputEnd = () -> {};
 
     Connection(HttpLimits limits) {
         this.limits = limits;
@@ -39,7 +40,15 @@ public final class Connection extends ChannelInboundHandlerAdapter {
         context.fireUserEventTriggered(event);
         if (event instanceof ChannelInputShutdownEvent) {
             inputClosed = true;
+            onInputEnd.run();
             closeIfExpired(System.nanoTime());
+        }
+    }
+
+    void onInputEnd(Runnable action) {
+        onInputEnd = action;
+        if (inputClosed) {
+            action.run();
         }
     }
 

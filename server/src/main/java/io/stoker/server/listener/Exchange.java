@@ -1,6 +1,7 @@
 package io.stoker.server.listener;
 
 import io.netty.handler.codec.DateFormatter;
+import io.stoker.model.edge.Duplex;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
@@ -17,6 +18,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Supplier;
@@ -130,6 +132,26 @@ public final class Exchange {
                 end(Buffer.buffer(0));
             }
         };
+    }
+
+    /// Answers 101 and hands the connection over.
+    public Duplex upgrade(Map<String, String> headers) throws IOException {
+        CompletableFuture<Duplex> upgraded = new CompletableFuture<>();
+        if (!onEventLoop(
+                () -> {
+                    headers.forEach(response::putHeader);
+                    request.toNetSocket()
+                            .map(socket -> SocketStreams.of(socket, eventLoop, connection))
+                            .onSuccess(upgraded::complete)
+                            .onFailure(upgraded::completeExceptionally);
+                })) {
+            throw new IOException("stopped");
+        }
+        try {
+            return upgraded.join();
+        } catch (CompletionException failed) {
+            throw new IOException("the connection cannot be upgraded", failed);
+        }
     }
 
     private void setHead(int status, Map<String, String> headers) {

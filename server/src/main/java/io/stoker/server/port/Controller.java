@@ -4,6 +4,7 @@ import io.stoker.control.Outcome;
 import io.stoker.control.service.GatewayReport;
 import io.stoker.model.Command;
 import io.stoker.model.StateImage;
+import io.stoker.model.edge.Duplex;
 import io.stoker.server.view.Views;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongFunction;
@@ -58,6 +59,9 @@ public interface Controller extends JobSignals {
 
     /// Reads lines of a worker's log from its node.
     CompletableFuture<WorkerLines> readLines(WorkerLines.Question question);
+
+    /// Connects to a worker's agent. The caller closes the connection.
+    CompletableFuture<Duplex> tunnel(TunnelRequest request);
 
     /// {@return the journal in numbers}
     JournalStats journalStats();

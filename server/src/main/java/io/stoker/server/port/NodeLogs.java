@@ -1,6 +1,8 @@
 package io.stoker.server.port;
 
+import io.stoker.model.edge.Duplex;
 import io.stoker.server.port.Controller.LogPiece;
+import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 
 /// Reads workers' logs from their nodes.
@@ -29,4 +31,10 @@ public interface NodeLogs {
 
     /// Reads lines.
     CompletableFuture<WorkerLines> lines(WorkerLines.Question question);
+
+    /// {@return a connection to a worker's agent} Fails with an `IOException` that says why.
+    default CompletableFuture<Duplex> tunnel(TunnelRequest request) {
+        return CompletableFuture.failedFuture(
+                new IOException("its node is simulated or not connected"));
+    }
 }

@@ -16,6 +16,7 @@ import io.stoker.control.state.ClusterState;
 import io.stoker.model.Command;
 import io.stoker.model.Order;
 import io.stoker.model.StateImage;
+import io.stoker.model.edge.Duplex;
 import io.stoker.raft.api.JournalException;
 import io.stoker.scheduler.explain.PlanNotes;
 import io.stoker.server.history.History;
@@ -27,6 +28,7 @@ import io.stoker.server.port.LeadListener;
 import io.stoker.server.port.LeaderLookout;
 import io.stoker.server.port.Members;
 import io.stoker.server.port.NodeLogs;
+import io.stoker.server.port.TunnelRequest;
 import io.stoker.server.port.WorkerLines;
 import io.stoker.server.view.ViewStore;
 import io.stoker.server.view.Views;
@@ -322,6 +324,11 @@ public final class LiveShell implements Controller, FleetInbox, AutoCloseable {
     public boolean tell(long jobId, JobSignals.Notice notice) {
         return fleets.stream()
                 .anyMatch(fleet -> fleet instanceof JobSignals nodes && nodes.tell(jobId, notice));
+    }
+
+    @Override
+    public CompletableFuture<Duplex> tunnel(TunnelRequest request) {
+        return logsOf(request.nodeId()).tunnel(request);
     }
 
     private NodeLogs logsOf(int nodeId) {

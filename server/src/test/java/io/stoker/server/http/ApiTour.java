@@ -78,6 +78,9 @@ final class ApiTour {
                 GET /api/v1/usage?since=2030-01-08&until=2030-01-07
                 GET /api/v1/usage?zone=Mars
                 GET /api/v1/jobs/1/attempts
+                GET /api/v1/jobs/1/exec
+                GET /api/v1/jobs/1/stdin
+                GET /api/v1/jobs/1/port?port=web
                 """);
     }
 

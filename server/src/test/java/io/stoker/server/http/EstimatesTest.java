@@ -47,7 +47,7 @@ class EstimatesTest {
         assertThat(Instant.parse(estimate.get("p90").asText())).isBefore(latest);
         assertThat(Instant.parse(estimate.get("p10").asText()))
                 .isBefore(Instant.parse(estimate.get("p50").asText()));
-        assertThat(estimate.get("basis").asText()).contains("1 by the time limit");
+        assertThat(estimate.get("basis").asText()).contains("1 job from the time limit");
         assertThat(estimate.get("endedEarly").isNull()).isTrue();
     }
 

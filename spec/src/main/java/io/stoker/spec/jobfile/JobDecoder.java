@@ -117,6 +117,7 @@ final class JobDecoder {
     private static JobSpec labelled(Fields fields, JobSpec job) {
         SortedMap<String, String> labels = new TreeMap<>(job.labels());
         SortedMap<String, String> more = fields.textMap("labels");
+
         more.forEach((key, value) ->
                 fields.made(
                         "labels",
@@ -133,7 +134,10 @@ final class JobDecoder {
     }
 
     private static JobSpec identity(Fields fields, JobSpec start) {
-        JobSpec job = RightSizeField.read(fields, labelled(fields, named(fields, start)));
+        JobSpec job =
+                InteractiveKeys.read(
+                        fields,
+                        RightSizeField.read(fields, labelled(fields, named(fields, start))));
         if (!fields.text("kind").equals(Optional.of("Job"))) {
             job = job.withKind(fields.choice("kind", KINDS).orElse(JobKind.BATCH));
         }

@@ -61,7 +61,7 @@ public record SrunOptions(Map<String, String> options, List<String> argv) {
                     """,
                     NO_IMAGES,
                     ":pty? :x11?",
-                    "tasks have no terminal and no display",
+                    "steps have no terminal and no display; `stoker exec JOB --rank N` opens a shell on a node of the job",
                     ":multi-prog",
                     "choose the program by `$SLURM_PROCID` in a script",
                     ":het-group= :pack-group=",

@@ -86,6 +86,10 @@ public record JobRequest(
                 "-e",
                 "--env");
         Options.texts(spec, "KEY=VALUE", "A label.", "-l", "--label");
+        Options.texts(
+                spec, "NAME", "A port that the node chooses; the job finds it in $PORT.", "--port");
+        Options.text(
+                spec, "TIME", "End the job when it has been idle for this long.", "--idle-timeout");
         Options.text(spec, "REALM", "real or simulated.", "--realm");
         Options.text(spec, "DIR", "Where workers start.", "--workdir");
     }
@@ -250,6 +254,12 @@ public record JobRequest(
         arguments
                 .whole("--retries", 0, 1_000_000)
                 .ifPresent(retries -> flags.put("retries", Json.of(retries)));
+        text(arguments, "--idle-timeout", flags, "idleTimeout");
+        if (!arguments.texts("--port").isEmpty()) {
+            flags.put(
+                    "ports",
+                    new Json.Arr(arguments.texts("--port").stream().map(Json::of).toList()));
+        }
         text(arguments, "--realm", flags, "realm");
         arguments
                 .text("--workdir")

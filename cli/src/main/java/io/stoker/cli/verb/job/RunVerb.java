@@ -1,13 +1,18 @@
 package io.stoker.cli.verb.job;
 
+import io.stoker.api.job.Job;
 import io.stoker.cli.core.Arguments;
 import io.stoker.cli.core.CliFailure;
 import io.stoker.cli.core.NamedVerb;
 import io.stoker.cli.core.Options;
 import io.stoker.cli.core.Session;
 import io.stoker.cli.verb.Servers;
+import io.stoker.cli.verb.attach.JobInput;
+import io.stoker.cli.verb.attach.RemoteCommand;
+import io.stoker.client.Query;
 import io.stoker.client.StokerClient;
 import io.stoker.client.wire.ClientException;
+import io.stoker.model.interactive.Interactive;
 import io.stoker.spec.json.Json;
 import io.stoker.spec.json.JsonReader;
 import io.stoker.spec.json.JsonWriter;
@@ -28,6 +33,7 @@ public final class RunVerb extends NamedVerb {
                 "Run a command as a job, show its output, exit with its code.",
                 List.of(
                         "stoker run -- nvidia-smi",
+                        "stoker run --gpus 1 --pty -- bash",
                         "stoker run --gpus 1 -- python3 train.py --epochs 3",
                         "stoker run --workers 4 --gpus 1 -- sh -c 'echo rank $RANK of $WORLD_SIZE'"));
     }
@@ -41,21 +47,88 @@ public final class RunVerb extends NamedVerb {
     public void declare(CommandSpec spec) {
         JobRequest.declare(spec);
         Options.flag(spec, "Leave the job running on Ctrl-C.", "--detach-on-interrupt");
+        Options.flag(
+                spec,
+                "Give the command a terminal; without a command, a shell. The job ends with this connection.",
+                "--pty");
+        Options.flag(spec, "Do not pass standard input on.", "--no-stdin");
         Options.server(spec);
     }
 
     @Override
     public int run(Arguments arguments, Session session) throws IOException {
+        if (arguments.has("--pty")) {
+            if (arguments.whole("--workers", 1, 100_000).orElse(1L) > 1
+                    || arguments.has("--array")) {
+                throw CliFailure.usage(
+                        "--pty: expected one worker, found more; `salloc` holds several nodes for a shell");
+            }
+            List<String> command = arguments.command();
+            JobRequest named =
+                    JobRequest.ofCommand(
+                            command.isEmpty() ? List.of("shell") : command, arguments, session);
+            return attach(
+                    Servers.client(arguments, session),
+                    with(named, "run", Json.of(Interactive.HOLD)),
+                    new RemoteCommand(command, true, true),
+                    session);
+        }
         if (arguments.command().isEmpty()) {
             throw CliFailure.usage(
                     "expected a command after --, such as `stoker run --gpus 1 -- python3 train.py`");
         }
         JobRequest request = JobRequest.ofCommand(arguments.command(), arguments, session);
         if (arguments.text("--retries").isEmpty()) {
-            request = withoutRetries(request);
+            request = with(request, "retries", Json.of(0));
         }
         StokerClient client = Servers.client(arguments, session);
-        return watch(client, request, !arguments.has("--detach-on-interrupt"), false, session);
+        boolean input =
+                !arguments.has("--no-stdin")
+                        && !arguments.has("--array")
+                        && JobInput.exists(session);
+        String id = (input ? withInput(request) : request).submit(client, session);
+        if (input) {
+            JobInput.start(Servers.client(arguments, session), id, session);
+        }
+        return watch(client, id, !arguments.has("--detach-on-interrupt"), false, session);
+    }
+
+    /// Submits a job of [Interactive#HOLD], and runs a command in it once it has started.
+    ///
+    /// @return the command's exit code
+    public static int attach(
+            StokerClient client, JobRequest request, RemoteCommand command, Session session)
+            throws IOException {
+        String id = withInput(with(request, "retries", Json.of(0))).submit(client, session);
+        session.say(session.errInk().dim("job " + id));
+        AtomicBoolean over = new AtomicBoolean();
+        Runtime.getRuntime().addShutdownHook(new Thread(() -> cancel(client, id, over), "cancel"));
+        long tellAt = System.nanoTime() + 2_000_000_000L;
+        AtomicBoolean told = new AtomicBoolean();
+        Job job =
+                JobInput.awaitStart(
+                        client,
+                        id,
+                        _ -> {
+                            if (System.nanoTime() > tellAt && !told.getAndSet(true)) {
+                                session.say(
+                                        "The job waits; `stoker why %s` says why. Ctrl-C cancels it."
+                                                .formatted(id));
+                            }
+                        });
+        int code =
+                JobWatch.ended(job)
+                        ? new JobWatch(client, session).exitCode(job)
+                        : command.run(client, id, Query.NONE, session);
+        over.set(true);
+        return code;
+    }
+
+    private static JobRequest withInput(JobRequest request) {
+        Map<String, Json> labels =
+                new LinkedHashMap<>(JsonReader.read(request.body()).at("labels").fields());
+        labels.put(Interactive.INPUT, Json.of("client"));
+        return with(request, "labels", new Json.Obj(labels));
     }
 
     /// Submits a job, shows its output and ends with its exit code.
@@ -69,7 +142,12 @@ public final class RunVerb extends NamedVerb {
             boolean firstOnly,
             Session session)
             throws IOException {
-        String id = request.submit(client, session);
+        return watch(client, request.submit(client, session), cancels, firstOnly, session);
+    }
+
+    private static int watch(
+            StokerClient client, String id, boolean cancels, boolean firstOnly, Session session)
+            throws IOException {
         session.say(session.errInk().dim("job " + id));
         AtomicBoolean over = new AtomicBoolean();
         Thread cancel = new Thread(() -> cancel(client, id, over), "cancel");
@@ -83,9 +161,9 @@ public final class RunVerb extends NamedVerb {
     }
 
     /// A person watches: a command that fails has failed.
-    private static JobRequest withoutRetries(JobRequest request) {
+    private static JobRequest with(JobRequest request, String key, Json value) {
         Map<String, Json> job = new LinkedHashMap<>(JsonReader.read(request.body()).fields());
-        job.put("retries", Json.of(0));
+        job.put(key, value);
         return new JobRequest(JsonWriter.line(new Json.Obj(job)), request.origin());
     }
 

@@ -11,14 +11,17 @@ import io.stoker.cli.core.OutputFormat;
 import io.stoker.cli.core.Session;
 import io.stoker.cli.core.Version;
 import io.stoker.cli.verb.Servers;
+import io.stoker.cli.verb.attach.RemoteCommand;
 import io.stoker.cli.verb.job.EstimateVerb;
 import io.stoker.cli.verb.job.JobRequest;
 import io.stoker.cli.verb.job.JobWatch;
 import io.stoker.cli.verb.job.RunVerb;
 import io.stoker.cli.verb.job.ScriptNotes;
 import io.stoker.cli.verb.job.SubmittedFile;
+import io.stoker.client.Query;
 import io.stoker.client.StokerClient;
 import io.stoker.client.wire.ClientException;
+import io.stoker.model.interactive.Interactive;
 import io.stoker.spec.document.Suggestions;
 import io.stoker.spec.foreign.ShellText;
 import io.stoker.spec.sbatch.Manner;
@@ -33,11 +36,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /// Slurm's commands for users outside a job. They print, and end, as Slurm's own do.
 final class SlurmProgram {
     static final List<String> NAMES =
-            List.of("sbatch", "srun", "squeue", "scancel", "sinfo", "sacct", "scontrol");
+            List.of("sbatch", "srun", "salloc", "squeue", "scancel", "sinfo", "sacct", "scontrol");
 
     /// Options that mean the step and not its job: the `srun` inside the job minds them.
     private static final Set<String> OF_STEP =
@@ -83,6 +87,7 @@ final class SlurmProgram {
         try {
             return switch (name) {
                 case "sbatch" -> sbatch(rest);
+                case "salloc" -> salloc(rest);
                 case "srun" -> srun(rest);
                 default -> ask(name, rest);
             };
@@ -152,7 +157,27 @@ final class SlurmProgram {
 
     /// Outside a job, `srun` is a batch job of one step: what it asks for is the job's size too.
     private int srun(List<String> words) throws Misuse, IOException {
-        SrunOptions line = SrunOptions.parse(words, false);
+        // Steps inside a job have no terminal, so their options do not know this one.
+        int pty = words.indexOf("--pty");
+        boolean terminal =
+                pty >= 0 && SrunOptions.parse(words.subList(0, pty), false).argv().isEmpty();
+        SrunOptions line =
+                SrunOptions.parse(
+                        terminal
+                                ? Stream.concat(
+                                                words.stream().limit(pty),
+                                                words.stream().skip(pty + 1))
+                                        .toList()
+                                : words,
+                        false);
+        if (terminal && line.has("jobid")) {
+            return new RemoteCommand(line.argv(), true, false)
+                    .run(
+                            Servers.client(arguments, session),
+                            line.options().getOrDefault("jobid", ""),
+                            Query.NONE,
+                            session);
+        }
         if (line.has("help", "usage")) {
             session.out().print(line.about());
             return ExitCode.OK;
@@ -160,12 +185,12 @@ final class SlurmProgram {
         if (line.has("jobid")) {
             return refused(
                     "srun",
-                    "--jobid: not supported outside of that job; steps start from its script");
+                    "--jobid: expected --pty beside it; other steps start from the script of that job");
         }
         if (line.argv().isEmpty()) {
             return refused("srun", "No command given to execute.");
         }
-        if (!line.has("input") && session.in().available() > 0) {
+        if (!terminal && !line.has("input") && session.in().available() > 0) {
             session.say(
                     "srun: warning: outside of a job, tasks get no standard input; use --input=FILE");
         }
@@ -175,6 +200,9 @@ final class SlurmProgram {
             if (value != null && !OF_STEP.contains(known.name())) {
                 options.add("--" + known.name() + (value.isEmpty() ? "" : "=" + value));
             }
+        }
+        if (terminal) {
+            return hold(options, line.argv(), true);
         }
         Path program = Path.of(line.argv().getFirst()).getFileName();
         String text = "#!/bin/sh\nexec srun " + ShellText.line(words) + "\n";
@@ -189,5 +217,38 @@ final class SlurmProgram {
                                 false);
         StokerClient client = Servers.client(arguments, session);
         return RunVerb.watch(client, JobRequest.ofScript(script, ""), true, true, session);
+    }
+
+    /// The shell runs on the job's first node, as with Slurm's `use_interactive_step`.
+    private int salloc(List<String> words) throws Misuse, IOException {
+        if (words.contains("--help") || words.contains("--usage")) {
+            session.out()
+                    .println(
+                            "usage: salloc [options of sbatch] [COMMAND...]\nHolds nodes, and runs COMMAND or a shell on the first of them.");
+            return ExitCode.OK;
+        }
+        List<String> command = SlurmScript.behindOptions(words);
+        return hold(
+                words.subList(0, words.size() - command.size()),
+                command,
+                RemoteCommand.atTerminal(session));
+    }
+
+    private int hold(List<String> options, List<String> command, boolean terminal)
+            throws Misuse, IOException {
+        SlurmScript.Job script =
+                new SubmittedFile("interactive", "#!/bin/sh\n" + Interactive.HOLD + "\n")
+                        .script(
+                                List.of(),
+                                options,
+                                "",
+                                session.environment(),
+                                session.workingDirectory(),
+                                false);
+        return RunVerb.attach(
+                Servers.client(arguments, session),
+                JobRequest.ofScript(script, ""),
+                new RemoteCommand(command, terminal, true),
+                session);
     }
 }

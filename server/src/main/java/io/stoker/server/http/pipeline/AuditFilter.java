@@ -59,7 +59,9 @@ final class AuditFilter implements Filter {
         }
         // After 5xx a change may have been made, so it is logged, unless the caller is unknown.
         boolean refusal = status >= 400 && (status < 500 || who.equals(STRANGER));
-        String what = request.method() + " " + request.path();
+        // The query of a tunnel names the rank and the port.
+        String what =
+                request.method() + " " + (status == 101 ? request.pathAndQuery() : request.path());
         int length = Math.min(what.length(), refusal ? MOST_REFUSED_CHARACTERS : MOST_CHARACTERS);
         var entry =
                 new AuditEntry(

@@ -1,5 +1,6 @@
 package io.stoker.server.http.pipeline;
 
+import io.stoker.model.edge.Duplex;
 import io.stoker.server.http.Problem;
 import io.stoker.server.http.ProblemCode;
 import io.stoker.server.http.ProblemException;
@@ -112,6 +113,11 @@ public final class HttpEdge implements HttpListener.Handler {
                     headers.put("Content-Type", full.contentType());
                 }
                 exchange.send(full.status(), headers, full.body());
+            }
+            case Reply.Tunnel(Duplex other) -> {
+                try (other) {
+                    exchange.upgrade(headers).join(other);
+                }
             }
             case Reply.Live live -> {
                 headers.put("Content-Type", live.contentType());

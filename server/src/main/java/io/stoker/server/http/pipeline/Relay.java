@@ -1,5 +1,6 @@
 package io.stoker.server.http.pipeline;
 
+import io.stoker.model.edge.Frames;
 import io.stoker.raft.api.JournalMember;
 import io.stoker.server.http.Problem;
 import io.stoker.server.http.ProblemCode;
@@ -79,6 +80,7 @@ final class Relay implements Filter, AutoCloseable {
     private final LeaderLookout lookout;
     private final HttpClient client;
     private final String scheme;
+    private final TunnelRelay tunnels;
     private final String keyPrefix = "relay-" + UUID.randomUUID() + "-";
     private final AtomicLong keysMade = new AtomicLong();
 
@@ -105,6 +107,7 @@ final class Relay implements Filter, AutoCloseable {
                         .connectTimeout(CONNECT);
         tls.ifPresent(builder::sslContext);
         this.client = builder.build();
+        this.tunnels = new TunnelRelay(tls);
         this.scheme = tls.isPresent() ? "https://" : "http://";
         this.controller = controller;
         this.lookout = controller.lookout();
@@ -244,6 +247,15 @@ final class Relay implements Filter, AutoCloseable {
 
     /// @throws ProblemException when it may have been done, and must not be asked for again
     private Passed passOn(Request request, JournalMember leader, boolean repeatable, long until) {
+        if (request.header("upgrade").filter(Frames.PROTOCOL::equals).isPresent()
+                && !request.changes()) {
+            try {
+                return new Passed.Answered(tunnels.passOn(outgoing(request, leader)));
+            } catch (IOException broken) {
+                lookout.unreachable(leader);
+                return new Passed.NotDone();
+            }
+        }
         CompletableFuture<HttpResponse<InputStream>> answer =
                 client.sendAsync(outgoing(request, leader), Relay::body);
         long patience = now() + ANSWER_MILLIS;

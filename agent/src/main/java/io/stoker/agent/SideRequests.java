@@ -1,0 +1,45 @@
+package io.stoker.agent;
+
+import io.stoker.agent.logs.LogLineReads;
+import io.stoker.agent.logs.LogPieces;
+import io.stoker.agent.slurm.SlurmDesk;
+import io.stoker.agent.tunnel.TunnelDesk;
+import io.stoker.protocol.proto.EndedJobs;
+import io.stoker.protocol.proto.FromAgent;
+import io.stoker.protocol.proto.ToAgent;
+import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
+
+/// Serves the controller's messages that are no orders, and so need not pass the agent's core.
+record SideRequests(
+        Link link,
+        LogPieces pieces,
+        LogLineReads lines,
+        SlurmDesk slurm,
+        TunnelDesk tunnels,
+        Consumer<EndedJobs> ended,
+        Consumer<String> revocations) {
+
+    /// {@return false for a message of another kind} Never blocks.
+    boolean serve(ToAgent message) {
+        switch (message.getMessageCase()) {
+            case READ_LOG -> answer(reply -> reply.setLog(pieces.read(message.getReadLog())));
+            case READ_LINES -> answer(reply -> reply.setLines(lines.read(message.getReadLines())));
+            case OPEN_TUNNEL ->
+                    link.channel()
+                            .ifPresent(channel -> tunnels.open(channel, message.getOpenTunnel()));
+            case SLURM_ANSWER -> slurm.heard(message.getSlurmAnswer());
+            case GANG_WORD -> slurm.heard(message.getGangWord());
+            case ENDED_JOBS -> ended.accept(message.getEndedJobs());
+            case REVOCATIONS -> revocations.accept(message.getRevocations());
+            default -> {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private void answer(UnaryOperator<FromAgent.Builder> reply) {
+        Thread.startVirtualThread(() -> link.send(reply.apply(FromAgent.newBuilder()).build()));
+    }
+}

@@ -1,0 +1,186 @@
+package io.stoker.agent.process;
+
+import io.stoker.agent.container.Engine;
+import io.stoker.agent.core.WorkerKey;
+import io.stoker.agent.os.ProcessStat;
+import io.stoker.agent.os.Pty;
+import io.stoker.agent.os.Spawn;
+import io.stoker.agent.sandbox.ContainerLaunch;
+import io.stoker.agent.sandbox.Enclosure;
+import io.stoker.agent.sandbox.Handover;
+import io.stoker.agent.workdir.WorkerDirectory;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+
+/// Looks into running workers, and starts commands with their user, limits, environment and
+/// container. Safe for any thread.
+public final class WorkerAccess {
+
+    /// Runs as the agent's user. Without its control groups a command would have no limits, so it
+    /// does not start.
+    private static final String JOIN =
+            """
+            _tty=$1 _joins=$2; shift 2
+            [ -z "$_tty" ] || exec <>"$_tty" >&0 2>&0
+            while [ "$_joins" -gt 0 ]; do echo $$ > "$1" || exit 126; shift; _joins=$((_joins - 1)); done
+            exec "$@"
+            """;
+
+    /// Runs as the job's user.
+    private static final String ENTER =
+            """
+            [ -z "$1" ] || export TERM="$1"; shift
+            [ $# -gt 0 ] || set -- "$(command -v bash || echo /bin/sh)"
+            exec "$@"
+            """;
+
+    private final Function<WorkerKey, Optional<LiveWorker>> workers;
+    private final Enclosure enclosure;
+    private final Engine engine;
+    private final Attachments attachments;
+
+    WorkerAccess(
+            Function<WorkerKey, Optional<LiveWorker>> workers,
+            Enclosure enclosure,
+            Engine engine,
+            Attachments attachments) {
+        this.workers = workers;
+        this.enclosure = enclosure;
+        this.engine = engine;
+        this.attachments = attachments;
+    }
+
+    /// A command that is ready to start in a session of its own.
+    private record Command(List<String> words, Map<String, String> environment, Path directory) {}
+
+    public Attachments attachments() {
+        return attachments;
+    }
+
+    /// {@return whether a worker runs and has not been told to stop}
+    public boolean runs(WorkerKey key) {
+        return workers.apply(key)
+                .filter(worker -> worker.alive() && worker.directory().stopped().isEmpty())
+                .isPresent();
+    }
+
+    /// {@return a worker's processes, also those that have left its groups}
+    public List<ProcessStat> processes(WorkerKey key) {
+        return workers.apply(key)
+                .map(worker ->
+                        WorkerProcesses.withOrphans(worker, ProcessStat.all(), List.of()).all())
+                .orElse(List.of());
+    }
+
+    /// Adds a line to a worker's log.
+    public void explain(WorkerKey key, String line) {
+        workers.apply(key).ifPresent(worker -> worker.directory().explain(line));
+    }
+
+    /// Starts a command with pipes; no words start a shell.
+    public Process start(WorkerKey key, List<String> argv) throws IOException {
+        Command command = command(worker(key), "", Optional.empty(), argv);
+        ProcessBuilder builder =
+                new ProcessBuilder(command.words()).directory(command.directory().toFile());
+        builder.environment().clear();
+        builder.environment().putAll(command.environment());
+        return enclosure.start(builder);
+    }
+
+    /// Starts a command whose controlling terminal is `pty`.
+    ///
+    /// @param type the value of `TERM`
+    public Spawn.Child start(WorkerKey key, Pty pty, String type, List<String> argv)
+            throws IOException {
+        LiveWorker worker = worker(key);
+        Command command = command(worker, pty.device().toString(), Optional.of(type), argv);
+        // Programs such as tmux open the terminal again by its name.
+        Files.setAttribute(
+                pty.device(),
+                "unix:uid",
+                Files.getAttribute(
+                        worker.directory().work(),
+                        "unix:uid",
+                        java.nio.file.LinkOption.NOFOLLOW_LINKS));
+        return enclosure.start(
+                command.words(),
+                command.environment(),
+                command.directory(),
+                Path.of("/dev/null"),
+                worker.directory().log());
+    }
+
+    private LiveWorker worker(WorkerKey key) throws IOException {
+        return workers.apply(key)
+                .filter(_ -> runs(key))
+                .orElseThrow(() ->
+                        new IOException(
+                                "the worker has ended, is stopping, or is a built-in workload without processes"));
+    }
+
+    private Command command(
+            LiveWorker worker, String tty, Optional<String> terminal, List<String> argv)
+            throws IOException {
+        WorkerDirectory directory = worker.directory();
+        List<Path> joins = worker.cell().joins();
+        List<String> words =
+                new ArrayList<>(
+                        List.of(
+                                "setsid",
+                                "/bin/sh",
+                                "-c",
+                                JOIN,
+                                "stoker-exec",
+                                tty,
+                                Integer.toString(joins.size())));
+        joins.forEach(join -> words.add(join.toString()));
+        Map<String, String> environment = ProcessStat.environment(worker.shim().pid());
+        if (Files.isDirectory(directory.container())) {
+            words.addAll(
+                    ContainerLaunch.of(directory)
+                            .exec(
+                                    engine,
+                                    enginePid(worker),
+                                    terminal,
+                                    argv.isEmpty()
+                                            ? List.of("/bin/sh", "-c", ENTER, "exec", "")
+                                            : argv));
+            return new Command(words, environment, Path.of("/"));
+        }
+        List<String> inside =
+                new ArrayList<>(List.of("/bin/sh", "-c", ENTER, "exec", terminal.orElse("")));
+        inside.addAll(argv);
+        // The shim's environment is in the form that Handover unpacks, where the job has another
+        // user.
+        words.addAll(
+                enclosure.confine(directory, Handover.command(workingDirectory(worker), inside)));
+        return new Command(words, environment, Path.of("/"));
+    }
+
+    private static Optional<ProcessStat> childOf(long pid, List<ProcessStat> all) {
+        return all.stream()
+                .filter(one -> one.parent() == pid)
+                .min(Comparator.comparingLong(ProcessStat::startTicks));
+    }
+
+    /// The shim's child makes the namespaces, and its child is the engine.
+    private static long enginePid(LiveWorker worker) throws IOException {
+        List<ProcessStat> all = ProcessStat.all();
+        return childOf(worker.shim().pid(), all)
+                .flatMap(one -> childOf(one.pid(), all))
+                .orElseThrow(() -> new IOException("its container is not running yet; try again"))
+                .pid();
+    }
+
+    private static Path workingDirectory(LiveWorker worker) {
+        Path started = worker.directory().work().resolve(worker.spec().workingDirectory());
+        return Files.isDirectory(started) ? started : worker.directory().work();
+    }
+}

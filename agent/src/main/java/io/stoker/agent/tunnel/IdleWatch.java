@@ -1,0 +1,71 @@
+package io.stoker.agent.tunnel;
+
+import io.stoker.agent.core.WorkerKey;
+import io.stoker.agent.os.ProcessStat;
+import io.stoker.agent.process.WorkerAccess;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+
+/// Ends interactive workers that are idle: no bytes through a tunnel, and under 5 % of a core.
+final class IdleWatch {
+
+    /// Clock ticks are hundredths of a second.
+    private static final long MILLIS_PER_BUSY_TICK = 200;
+
+    private static final long MAX_SAMPLE_MILLIS = 30_000;
+
+    private final WorkerAccess workers;
+    private final Consumer<WorkerKey> end;
+    private final Map<WorkerKey, Long> usedAt = new ConcurrentHashMap<>();
+    private final Map<WorkerKey, Sample> samples = new HashMap<>();
+
+    private record Sample(long at, long cpuTicks) {}
+
+    IdleWatch(WorkerAccess workers, Consumer<WorkerKey> end) {
+        this.workers = workers;
+        this.end = end;
+    }
+
+    void used(WorkerKey key) {
+        usedAt.replace(key, now());
+    }
+
+    /// One thread at a time.
+    void look() {
+        Map<WorkerKey, Long> limits = workers.attachments().idleLimits();
+        limits.keySet().removeIf(key -> !workers.runs(key));
+        usedAt.keySet().retainAll(limits.keySet());
+        samples.keySet().retainAll(limits.keySet());
+        limits.forEach(this::look);
+    }
+
+    private void look(WorkerKey key, long limitMillis) {
+        long now = now();
+        Sample before = samples.get(key);
+        if (before != null && now - before.at() < Math.min(MAX_SAMPLE_MILLIS, limitMillis / 4)) {
+            return;
+        }
+        long ticks =
+                workers.processes(key).stream()
+                        .mapToLong(process -> ProcessStat.cpuTicks(process.pid()))
+                        .sum();
+        samples.put(key, new Sample(now, ticks));
+        if (before == null
+                || (ticks - before.cpuTicks()) * MILLIS_PER_BUSY_TICK > now - before.at()) {
+            usedAt.put(key, now);
+        } else if (now - usedAt.getOrDefault(key, now) >= limitMillis) {
+            workers.explain(
+                    key,
+                    "the job was idle for its idleTimeout of %d s, and is stopped"
+                            .formatted(limitMillis / 1_000));
+            end.accept(key);
+        }
+    }
+
+    private static long now() {
+        return TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
+    }
+}

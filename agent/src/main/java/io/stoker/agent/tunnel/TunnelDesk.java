@@ -1,0 +1,139 @@
+package io.stoker.agent.tunnel;
+
+import com.google.protobuf.ByteString;
+import io.grpc.Channel;
+import io.grpc.stub.ClientCallStreamObserver;
+import io.grpc.stub.ClientResponseObserver;
+import io.stoker.agent.core.WorkerKey;
+import io.stoker.agent.process.WorkerAccess;
+import io.stoker.model.edge.Duplex;
+import io.stoker.model.edge.Frames;
+import io.stoker.protocol.net.TunnelStream;
+import io.stoker.protocol.proto.AgentsGrpc;
+import io.stoker.protocol.proto.OpenTunnel;
+import io.stoker.protocol.proto.TunnelBytes;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// Opens the tunnels that the controller asks for, and serves each on a thread of its own.
+public final class TunnelDesk implements AutoCloseable {
+
+    private final WorkerAccess workers;
+    private final IdleWatch idle;
+    private final Set<Frames> open = ConcurrentHashMap.newKeySet();
+
+    /// @param endIdle stops a worker that has been idle for too long
+    public TunnelDesk(
+            WorkerAccess workers, ScheduledExecutorService timer, Consumer<WorkerKey> endIdle) {
+        this.workers = workers;
+        this.idle = new IdleWatch(workers, endIdle);
+        timer.scheduleWithFixedDelay(idle::look, 1, 1, TimeUnit.SECONDS);
+    }
+
+    public void open(Channel controller, OpenTunnel request) {
+        // Terminals and pipes block their thread in the kernel.
+        Thread.ofPlatform()
+                .daemon()
+                .name("stoker-tunnel")
+                .start(() -> {
+                    try (Frames frames = connect(controller, request.getSecret())) {
+                        open.add(frames);
+                        frames.onClose(() -> open.remove(frames));
+                        serve(request, frames);
+                        while (true) {
+                            frames.read();
+                        }
+                    } catch (IOException closed) {
+                        // The client closes once it has the last frame, so that none is lost.
+                    }
+                });
+    }
+
+    private void serve(OpenTunnel request, Frames frames) throws IOException {
+        WorkerKey key = new WorkerKey(request.getJobId(), request.getEpoch(), request.getRank());
+        Runnable used = () -> idle.used(key);
+        try {
+            switch (request.getKind()) {
+                case "exec" -> new ExecSession(workers, key, frames, used).run();
+                case "stdin" -> input(key, frames, used);
+                case "port" ->
+                        new PortForward(workers, key, frames, used).run(request.getArgument());
+                default ->
+                        throw new IOException(
+                                "this node's agent is too old for " + request.getKind());
+            }
+        } catch (IOException | IllegalArgumentException | IndexOutOfBoundsException failed) {
+            frames.write(Frames.Type.FAILED, String.valueOf(failed.getMessage()));
+        }
+    }
+
+    private void input(WorkerKey key, Frames frames, Runnable used) throws IOException {
+        try (OutputStream input =
+                workers.attachments()
+                        .claimInput(key)
+                        .orElseThrow(() -> new IOException("the job waits for no input"))) {
+            // A write blocks for as long as the program does not read.
+            frames.onClose(new Duplex(InputStream.nullInputStream(), input, input)::close);
+            for (Frames.Frame frame = frames.read();
+                    frame.type() == Frames.Type.DATA;
+                    frame = frames.read()) {
+                used.run();
+                input.write(frame.bytes());
+            }
+        }
+        frames.write(Frames.Type.EXIT, "0");
+    }
+
+    private static Frames connect(Channel controller, ByteString secret) {
+        Call call = new Call();
+        var requests =
+                (ClientCallStreamObserver<TunnelBytes>) AgentsGrpc.newStub(controller).tunnel(call);
+        Duplex duplex = call.stream().duplex();
+        requests.onNext(TunnelBytes.newBuilder().setData(secret).build());
+        return Frames.over(duplex);
+    }
+
+    @Override
+    public void close() {
+        List.copyOf(open).forEach(Frames::close);
+    }
+
+    private static final class Call implements ClientResponseObserver<TunnelBytes, TunnelBytes> {
+
+        private @Nullable TunnelStream stream;
+
+        TunnelStream stream() {
+            return Objects.requireNonNull(stream);
+        }
+
+        @Override
+        public void beforeStart(ClientCallStreamObserver<TunnelBytes> call) {
+            call.disableAutoRequestWithInitial(TunnelStream.WINDOW);
+            stream = new TunnelStream(call, () -> call.cancel("closed", null));
+        }
+
+        @Override
+        public void onNext(TunnelBytes message) {
+            stream().onNext(message);
+        }
+
+        @Override
+        public void onError(Throwable failure) {
+            stream().onError(failure);
+        }
+
+        @Override
+        public void onCompleted() {
+            stream().onCompleted();
+        }
+    }
+}

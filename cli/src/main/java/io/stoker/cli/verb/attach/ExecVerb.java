@@ -1,0 +1,67 @@
+package io.stoker.cli.verb.attach;
+
+import io.stoker.cli.core.Arguments;
+import io.stoker.cli.core.CliFailure;
+import io.stoker.cli.core.NamedVerb;
+import io.stoker.cli.core.Options;
+import io.stoker.cli.core.Session;
+import io.stoker.cli.verb.Servers;
+import io.stoker.client.Query;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import picocli.CommandLine.Model.CommandSpec;
+
+/// `stoker exec`: a command or a shell in a running worker.
+public final class ExecVerb extends NamedVerb {
+
+    public ExecVerb() {
+        super(
+                "exec",
+                Group.JOBS,
+                "Run a command or a shell in a running job, with its user, GPUs, limits and environment.",
+                List.of(
+                        "stoker exec 12",
+                        "stoker exec 12 --rank 3 -- nvidia-smi",
+                        "stoker exec 12 --pty -- top"));
+    }
+
+    @Override
+    public boolean takesCommand() {
+        return true;
+    }
+
+    @Override
+    public void declare(CommandSpec spec) {
+        Options.words(spec, "JOB", "A running job.");
+        Options.text(spec, "N", "The worker; default the first.", "--rank");
+        Options.flag(
+                spec,
+                "Give the command a terminal; a shell gets one at a terminal anyway.",
+                "--pty");
+        Options.server(spec);
+    }
+
+    @Override
+    public int run(Arguments arguments, Session session) throws IOException {
+        List<String> words = arguments.positionals();
+        if (words.isEmpty()) {
+            throw CliFailure.usage(
+                    "expected a job, such as `stoker exec 12 -- nvidia-smi`, found none");
+        }
+        List<String> argv = new ArrayList<>(words.subList(1, words.size()));
+        argv.addAll(arguments.command());
+        boolean shell =
+                argv.isEmpty()
+                        || argv.size() == 1 && argv.getFirst().matches("(.*/)?(ba|z|fi|da)?sh");
+        return new RemoteCommand(
+                        argv,
+                        arguments.has("--pty") || shell && RemoteCommand.atTerminal(session),
+                        false)
+                .run(
+                        Servers.client(arguments, session),
+                        words.getFirst(),
+                        Query.NONE.with("rank", arguments.textOrNull("--rank")),
+                        session);
+    }
+}

@@ -1,0 +1,231 @@
+"""Works in jobs as a person at a terminal does. usage: check.py LAUNCHER"""
+
+import fcntl
+import hashlib
+import json
+import os
+import pty
+import re
+import select
+import signal
+import socket
+import statistics
+import struct
+import subprocess
+import sys
+import tempfile
+import termios
+import time
+import urllib.request
+
+STOKER = sys.argv[1]
+
+
+def free_port():
+    with socket.socket() as probe:
+        probe.bind(("127.0.0.1", 0))
+        return probe.getsockname()[1]
+
+
+def stoker(*words, stdin=b"", token=None):
+    environment = os.environ | ({"STOKER_TOKEN": token} if token else {})
+    return subprocess.run(
+        [STOKER, *words], input=stdin, capture_output=True, timeout=120, env=environment, check=False
+    )
+
+
+def output(*words, **options):
+    done = stoker(*words, **options)
+    assert done.returncode == 0, done
+    return done.stdout.decode().strip()
+
+
+def until(what, condition):
+    end = time.monotonic() + 60
+    while not condition():
+        assert time.monotonic() < end, f"timed out: {what}"
+        time.sleep(0.1)
+
+
+def state(job):
+    return json.loads(output("job", job, "-o", "json"))["status"]["state"]
+
+
+def running(*words):
+    job = output("submit", "--parsable", *words)
+    until(f"job {job} runs", lambda: state(job) == "RUNNING")
+    return job
+
+
+class Terminal:
+    def __init__(self, *words):
+        self.text = ""
+        self.pid, self.master = pty.fork()
+        if self.pid == 0:
+            os.execv(STOKER, [STOKER, *words])
+        self.resize(30, 100)
+
+    def resize(self, rows, columns):
+        fcntl.ioctl(self.master, termios.TIOCSWINSZ, struct.pack("HHHH", rows, columns, 0, 0))
+
+    def expect(self, pattern, keys=""):
+        os.write(self.master, keys.encode())
+        while not (found := re.search(pattern, self.text)):
+            assert select.select([self.master], [], [], 60)[0], f"no {pattern} in {self.text!r}"
+            try:
+                self.text += os.read(self.master, 65536).decode(errors="replace")
+            except OSError as closed:
+                raise AssertionError(f"no {pattern} in {self.text!r}") from closed
+        self.text = self.text[found.end() :]
+        return found
+
+    def shell(self):
+        job = self.expect(r"job (\d+)")[1]
+        self.expect(r"[$#] ")
+        return job
+
+    def code(self, keys):
+        os.write(self.master, keys.encode())
+        return os.waitstatus_to_exitcode(os.waitpid(self.pid, 0)[1])
+
+
+def check_terminal():
+    terminal = Terminal("run", "--gpus", "1", "--pty", "--", "bash", "--norc")
+    job = terminal.shell()
+    terminal.expect(rf"30 100\s+id={job}\b", "stty size; echo id=$STOKER_JOB_ID\n")
+    terminal.resize(40, 120)
+    terminal.expect(r"size=40 120", 'until [ "$(stty size)" != "30 100" ]; do sleep 0.1; done; echo size=$(stty size)\n')
+    terminal.expect(r"asleep\r", "sh -c 'echo asl''eep; exec sleep 1000'\n")
+    terminal.expect(r"\^C", "\x03")
+    terminal.expect(r"code=130", "echo code=$?\n")
+    millis = []
+    for _ in range(300):
+        began = time.perf_counter()
+        terminal.expect("x", "x")
+        millis.append(1000 * (time.perf_counter() - began))
+    print(f"echo of a key: p50 {statistics.median(millis):.2f} ms, p99 {sorted(millis)[296]:.2f} ms")
+    assert terminal.code("\x15exit 7\n") == 7
+    until("the job ends with its shell", lambda: state(job) == "FAILED")
+    assert json.loads(output("job", job, "-o", "json"))["status"]["exitCode"] == 7
+
+
+def check_dropped_connection():
+    job = running("--", "sleep", "600")
+    terminal = Terminal("exec", job, "--pty", "--", "bash", "--norc")
+    terminal.expect(r"[$#] ")
+    pids = terminal.expect(r"pids=(\d+) (\d+)", "trap '' HUP; sleep 999 & echo pids=$$ $!\n").groups()
+    os.kill(terminal.pid, signal.SIGKILL)
+    until("the shell is gone", lambda: not any(alive(pid) for pid in pids))
+    assert state(job) == "RUNNING"
+    terminal = Terminal("run", "--pty")
+    held = terminal.shell()
+    os.kill(terminal.pid, signal.SIGKILL)
+    until("the job ends with its connection", lambda: state(held) == "FAILED")
+    output("cancel", job)
+
+
+def alive(pid):
+    try:
+        with open(f"/proc/{pid}/stat", encoding="utf-8") as stat:
+            return ") Z " not in stat.read()
+    except OSError:
+        return False
+
+
+def check_input():
+    data = os.urandom(40 << 20)
+    digest = hashlib.sha256(data).hexdigest()
+    assert digest in output("run", "--", "sha256sum", stdin=data)
+    assert output("run", "--", "head", "-c", "2", stdin=b"ab" * (8 << 20)) == "ab"
+    job = running("--workers", "2", "--", "sleep", "600")
+    done = stoker("exec", job, "--rank", "1", "--", "sh", "-c", "cat; echo $RANK >&2; exit 3", stdin=data)
+    assert (done.returncode, done.stderr, done.stdout == data) == (3, b"1\n", True), done.stderr
+    output("cancel", job)
+
+
+def check_slurm():
+    terminal = Terminal("compat", "slurm", "--", "salloc", "-N1", "--gres=gpu:1")
+    job = terminal.shell()
+    terminal.expect(rf"step of {job}\b", "srun -n1 sh -c 'echo step of $SLURM_JOB_ID'\n")
+    assert terminal.code("exit 0\n") == 0
+    until("the allocation ends", lambda: state(job) == "COMPLETED")
+    terminal = Terminal("compat", "slurm", "--", "srun", "--gres=gpu:1", "--pty", "bash", "--norc")
+    terminal.shell()
+    terminal.expect(r"/dev/pts/\d+", "tty\n")
+    assert terminal.code("exit 4\n") == 4
+
+
+def check_ports_and_rights():
+    serve = f"echo hello > index.html; exec {sys.executable} -m http.server -b 127.0.0.1 $PORT"
+    with tempfile.TemporaryDirectory() as folder:
+        job = running("--port", "web", "--workdir", folder, "--", "sh", "-c", serve)
+        port = output("exec", job, "--", "printenv", "STOKER_PORT_WEB")
+        local = free_port()
+        with subprocess.Popen([STOKER, "port-forward", job, f"{local}:web"], stdout=subprocess.PIPE) as forward:
+            forward.stdout.readline()
+            until("the page comes", lambda: fetch(f"http://127.0.0.1:{local}/") == b"hello\n")
+            token = output("token", "create", "eve", "--role", "operator").split()[0]
+            for words in (["exec", job, "--", "id"], ["port-forward", job, "web"]):
+                assert stoker(*words, token=token).returncode == 5
+            other = running("--", "sleep", "600")
+            with subprocess.Popen([STOKER, "port-forward", other, f"0:{port}"], stderr=subprocess.PIPE) as foreign:
+                assert b"no process of this worker listens" in foreign.stderr.readline()
+                output("cancel", job, other)
+    assert f"/api/v1/jobs/{job}/port?port=web" in output("audit")
+
+
+def fetch(url):
+    try:
+        with urllib.request.urlopen(url, timeout=10) as reply:
+            return reply.read()
+    except OSError:
+        return None
+
+
+def check_idle():
+    job = running("--idle-timeout", "3s", "--", "sleep", "600")
+    until("the idle job ends", lambda: state(job) == "TIMED_OUT")
+    assert "idle" in output("logs", job)
+
+
+def start(folder, name, *words):
+    http = free_port()
+    ports = ["--http", f"127.0.0.1:{http}", "--raft", f"127.0.0.1:{free_port()}", "--agents", f"127.0.0.1:{free_port()}"]
+    with open(f"{folder}/{name}.log", "wb") as log:
+        process = subprocess.Popen(
+            [STOKER, *words, "--name", name, "--data-dir", f"{folder}/{name}", *ports],
+            stdin=subprocess.DEVNULL,
+            stdout=log,
+            stderr=log,
+        )
+    return process, f"http://127.0.0.1:{http}"
+
+
+def main():
+    with tempfile.TemporaryDirectory() as folder:
+        leader, url = start(folder, "one", "up", "--gpus", "2", "--gateway", "off")
+        processes = [leader]
+        try:
+            until("the controller is ready", lambda: fetch(url + "/readyz") and os.path.exists(f"{folder}/one/token"))
+            with open(f"{folder}/one/token", encoding="utf-8") as token:
+                os.environ.update(STOKER_SERVER=url, STOKER_TOKEN=token.read().strip(), STOKER_DATA_DIR=f"{folder}/one")
+            for check in (check_terminal, check_dropped_connection, check_input, check_slurm, check_ports_and_rights, check_idle):
+                check()
+                print("passed:", check.__name__, flush=True)
+            follower, os.environ["STOKER_SERVER"] = start(folder, "two", "controller", "--join", url)
+            processes.insert(0, follower)
+            until("the follower is ready", lambda: fetch(os.environ["STOKER_SERVER"] + "/readyz"))
+            check_terminal()
+            print("passed: check_terminal through a follower")
+        except AssertionError:
+            subprocess.run(["tail", "-n", "30", f"{folder}/one.log"], check=False)
+            raise
+        finally:
+            for job in stoker("jobs", "-o", "name").stdout.decode().split():
+                stoker("cancel", job.removeprefix("job/"))
+            for process in processes:
+                process.terminate()
+                process.wait()
+
+
+main()
