@@ -2,15 +2,29 @@
 import { live } from './live.js';
 import { GPU_STATES } from './states.js';
 
-// The present cells of all nodes, node by node: [{id, name, block, rack, gpus, first}].
-export function cellRows() {
+// Computes once for each value: every message brings a new array, and several parts ask about it.
+function perValue(compute) {
+  const known = new WeakMap();
+  return (value) => known.get(value) ?? known.set(value, compute(value)).get(value);
+}
+
+const rowsOf = perValue((layout) => {
   let first = 0;
-  return live.layout.map((node) => {
+  return layout.map((node) => {
     const row = { ...node, first };
     first += node.gpus;
     return row;
   });
-}
+});
+
+const countsOf = perValue((cells) => {
+  const counts = new Uint32Array(16);
+  for (let i = 0; i < cells.length; i += 2) counts[cells[i] & 15]++;
+  return GPU_STATES.map((_, i) => counts[i]);
+});
+
+// The present cells of all nodes, node by node: [{id, name, block, rack, gpus, first}].
+export const cellRows = () => rowsOf(live.layout);
 
 export const cellCount = () => live.cells.length >> 1;
 
@@ -25,8 +39,4 @@ export function cellAt(position) {
 }
 
 // How many GPUs are in each state, in the order of GPU_STATES.
-export function stateCounts() {
-  const counts = GPU_STATES.map(() => 0);
-  for (let i = 0; i < live.cells.length; i += 2) counts[live.cells[i] & 15]++;
-  return counts;
-}
+export const stateCounts = () => countsOf(live.cells);

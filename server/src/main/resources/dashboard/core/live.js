@@ -135,12 +135,16 @@ const HANDLERS = {
     live.layout = data.nodes.map(([id, name, block, rack, gpus]) => ({ id, name, block, rack, gpus }));
   },
   heatmap(data) {
-    const text = atob(data.cells);
-    if (live.cells.length !== text.length) live.cells = new Uint8Array(text.length);
-    const { cells } = live;
-    for (let i = 0; i < text.length; i++) cells[i] = text.charCodeAt(i);
+    live.cells = Uint8Array.fromBase64?.(data.cells) ?? decode(data.cells);
   },
 };
+
+function decode(base64) {
+  const text = atob(base64);
+  const bytes = new Uint8Array(text.length);
+  for (let i = 0; i < text.length; i++) bytes[i] = text.charCodeAt(i);
+  return bytes;
+}
 
 // Newest first, each once. Steps of single workers stay on the page of their job.
 export function addEvents(items) {

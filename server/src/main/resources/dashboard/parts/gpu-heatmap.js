@@ -102,20 +102,31 @@ class GpuHeatmap extends Part {
     if (canvas.getAttribute('aria-label') !== label) canvas.setAttribute('aria-label', label);
   }
 
+  // The small image has the gaps between columns in it where they are whole cells, so that one draw scales it.
   paint(pen, g) {
-    const small = document.createElement('canvas');
-    small.width = g.columns * g.widest;
-    small.height = g.lines;
+    const whole = g.block % g.width === 0 && !g.labelWidth;
+    const stride = whole ? g.block / g.width : g.widest;
+    const width = g.columns * stride;
+    this.small ??= document.createElement('canvas');
+    const { small } = this;
     const ink = small.getContext('2d');
-    const image = ink.createImageData(small.width, small.height);
-    const pixels = new Uint32Array(image.data.buffer);
+    if (!this.image || small.width !== width || small.height !== g.lines) {
+      small.width = width;
+      small.height = g.lines;
+      this.image = ink.createImageData(width, g.lines);
+    }
+    const pixels = new Uint32Array(this.image.data.buffer).fill(0);
     const colours = this.colours();
-    g.rows.forEach((row, n) => {
-      const start = (n % g.lines) * small.width + Math.floor(n / g.lines) * g.widest;
-      for (let i = 0; i < row.gpus; i++) pixels[start + i] = this.colourOf(row.first + i, colours);
-    });
-    ink.putImageData(image, 0, 0);
-    for (let c = 0; c < g.columns; c++) {
+    const { cells } = live;
+    const plain = this.mode === 'state' && !this.only ? Uint32Array.from(colours.states) : undefined;
+    for (let n = 0; n < g.rows.length; n++) {
+      const { first, gpus } = g.rows[n];
+      const start = (n % g.lines) * width + Math.floor(n / g.lines) * stride;
+      for (let i = 0; i < gpus; i++) pixels[start + i] = plain ? plain[cells[(first + i) * 2] & 15] : this.colourOf(first + i, colours);
+    }
+    ink.putImageData(this.image, 0, 0);
+    if (whole) pen.drawImage(small, 0, 0, g.columns * g.block, g.tall);
+    for (let c = 0; !whole && c < g.columns; c++) {
       pen.drawImage(small, c * g.widest, 0, g.widest, g.lines, c * g.block + g.labelWidth, 0, g.widest * g.width, g.tall);
     }
   }

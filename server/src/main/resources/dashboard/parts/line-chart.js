@@ -6,6 +6,7 @@ import { seesAll } from '../core/roles.js';
 
 const CHART_FILE = '/webjars/chart.js/4.4.3/dist/chart.umd.js';
 const LEAST_WINDOW_MILLIS = 60_000;
+const REDRAW_MILLIS = 900;
 let library;
 
 // The chart library is large; it loads after the first paint.
@@ -23,7 +24,9 @@ class LineChart extends Part {
 
   constructor() {
     super();
-    this.moved = () => this.move();
+    this.moved = () => {
+      if (Date.now() - this.movedAt >= REDRAW_MILLIS) this.move();
+    };
     this.themed = () => this.rebuild();
   }
 
@@ -106,6 +109,7 @@ class LineChart extends Part {
 
   move() {
     if (!this.chart) return;
+    this.movedAt = Date.now();
     // The controller's samples cover all queues; a caller who is bound to some gets only this tab's.
     if (!this.source && seesAll()) keepLoaded();
     const end = now();

@@ -1,7 +1,7 @@
 import { html, nothing } from 'lit';
 import { live as bound } from 'lit/directives/live.js';
 import { call, get, query } from '../core/api.js';
-import { plural } from '../core/format.js';
+import { dollars, duration, plural } from '../core/format.js';
 import { live } from '../core/live.js';
 import { Fresh, Part, Watch } from '../core/part.js';
 import { anonymous, chooseName, maySubmit, mayUse, myName } from '../core/roles.js';
@@ -29,6 +29,10 @@ function jobFile({ name, run, gpus, workers, queue, priority, limit, realm }) {
     '',
   ].join('\n');
 }
+
+/** @param {{dollars: number | null, dollarsPerHour: number | null, seconds: number | null} | null} cost */
+const costs = (cost) => html`<div><dt>Cost per hour</dt><dd>${dollars(cost?.dollarsPerHour)}</dd></div>
+  <div><dt>${cost?.seconds ? `Cost for ${duration(cost.seconds)}` : 'Total cost'}</dt><dd data-cost>${dollars(cost?.dollars)}</dd></div>`;
 
 /** Submits a job from a form or a job file, and shows beforehand when it would start and what it would cost. */
 class SubmitScreen extends Part {
@@ -128,8 +132,9 @@ class SubmitScreen extends Part {
         ${this.asYaml() ? html`<textarea class="mono" name="file" rows="16" required maxlength=${MAX_CHARACTERS} spellcheck="false"
           aria-label="Job file" .value=${bound(this.file())}></textarea>` : this.form()}
         ${problemMark(this.refusal)}
-        <div class="form">${anonymous() ? html`<label class="field"><span>User</span><input name="user" maxlength="64" value=${myName()}></label>` : nothing}
-          <span class="grow"></span><button class="primary" ?disabled=${this.sending}>Submit</button></div></div></form>
+        <div class="form">${anonymous() ? html`<label class="field"><span>User</span><input name="user" required pattern="[A-Za-z0-9._@\\-]{1,64}"
+          title="1 to 64 letters, digits and . _ @ -" value=${myName()}></label>` : nothing}
+          <span class="grow"></span><button class="primary" ?disabled=${this.sending || !this.values.realm}>Submit</button></div></div></form>
       <section class="panel why-panel" aria-live="polite"><header><h2>Estimate</h2></header><div class="body">${this.outlook()}</div></section></div>`;
   }
 
@@ -153,7 +158,7 @@ class SubmitScreen extends Part {
     if (!estimate) return html`<p class="faint">Estimating…</p>`;
     const nodes = [...new Set(estimate.place.map((/** @type {{node: string}} */ worker) => worker.node))];
     return html`<dl class="brief"><div><dt>Start</dt><dd data-start>${estimate.startsNow ? 'now' : 'waits'}</dd></div>
-        </dl>
+        ${costs(estimate.cost)}</dl>
       <p class="note">${estimate.startsNow ? `On ${nodes.length > 6 ? plural(nodes.length, 'node') : nodes.join(', ')}.` : estimate.primary?.message}</p>
       ${advice(estimate)}`;
   }

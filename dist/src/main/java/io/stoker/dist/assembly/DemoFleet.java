@@ -91,6 +91,10 @@ final class DemoFleet implements FaultInjector, AutoCloseable {
 
     /// Powers every node on.
     void start() {
+        if (warm) {
+            // Prices come before any work, or its cost would stay unknown.
+            teams.run();
+        }
         driver.start();
         telemetry.scheduleWithFixedDelay(service, 0, 1, TimeUnit.SECONDS);
         telemetry.scheduleWithFixedDelay(

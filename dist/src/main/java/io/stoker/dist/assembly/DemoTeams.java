@@ -69,10 +69,11 @@ final class DemoTeams implements Runnable {
         this.random = new SplittableRandom(plan.seed());
     }
 
-    /// To be called repeatedly, by one thread. Submits nothing while the generator is paused.
+    /// To be called repeatedly, by one thread at a time. Submits nothing while the generator is
+    /// paused.
     @Override
     public void run() {
-        if (!pending.isDone() || shell.views().generator().milliJobsPerMinute() == 0) {
+        if (!pending.isDone()) {
             return;
         }
         if (!prepared) {
@@ -84,7 +85,7 @@ final class DemoTeams implements Runnable {
                                             steps.stream()
                                                     .allMatch(step ->
                                                             step.join() instanceof Outcome.Done));
-        } else if (filled || fleetIsUp()) {
+        } else if (shell.views().generator().milliJobsPerMinute() > 0 && (filled || fleetIsUp())) {
             pending = all(topUp());
             filled = true;
         }

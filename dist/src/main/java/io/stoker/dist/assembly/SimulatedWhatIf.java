@@ -45,7 +45,7 @@ final class SimulatedWhatIf implements WhatIfRunner {
                     "WhatIf",
                     after.title(),
                     before.runs(),
-                    before.basis() + "; prices are assumed",
+                    before.basis() + "; prices that the cluster lacks are assumed",
                     before.cutShort() || after.cutShort(),
                     Arrays.stream(Measure.values())
                             .map(measure -> row(measure, before, after))

@@ -404,11 +404,14 @@ class DashboardBrowserIT {
     void submitsFromTheFormAndFromYamlAndListsThemAsMine() throws Exception {
         show("submit");
         page.fill("[name=name]", HOSTILE + ": \"#");
-        page.fill("[name=user]", "=zoe'");
+        page.fill("[name=user]", "no name");
+        assertThat(page.locator("[name=user]:invalid").count()).isOne();
+        page.fill("[name=user]", "zoe");
         page.fill("[name=workers]", "9999");
         page.waitForSelector(".why-panel .problem:has-text('9999')");
         page.fill("[name=workers]", "2");
-        page.waitForSelector("[data-start]");
+        // Two H100s for an hour at $3, and 1.4 kWh at $0.12.
+        page.waitForSelector("[data-cost]:text-is('$6.17')");
         page.click("submit-screen button.primary");
         page.waitForSelector("job-screen h1");
         assertThat(page.textContent("job-screen h1")).contains(HOSTILE + ": \"#");
@@ -425,11 +428,11 @@ class DashboardBrowserIT {
         page.click("[data-mine]");
         page.waitForSelector(".pager:has-text('1–2 of 2')");
         assertThat(page.locator("tr[data-job] td:nth-child(4)").allTextContents())
-                .containsOnly("=zoe'");
+                .containsOnly("zoe");
         page.click("[data-tasks]:text-is('10,000 tasks')");
         page.waitForSelector("tr[data-job] a:text-matches('_0$')");
         show("cost?by=user");
-        page.waitForSelector("tr[data-usage=\"=zoe'\"]");
+        page.waitForSelector("tr[data-usage=\"zoe\"]");
         assertThat(page.locator("img").count()).isZero();
         assertThat(dialogs).isEmpty();
     }

@@ -42,7 +42,7 @@ class SignInBrowserIT {
                     + " headers: {'Content-Type': 'application/json', 'X-Stoker-Csrf': word}})).status";
 
     private static final String NEW_TOKEN =
-            "async (role) => (await (await import('/ui/core/api.js')).post('/api/v1/tokens', {user: 'ada', role})).token";
+            "async (role) => (await (await import('/ui/core/api.js')).post('/api/v1/tokens', {user: 'ada', role})).secret";
 
     @TempDir private Path folder;
 
