@@ -64,7 +64,7 @@ export function watts(value) {
 // An unknown price is not zero.
 export function dollars(value) {
   if (!known(value)) return 'unknown';
-  const digits = Math.abs(value) >= 1000 ? 0 : value !== 0 && Math.abs(value) < 0.01 ? 4 : 2;
+  const digits = Math.abs(value) >= 1000 ? 0 : Math.abs(value) >= 0.00005 && Math.abs(value) < 0.01 ? 4 : 2;
   return `$${value.toLocaleString('en-US', { minimumFractionDigits: digits, maximumFractionDigits: digits })}`;
 }
 
