@@ -137,7 +137,7 @@ public final class StepProcesses {
         if (worker == null || Files.exists(worker.directory().step(step).path())) {
             return;
         }
-        if (enclosure.user().isPresent()) {
+        if (enclosure.user(worker.directory()).isPresent()) {
             // Its shim would run as root, with the step's variables and in its folder.
             throw new NotStarted(126, "jobUser: this node runs no steps; use another launcher");
         }

@@ -101,8 +101,8 @@ record WorkerLaunch(
         NoticeFile.advise(directory, intervalMillis);
         gangs.know(key, order.gang());
         gangs.write(key);
-        Optional<JobUser> user = enclosure.user();
-        Optional<ChosenFolders> chosen = enclosure.chosenFolders();
+        Optional<JobUser> user = enclosure.assignUser(directory, order.spec().user());
+        Optional<ChosenFolders> chosen = user.map(one -> new ChosenFolders(one, enclosure));
         Path checkpoints = checkpointFolder(order.jobId(), spec.checkpoints(), chosen);
         boolean contained = !order.spec().launch().image().isEmpty();
         Optional<Image> image =

@@ -35,8 +35,7 @@ public final class Enclosure {
     private final boolean hidesDevices;
     private final int processes;
     private final int processesOfUser;
-    private final Optional<JobUser> user;
-    private final boolean root;
+    private final JobUsers users;
     private final Privileges privileges = new Privileges();
     private final Optional<Spawn> spawn = Spawn.find();
 
@@ -51,37 +50,30 @@ public final class Enclosure {
                         : Math.max(
                                 LEAST_PROCESSES,
                                 PROCESSES_A_CORE * Runtime.getRuntime().availableProcessors());
-        this.root = Engine.root();
-        this.processesOfUser = isolation.processes() ? 0 : shareOfUser(root);
-        this.user =
-                confinement.user().isEmpty() ? Optional.empty() : JobUser.find(confinement.user());
+
+        this.processesOfUser = isolation.processes() ? 0 : shareOfUser(Engine.root());
+        this.users = new JobUsers(confinement);
     }
 
-    /// {@return the user that workers run as, where it is not the agent's own}
+    /// Chooses the user of a worker that is about to start, and records it in its directory.
     ///
-    /// @throws IOException that says what to do, when this node cannot confine workers as its owner
-    ///   wants it
-    public Optional<JobUser> user() throws IOException {
-        if (!root && (confinement.privateTmp() || !confinement.user().isEmpty())) {
-            throw new IOException(
-                    "%s: expected an agent that runs as root; start it so, or leave the setting out"
-                            .formatted(confinement.privateTmp() ? "privateTmp" : "jobUser"));
-        }
-        if (!confinement.user().isEmpty() && user.isEmpty()) {
-            throw new IOException(
-                    "jobUser: this node has no user '%s'; create it, or name another"
-                            .formatted(confinement.user()));
+    /// @return empty for the agent's own
+    public Optional<JobUser> assignUser(WorkerDirectory directory, String submitter)
+            throws IOException, Program.NotRunnable {
+        Optional<JobUser> user = users.of(submitter);
+        if (user.isPresent()) {
+            directory.account(user.get().account());
         }
         return user;
     }
 
-    /// {@return who sees to folders that jobs name, where they run as another user}
-    public Optional<ChosenFolders> chosenFolders() throws IOException {
-        return user().map(one -> new ChosenFolders(one, this));
+    /// {@return the user of a worker, live, adopted or ended; empty for the agent's own}
+    public Optional<JobUser> user(WorkerDirectory directory) throws IOException {
+        return users.of(directory);
     }
 
-    /// {@return the command that runs `argv` as the user that workers run as, with a `/tmp` of its
-    /// own where they have one}
+    /// {@return the command that runs `argv` as a worker's user, with a `/tmp` of its own where
+    /// they have one}
     public List<String> confine(WorkerDirectory directory, List<String> argv) throws IOException {
         List<String> command = new ArrayList<>();
         if (confinement.privateTmp()) {
@@ -95,7 +87,7 @@ public final class Enclosure {
                             "stoker-tmp",
                             directory.temporary().toString()));
         }
-        user().map(JobUser::become).ifPresent(command::addAll);
+        user(directory).map(JobUser::become).ifPresent(command::addAll);
         command.addAll(argv);
         return command;
     }

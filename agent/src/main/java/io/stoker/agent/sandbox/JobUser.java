@@ -1,54 +1,45 @@
 package io.stoker.agent.sandbox;
 
+import io.stoker.agent.account.Account;
+import io.stoker.agent.os.AccessList;
+import io.stoker.agent.os.ThreadIdentity;
 import io.stoker.agent.workdir.WorkerDirectory;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFileAttributes;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.SortedMap;
+import org.jspecify.annotations.Nullable;
 
-/// The user that workers run as, where it is another than the agent's own.
+/// The user that a worker runs as, where it is another than the agent's own.
 ///
-/// @param home its home folder, which may be missing
-public record JobUser(String name, int uid, int gid, Path home) {
+/// @param personal whether it is the submitter's account, whose files other jobs must not read
+public record JobUser(Account account, boolean personal) {
+    public String name() {
+        return account.name();
+    }
 
-    /// {@return the user of this name; empty when this node has none}
-    static Optional<JobUser> find(String name) {
-        try {
-            Process asked =
-                    new ProcessBuilder("getent", "passwd", name)
-                            .redirectInput(Path.of("/dev/null").toFile())
-                            .redirectError(ProcessBuilder.Redirect.DISCARD)
-                            .start();
-            String line = new String(asked.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-            String[] fields = line.strip().split(":");
-            return fields.length < 6
-                    ? Optional.empty()
-                    : Optional.of(
-                            new JobUser(
-                                    fields[0],
-                                    Integer.parseInt(fields[2]),
-                                    Integer.parseInt(fields[3]),
-                                    Path.of(fields[5])));
-        } catch (IOException | NumberFormatException unknown) {
-            return Optional.empty();
-        }
+    public int uid() {
+        return account.uid();
+    }
+
+    public int gid() {
+        return account.gid();
+    }
+
+    /// Accesses files with this user's rights: see [ThreadIdentity#as].
+    public <T extends @Nullable Object> T access(ThreadIdentity.Action<T> action)
+            throws IOException {
+        return account.access(action);
     }
 
     /// {@return words in front of a program that make it run as this user}
     List<String> become() {
-        return List.of(
-                "/usr/bin/setpriv",
-                "--reuid=" + uid,
-                "--regid=" + gid,
-                "--init-groups",
-                "--inh-caps=-all",
-                "--");
+        return account.become();
     }
 
     /// Gives a worker what it must write to. The rest of its folder stays the agent's, which trusts
@@ -58,17 +49,40 @@ public record JobUser(String name, int uid, int gid, Path home) {
     public void take(WorkerDirectory directory, List<Path> others) throws IOException {
         for (Path above = directory.path().getParent(); above != null; above = above.getParent()) {
             if (!Files.getPosixFilePermissions(above).contains(PosixFilePermission.OTHERS_EXECUTE)
-                    && (int) Files.getAttribute(above, "unix:uid") != uid) {
+                    && (int) Files.getAttribute(above, "unix:uid") != uid()) {
                 throw new IOException(
                         "jobUser: '%s' may not enter %s; allow it (chmod o+x), or give the agent another dataDir"
-                                .formatted(name, above));
+                                .formatted(name(), above));
             }
         }
-        Files.setPosixFilePermissions(
-                directory.path(), PosixFilePermissions.fromString("rwx--x--x"));
+        admit(directory.path());
         List<Path> all = new ArrayList<>(directory.openToWorker());
         all.addAll(others);
+        if (personal) {
+            for (Path folder : others) {
+                Files.setPosixFilePermissions(folder, PosixFilePermissions.fromString("rwx------"));
+            }
+        }
         give(all);
+    }
+
+    /// The folder stays the agent's, so an access control list names who may enter. Without such
+    /// lists, the account's group does, unless others are likely to be in it.
+    private void admit(Path folder) throws IOException {
+        if (!personal) {
+            Files.setPosixFilePermissions(folder, PosixFilePermissions.fromString("rwx--x--x"));
+        } else if (!AccessList.admitOnly(folder, uid())) {
+            Files.setAttribute(folder, "unix:gid", gid());
+            if (!Files.readAttributes(folder, PosixFileAttributes.class)
+                    .group()
+                    .getName()
+                    .equals(name())) {
+                throw new IOException(
+                        "jobUser: %s has no POSIX ACLs and '%s' has no private group, so others could read the job's files; give the agent another dataDir"
+                                .formatted(folder, name()));
+            }
+            Files.setPosixFilePermissions(folder, PosixFilePermissions.fromString("rwx--x---"));
+        }
     }
 
     /// What is the user's already stays as it is: others of its workers may be writing there, and
@@ -76,7 +90,8 @@ public record JobUser(String name, int uid, int gid, Path home) {
     /// them replaces by a link lead to files of the node; `chown` sees to that.
     private void give(List<Path> all) throws IOException {
         List<String> command =
-                new ArrayList<>(List.of("chown", "-R", "-h", "--from=0", uid + ":" + gid, "--"));
+                new ArrayList<>(
+                        List.of("chown", "-R", "-h", "--from=0", uid() + ":" + gid(), "--"));
         all.forEach(one -> command.add(one.toString()));
         Process chown =
                 new ProcessBuilder(command)
@@ -90,10 +105,10 @@ public record JobUser(String name, int uid, int gid, Path home) {
             Thread.currentThread().interrupt();
         }
         for (Path one : all) {
-            if ((int) Files.getAttribute(one, "unix:uid") != uid) {
+            if ((int) Files.getAttribute(one, "unix:uid") != uid()) {
                 throw new IOException(
                         "jobUser: expected %s to be '%s's or the agent's; give it to '%s' (chown -R)"
-                                .formatted(one, name, name));
+                                .formatted(one, name(), name()));
             }
         }
     }
@@ -101,9 +116,13 @@ public record JobUser(String name, int uid, int gid, Path home) {
     /// Changes the variables that name the user, unless its job has some of its own.
     public void name(
             SortedMap<String, String> variables, SortedMap<String, String> asked, Path work) {
-        put("USER", name, variables, asked);
-        put("LOGNAME", name, variables, asked);
-        put("HOME", (Files.isDirectory(home) ? home : work).toString(), variables, asked);
+        put("USER", name(), variables, asked);
+        put("LOGNAME", name(), variables, asked);
+        put(
+                "HOME",
+                (Files.isDirectory(account.home()) ? account.home() : work).toString(),
+                variables,
+                asked);
     }
 
     private static void put(

@@ -1,5 +1,6 @@
 package io.stoker.agent.workdir;
 
+import io.stoker.agent.account.Account;
 import io.stoker.agent.core.AgentAction.Stage;
 import io.stoker.agent.core.WorkerKey;
 import io.stoker.agent.os.ProcessStat;
@@ -23,6 +24,7 @@ import java.util.function.Function;
 /// | file | who writes it | what it holds |
 /// | --- | --- | --- |
 /// | `spec` | agent, before the start | boot id, memory limit, signal to save, where it starts |
+/// | `account` | agent, before the start | the [Account] it runs as, unless that is the agent's |
 /// | `pid` | shim | the shim's line of `/proc/self/stat` |
 /// | `stdout.log` | worker | stdout and stderr |
 /// | `stdout.times`, `stdout.gap` | agent | when it grew, what was dropped: see `agent.logs` |
@@ -138,6 +140,15 @@ public record WorkerDirectory(Path path) {
         } catch (IOException none) {
             return List.of();
         }
+    }
+
+    /// {@return the account that the worker runs as; empty for the agent's own}
+    public Optional<Account> account() throws IOException {
+        return Account.read(path.resolve("account"));
+    }
+
+    public void account(Account account) throws IOException {
+        account.write(path.resolve("account"));
     }
 
     public Path progress() {

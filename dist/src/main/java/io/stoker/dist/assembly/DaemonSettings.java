@@ -11,6 +11,7 @@ import io.stoker.server.history.HistoryConfig;
 import io.stoker.spec.document.Quantities;
 import java.net.URI;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 
 /// Settings in the types of the agent and the server, which the module `cli` does not know.
@@ -45,7 +46,8 @@ final class DaemonSettings {
                 settings.text(Setting.NODE_IMAGES),
                 settings.text(Setting.JOB_USER),
                 settings.truth(Setting.PRIVATE_TMP),
-                Quantities.memoryMib(settings.text(Setting.NODE_DISK_RATE)).orElse(0));
+                Quantities.memoryMib(settings.text(Setting.NODE_DISK_RATE)).orElse(0),
+                List.of());
     }
 
     /// {@return the issuer whose users are let in, when there is one}

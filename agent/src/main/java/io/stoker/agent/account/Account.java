@@ -1,0 +1,91 @@
+package io.stoker.agent.account;
+
+import io.stoker.agent.os.ThreadIdentity;
+import io.stoker.model.edge.SmallFile;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// A Unix account, as this node's name service described it when a worker started.
+///
+/// @param home its home folder, which may be missing
+/// @param groups all of its groups
+/// @param limits options of `prlimit` that give a process the account's limits
+public record Account(
+        String name, int uid, int gid, Path home, List<Integer> groups, List<String> limits) {
+    private static final int MAX_FILE_BYTES = 1 << 20;
+
+    /// Accesses files with this account's rights: see [ThreadIdentity#as].
+    public <T extends @Nullable Object> T access(ThreadIdentity.Action<T> action)
+            throws IOException {
+        return ThreadIdentity.as(uid, gid, groups, action);
+    }
+
+    /// Accesses files with an account's rights, or with the agent's when there is none.
+    public static <T extends @Nullable Object> T access(
+            Optional<Account> account, ThreadIdentity.Action<T> action) throws IOException {
+        return account.isPresent() ? account.get().access(action) : action.run();
+    }
+
+    /// {@return words in front of a program that make it run as this account}
+    public List<String> become() {
+        List<String> words = new ArrayList<>();
+        if (!limits.isEmpty()) {
+            words.add("/usr/bin/prlimit");
+            words.addAll(limits);
+            words.add("--");
+        }
+        words.addAll(
+                List.of(
+                        "/usr/bin/setpriv",
+                        "--reuid=" + uid,
+                        "--regid=" + gid,
+                        "--groups=" + groupList(),
+                        "--inh-caps=-all",
+                        "--"));
+        return words;
+    }
+
+    private String groupList() {
+        return groups.stream().map(String::valueOf).collect(Collectors.joining(","));
+    }
+
+    /// Records the account in a file that only the agent can write.
+    public void write(Path file) throws IOException {
+        Files.write(
+                file,
+                List.of(
+                        name,
+                        String.valueOf(uid),
+                        String.valueOf(gid),
+                        home.toString(),
+                        groupList(),
+                        String.join(" ", limits)));
+    }
+
+    /// {@return the account that was recorded; empty when there is no such file}
+    public static Optional<Account> read(Path file) throws IOException {
+        if (Files.notExists(file)) {
+            return Optional.empty();
+        }
+        List<String> lines = SmallFile.regularText(file, MAX_FILE_BYTES).lines().toList();
+        try {
+            return Optional.of(
+                    new Account(
+                            lines.get(0),
+                            Integer.parseInt(lines.get(1)),
+                            Integer.parseInt(lines.get(2)),
+                            Path.of(lines.get(3)),
+                            Stream.of(lines.get(4).split(",")).map(Integer::valueOf).toList(),
+                            lines.get(5).isEmpty() ? List.of() : List.of(lines.get(5).split(" "))));
+        } catch (IllegalArgumentException | IndexOutOfBoundsException damaged) {
+            throw new IOException(file + ": expected an account, found a damaged file", damaged);
+        }
+    }
+}
