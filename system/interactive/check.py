@@ -171,7 +171,7 @@ def check_ports_and_rights():
             with subprocess.Popen([STOKER, "port-forward", other, f"0:{port}"], stderr=subprocess.PIPE) as foreign:
                 assert b"no process of this worker listens" in foreign.stderr.readline()
                 output("cancel", job, other)
-    assert f"/api/v1/jobs/{job}/port?port=web" in output("audit")
+    assert f"/api/v1/jobs/{job}/port?port=web" in output("audit", "show")
 
 
 def fetch(url):
