@@ -31,7 +31,7 @@ public final class FeatureLevel {
 
     /// Simulated jobs can be asked to save. Drivers name MIG profiles and GPU variants. Elastic
     /// gangs hold spares, and failure risk chooses among held spares. Prices, and the cost of each
-    /// job.
+    /// job. Node selectors, and reservations of single GPUs.
     public static final int SIXTH = 6;
 
     /// The newest level that this version understands.
@@ -98,10 +98,11 @@ public final class FeatureLevel {
                     Command.RevokeToken _,
                     Command.SetSigningKey _,
                     Command.RaiseFeatureLevel _,
-                    Command.CreateReservation _,
                     Command.DeleteReservation _,
                     Command.TurnReservation _ ->
                     FIRST;
+            case Command.CreateReservation c ->
+                    c.reservation().place().singleGpus().isEmpty() ? FIRST : SIXTH;
             case Command.SetPolicy c ->
                     c.policy().health().isEmpty() && !c.policy().recovers() ? FIRST : SERVICES;
             case Command.SetWitnesses _, Command.AnnounceStop _, Command.LoseWorkers _ -> WITNESSES;
@@ -129,6 +130,9 @@ public final class FeatureLevel {
     }
 
     private static int of(JobSpec job) {
+        if (!NodeSelector.of(job).isEmpty()) {
+            return SIXTH;
+        }
         if (job.time().waitFor() != WaitFor.NONE) {
             return SIXTH;
         }

@@ -11,8 +11,8 @@ public sealed interface PendingReason {
     /// {@return one sentence for people}
     String message();
 
-    /// A reason that comes from prices or from a queue's [io.stoker.model.cost.QueueLimits].
-    non-sealed interface OfCost extends PendingReason {}
+    /// A reason that is defined beside the feature that causes it.
+    non-sealed interface Further extends PendingReason {}
 
     /// No cycle has looked at it yet.
     record NotEvaluated() implements PendingReason {

@@ -503,4 +503,16 @@ public sealed interface Rejection {
             return why;
         }
     }
+
+    /// The nodes that a job's selector allows are too few for it, even when they are empty.
+    record NoSuchNodes(String selector, int workers, long fitting) implements Rejection {
+        public String code() {
+            return "gang_too_large";
+        }
+
+        public String message() {
+            return "nodeSelector: expected nodes that hold %d such workers, found room for %d on those that match %s; `stoker nodes -o wide` shows their labels"
+                    .formatted(workers, fitting, selector);
+        }
+    }
 }

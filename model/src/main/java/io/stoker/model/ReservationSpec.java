@@ -2,6 +2,10 @@ package io.stoker.model;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /// Nodes that are kept for a time: for some users or queues, or for nobody at all.
 ///
@@ -27,7 +31,7 @@ public record ReservationSpec(
 
     /// Which nodes: those named, all of a block or a rack, or as many as have so many GPUs.
     ///
-    /// @param nodes names of nodes
+    /// @param nodes names of nodes, or of some of their GPUs, such as `n1:0-1`
     /// @param block a block's name, empty for none
     /// @param rack a rack's name, empty for none; with a block, the rack of that block
     /// @param gpus how many GPUs, on whole nodes that are chosen when a time of it comes up; 0 when
@@ -47,6 +51,29 @@ public record ReservationSpec(
             if (gpus < 0 || gpus > 10_000_000) {
                 throw new IllegalArgumentException("gpus: expected 1 to 10000000, found " + gpus);
             }
+        }
+
+        /// {@return the GPUs that are named one by one, as a mask for each node}
+        public SortedMap<String, Long> singleGpus() {
+            SortedMap<String, Long> masks = new TreeMap<>();
+            for (String one : nodes) {
+                Matcher named =
+                        one.indexOf(':') < 0
+                                ? null
+                                : Pattern.compile("(.+):([1-5]?\\d|6[0-3])(?:-([1-5]?\\d|6[0-3]))?")
+                                        .matcher(one);
+                if (named != null && named.matches()) {
+                    int first = Integer.parseInt(named.group(2));
+                    int last = named.group(3) == null ? first : Integer.parseInt(named.group(3));
+                    if (first <= last && !nodes.contains(named.group(1))) {
+                        masks.merge(
+                                named.group(1),
+                                -1L >>> (63 - last + first) << first,
+                                (a, b) -> a | b);
+                    }
+                }
+            }
+            return masks;
         }
 
         /// {@return these nodes}

@@ -21,6 +21,9 @@ public record JobSubmission(
         @Doc("the long form: the other keys, one level down") @Nullable Map<String, Object> spec,
         @Nullable String name,
         @Nullable Map<String, String> labels,
+        @Doc("a map of labels, or a text such as zone=a,!hostname=n3")
+                @Nullable Object nodeSelector,
+        @Nullable Notify notify_,
         @Nullable List<String> ports,
         @Quantity @Nullable Object idleTimeout,
         @Nullable String queue,
@@ -86,6 +89,9 @@ public record JobSubmission(
         @Nullable Elastic elastic,
         @Doc("levels are `node`, `rack`, `block`, `row` and `cluster`")
                 @Nullable Topology topology) {
+
+    public record Notify(
+            @Nullable List<String> on, @Nullable String webhook, @Nullable String to) {}
 
     public record Metadata(@Nullable String name, @Nullable Map<String, String> labels) {}
 

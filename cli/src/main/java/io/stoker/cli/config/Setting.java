@@ -33,6 +33,16 @@ public enum Setting {
             "",
             Kind.TEXT,
             "journal, logs and jobs' files; default $XDG_DATA_HOME/stoker"),
+    NOTIFY_HOSTS(
+            "notifyHosts",
+            "",
+            Kind.TEXT,
+            "hosts whose webhooks jobs may name, such as hooks.example.org,*.chat.example.org:8443; default none"),
+    NOTIFY_COMMAND(
+            "notifyCommand",
+            "",
+            Kind.TEXT,
+            "shell command that delivers other notifications, such as mail; default none"),
     HISTORY(
             "history",
             "",
@@ -173,6 +183,11 @@ public enum Setting {
             "none",
             Kind.SHARING,
             "what keeps workers on one GPU of this node apart: none, or memory under CUDA MPS"),
+    NODE_LABELS(
+            "nodeLabels",
+            "",
+            Kind.LABELS,
+            "labels of this node for nodeSelector and --constraint, such as zone=a,nvme; at most 64"),
     NODE_RACK("nodeRack", "", Kind.TEXT, "the rack this node stands in"),
     NODE_BLOCK("nodeBlock", "", Kind.TEXT, "the block of racks this node stands in"),
     NODE_ROW("nodeRow", "", Kind.TEXT, "the row of blocks this node stands in"),
@@ -306,6 +321,7 @@ public enum Setting {
         URL,
         BACKFILL,
         PREEMPTION,
+        LABELS,
         DATABASE,
         RETENTION
     }

@@ -1,6 +1,7 @@
 package io.stoker.cli.config;
 
 import io.stoker.cli.output.Spans;
+import io.stoker.model.NodeSelector;
 import io.stoker.scheduler.state.Policies;
 import io.stoker.spec.document.DatabaseUrls;
 import io.stoker.spec.document.Quantities;
@@ -64,6 +65,13 @@ final class SettingCheck {
             case PLACE -> oneOf(value, Policies.placementNames());
             case LEVEL -> oneOf(value, List.of("trace", "debug", "info", "warn", "error"));
             case LOG_FORMAT -> oneOf(value, List.of("text", "json"));
+            case LABELS -> {
+                String label = NodeSelector.WORD + "(=" + NodeSelector.WORD + ")?";
+                if (!value.matches("|%1$s(, *%1$s){0,63}".formatted(label))) {
+                    throw new IllegalArgumentException(
+                            "expected at most 64 labels such as zone=a,nvme, found " + value);
+                }
+            }
             case DATABASE -> {
                 if (!value.matches("(?s)|off|jdbc:(postgresql|sqlite):.+")) {
                     throw new IllegalArgumentException(

@@ -11,6 +11,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.SortedMap;
+import java.util.TreeMap;
 
 /// The settings of one process, each with its origin. Made by [SettingsLoader].
 public final class Settings {
@@ -132,5 +134,16 @@ public final class Settings {
     /// {@return whether nobody set it}
     public boolean builtIn(Setting setting) {
         return value(setting).origin().equals(SettingsLoader.BUILT_IN);
+    }
+
+    /// {@return this node's labels; one without a value has an empty one}
+    public SortedMap<String, String> nodeLabels() {
+        SortedMap<String, String> labels = new TreeMap<>();
+        for (String one : text(Setting.NODE_LABELS).split(", *")) {
+            if (!one.isEmpty()) {
+                labels.put(one.split("=")[0], one.contains("=") ? one.split("=")[1] : "");
+            }
+        }
+        return labels;
     }
 }

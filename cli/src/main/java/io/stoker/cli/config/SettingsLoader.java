@@ -54,6 +54,7 @@ public final class SettingsLoader {
             case ADDRESSES -> "HOST:PORT,...";
             case GPUS, COUNT -> "N";
             case SPAN -> "TIME";
+            case LABELS -> "LABELS";
             case DATABASE -> "URL";
             case RETENTION -> "TIME";
             case TEXT -> setting == Setting.DATA_DIR ? "DIR" : "TEXT";

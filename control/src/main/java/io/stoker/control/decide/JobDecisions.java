@@ -9,6 +9,7 @@ import io.stoker.model.Command;
 import io.stoker.model.Event;
 import io.stoker.model.JobSpec;
 import io.stoker.model.JobState;
+import io.stoker.model.NodeSelector;
 import io.stoker.model.Rejection;
 import java.util.ArrayList;
 import java.util.List;
@@ -46,6 +47,15 @@ final class JobDecisions {
         Optional<Rejection> reserved = ReservationDecisions.refuses(state, spec);
         if (reserved.isPresent()) {
             return reserved;
+        }
+        String selector = NodeSelector.of(spec);
+        // A pool may bring the nodes.
+        if (!selector.isEmpty() && state.pools().isEmpty() && state.free().hasNodes(spec.realm())) {
+            long fitting = state.scheduling().windows().selections().capacity(spec);
+            int least = spec.elastic().active() ? spec.elastic().minWorkers() : spec.places();
+            if (fitting < least) {
+                return Optional.of(new Rejection.NoSuchNodes(selector, least, fitting));
+            }
         }
         return DependencyDecisions.unknown(state, spec);
     }

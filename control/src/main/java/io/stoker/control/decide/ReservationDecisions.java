@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedMap;
 import java.util.TreeSet;
 
 /// Decisions about reservations. The state keeps each one's present or next time and its nodes; a
@@ -44,9 +45,22 @@ final class ReservationDecisions {
                 return Decision.refused(new Rejection.UnknownQueue(queue));
             }
         }
+        SortedMap<String, Long> single = spec.place().singleGpus();
         for (String node : spec.place().nodes()) {
-            if (!state.nodesByName().containsKey(node)) {
+            if (state.nodesByName().containsKey(node)) {
+                continue;
+            }
+            String name = node.substring(0, Math.max(0, node.lastIndexOf(':')));
+            Node known = single.containsKey(name) ? state.nodesByName().get(name) : null;
+            if (known == null) {
                 return Decision.refused(new Rejection.UnknownNode(node));
+            }
+            int gpus = known.spec().gpus().size();
+            if (Long.SIZE - Long.numberOfLeadingZeros(single.getOrDefault(name, 0L)) > gpus) {
+                return refused(
+                        spec,
+                        "nodes: expected GPUs of the %d that %s has, counted from 0, found %s"
+                                .formatted(gpus, name, node));
             }
         }
         List<Integer> nodes = nodesFor(state, spec, c.firstAt());
@@ -76,7 +90,15 @@ final class ReservationDecisions {
             boolean meets =
                     other.startAt() < spec.endOf(startAt)
                             && other.endAt() > startAt
-                            && other.nodes().stream().anyMatch(nodes::contains);
+                            && other.nodes().stream()
+                                    .anyMatch(id ->
+                                            nodes.contains(id)
+                                                    && (maskOf(state, spec, id)
+                                                                    & maskOf(
+                                                                            state,
+                                                                            other.spec(),
+                                                                            id))
+                                                            != 0);
             if (meets && !spec.maintenance() && !other.spec().maintenance()) {
                 return Optional.of(
                         "nodes: expected nodes that nobody reserves then, found some of reservation %s"
@@ -165,6 +187,7 @@ final class ReservationDecisions {
         if (place.gpus() > 0) {
             return pick(state, spec, startAt);
         }
+        SortedMap<String, Long> single = place.singleGpus();
         return state.nodes().stream()
                 .filter(node ->
                         place.nodes().isEmpty()
@@ -172,7 +195,8 @@ final class ReservationDecisions {
                                                 || place.block().equals(node.spec().block()))
                                         && (place.rack().isEmpty()
                                                 || place.rack().equals(node.spec().rack()))
-                                : place.nodes().contains(node.spec().name()))
+                                : place.nodes().contains(node.spec().name())
+                                        || single.containsKey(node.spec().name()))
                 .map(node -> node.id())
                 .toList();
     }
@@ -226,5 +250,12 @@ final class ReservationDecisions {
     private static int gpusOf(ClusterState state, int node) {
         Node known = state.node(node);
         return known == null ? 0 : known.spec().gpus().size();
+    }
+
+    private static long maskOf(ClusterState state, ReservationSpec spec, int node) {
+        Node known = state.node(node);
+        return known == null
+                ? -1
+                : spec.place().singleGpus().getOrDefault(known.spec().name(), -1L);
     }
 }

@@ -11,6 +11,8 @@ import io.stoker.model.Plan;
 import io.stoker.model.Pool;
 import io.stoker.model.PoolStatus;
 import io.stoker.scheduler.Planner;
+import io.stoker.scheduler.cost.BetterHours;
+import io.stoker.scheduler.cost.LimitReached;
 import io.stoker.scheduler.job.PendingJob;
 import java.util.List;
 import java.util.Objects;
@@ -67,7 +69,8 @@ final class PoolDemand {
                     PendingReason.QueueLimit _,
                     PendingReason.QueueQuota _,
                     PendingReason.BudgetExhausted _,
-                    PendingReason.OfCost _,
+                    LimitReached _,
+                    BetterHours _,
                     PendingReason.UserLimit _,
                     PendingReason.ArrayLimit _,
                     PendingReason.ReservationNotOpen _,

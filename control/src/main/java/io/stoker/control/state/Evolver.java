@@ -255,6 +255,7 @@ public final class Evolver {
         if (e.spec().array().isPresent()) {
             ArrayEvolver.submitted(state, job);
         }
+        state.scheduling.windows().selections().count(job.spec, 1);
         e.spec().externalId().ifPresent(id -> state.externalIds.put(id, job.id));
         state.waits.refresh(job);
         state.waits.add(state, job);
@@ -345,6 +346,7 @@ public final class Evolver {
         job.message = e.message();
         ArrayEvolver.finished(state, job, at);
         state.finished.addLast(job);
+        state.scheduling.windows().selections().count(job.spec, -1);
         unpromise(state, job);
         state.pending.remove(job.id);
         unclaim(state, job);

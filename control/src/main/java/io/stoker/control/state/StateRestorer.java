@@ -141,6 +141,9 @@ public final class StateRestorer {
             addAttempt(state, job, attempt);
         }
         state.jobs.put(job);
+        if (!job.state.terminal()) {
+            state.scheduling.windows().selections().count(job.spec, 1);
+        }
         PromisesEvolver.keepPlace(state, job);
         job.spec.externalId().ifPresent(id -> state.externalIds.put(id, job.id));
         if (job.listed()) {

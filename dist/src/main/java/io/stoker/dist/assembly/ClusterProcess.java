@@ -24,9 +24,11 @@ import io.stoker.server.api.HttpFaces;
 import io.stoker.server.api.node.FaultInjector;
 import io.stoker.server.http.pipeline.HttpConfig;
 import io.stoker.server.metrics.Metrics;
+import io.stoker.server.notify.Notifier;
 import io.stoker.server.pool.PoolRunner;
 import io.stoker.server.shell.LiveShell;
 import io.stoker.server.shell.ShellConfig;
+import io.stoker.server.view.NotifyRules;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
@@ -67,6 +69,17 @@ public final class ClusterProcess implements AutoCloseable {
                 plan.demo().map(demo -> parts.keep(DemoFleet.attach(shell, demo)));
         choosePolicies(settings);
         parts.keep(PoolRunner.start(shell, () -> controller.shell().term() != 0));
+        NotifyRules notify =
+                new NotifyRules(
+                        Stream.of(settings.text(Setting.NOTIFY_HOSTS).split(","))
+                                .map(String::strip)
+                                .filter(host -> !host.isEmpty())
+                                .toList(),
+                        settings.text(Setting.NOTIFY_COMMAND));
+        shell.viewStore().notifyRules(notify);
+        if (!notify.equals(NotifyRules.NONE)) {
+            parts.keep(Notifier.start(shell.views()));
+        }
         Metrics metrics = parts.keep(Metrics.of(shell, Version.NUMBER));
         controller.endpoint().register(metrics.registry());
 

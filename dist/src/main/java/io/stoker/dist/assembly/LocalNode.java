@@ -73,6 +73,9 @@ final class LocalNode implements AutoCloseable {
                         .withPlace(
                                 settings.text(Setting.NODE_BLOCK), settings.text(Setting.NODE_RACK))
                         .withRow(settings.text(Setting.NODE_ROW))
+                        .toBuilder()
+                        .labels(settings.nodeLabels())
+                        .build()
                         .withIslands(settings.text(Setting.NODE_ISLANDS))
                         .withHealth(health(settings))
                         .withApi(api)

@@ -310,7 +310,7 @@ class LaunchersIT {
                           next=$(sbatch --parsable -d afterok:$SLURM_JOB_ID next.sh "it's on")
                           squeue -h -j $next -o "%j %t %r %l"
                           echo "next $next"
-                          sbatch --constraint=a100 next.sh || true
+                          sbatch --cluster-constraint=a next.sh || true
                         """);
 
         assertThat(lines)
@@ -318,7 +318,8 @@ class LaunchersIT {
                         "[0] first RUNNING 2",
                         "[0] JobState=RUNNING",
                         "[0] second part PD Dependency 5:00")
-                .anyMatch(line -> line.startsWith("[0] sbatch: error: command line: --constraint"));
+                .anyMatch(line ->
+                        line.startsWith("[0] sbatch: error: command line: --cluster-constraint"));
         String next =
                 lines.stream().filter(line -> line.startsWith("[0] next")).findFirst().orElse("");
         assertThat(shell().run("logs", next.substring(9), "-f").out())

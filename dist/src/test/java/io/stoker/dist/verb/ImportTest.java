@@ -39,14 +39,14 @@ class ImportTest {
                         "slurm",
                         """
                         #!/bin/bash
-                        #SBATCH -N 2 --gpus-per-node=h100:8 --exclude=n17
+                        #SBATCH -N 2 --gpus-per-node=h100:8 --cluster-constraint=a
                         srun python train.py
                         """);
 
         assertThat(ran.err())
-                .contains("file: line 2: left out --exclude=n17: nodes are not excluded");
+                .contains("file: line 2: left out --cluster-constraint=a: `stoker submit --server");
         assertThat(ran.out())
-                .startsWith("# left out:\n#   line 2  --exclude=n17")
+                .startsWith("# left out:\n#   line 2  --cluster-constraint=a")
                 .endsWith(
                         """
                         name: file
@@ -59,7 +59,7 @@ class ImportTest {
                         launcher: batch
                         run: |
                           #!/bin/bash
-                          #SBATCH -N 2 --gpus-per-node=h100:8 --exclude=n17
+                          #SBATCH -N 2 --gpus-per-node=h100:8 --cluster-constraint=a
                           srun python train.py
                         retries:
                           max: 0

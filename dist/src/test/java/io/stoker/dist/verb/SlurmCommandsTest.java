@@ -96,8 +96,9 @@ class SlurmCommandsTest {
         assertThat(job.at("args").items()).extracting(Json::text).containsExactly("-n", "7");
         assertThat(type("sbatch", "--parsable", "--wrap", "echo hi").out()).isEqualTo("12\n");
         assertThat(sent().at("run").text()).isEqualTo("#!/bin/sh\necho hi\n");
-        assertThat(type("sbatch", "-w", "n1", "a.sh").err())
-                .startsWith("sbatch: error: a.sh: command line: --nodelist: not supported");
+        assertThat(type("sbatch", "--cluster-constraint=a", "a.sh").err())
+                .startsWith(
+                        "sbatch: error: a.sh: command line: --cluster-constraint: not supported");
     }
 
     @Test

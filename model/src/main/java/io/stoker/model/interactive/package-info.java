@@ -1,4 +1,4 @@
-/// What a job asks of its agents for interactive work.
+/// What a job asks for that is no part of scheduling: ports, input, an idle limit, notifications.
 @NullMarked
 package io.stoker.model.interactive;
 

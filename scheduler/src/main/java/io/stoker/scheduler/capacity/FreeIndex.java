@@ -315,6 +315,16 @@ public final class FreeIndex {
         return nodes.roster;
     }
 
+    /// {@return a node's description; empty for a node nobody added}
+    public Optional<NodeSpec> spec(int node) {
+        return Optional.ofNullable(nodes.knows(node) ? roster.specs.get(node) : null);
+    }
+
+    /// {@return how many such workers a node would hold if it were empty}
+    public long mostWorkersOn(int node, WorkerRequest request) {
+        return classAt(node).mostWorkersOn(request, nodes.sizes[node]);
+    }
+
     public Domains domains() {
         return roster.domains();
     }

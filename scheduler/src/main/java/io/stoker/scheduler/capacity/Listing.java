@@ -77,4 +77,14 @@ public final class Listing {
             nodes.reprint(node);
         }
     }
+
+    /// Leaves GPUs of a node out of all searches in place of those that were, as if they were
+    /// faulty.
+    public void exclude(int node, long gpuMask) {
+        NodeClass own = classes.at(nodes.classOf[node]);
+        unlist(node, own);
+        nodes.faulty[node] = gpuMask & own.allGpus();
+        list(node, own);
+        nodes.reprint(node);
+    }
 }

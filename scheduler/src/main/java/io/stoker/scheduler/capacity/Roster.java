@@ -3,6 +3,9 @@ package io.stoker.scheduler.capacity;
 import io.stoker.model.NodeCondition;
 import io.stoker.model.NodeSpec;
 import io.stoker.model.Realm;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// Which nodes there are, and which of them take work: they join and leave, open and close, lose
 /// GPUs to faults, and are fenced off by jobs that keep a domain to themselves. What is held on
@@ -17,6 +20,7 @@ final class Roster {
     private final Neighbours neighbours;
     private final long[] versions = new long[Realm.values().length];
     private int fencedNodes;
+    final List<@Nullable NodeSpec> specs = new ArrayList<>();
 
     Roster(NodeTable nodes, NodeClasses classes, PowerTree power, UndoLog undo) {
         this.nodes = nodes;
@@ -79,6 +83,10 @@ final class Roster {
             forget(nodeId, before);
         }
         nodes.reserve(nodeId, gpus);
+        while (specs.size() <= nodeId) {
+            specs.add(null);
+        }
+        specs.set(nodeId, spec);
         move(nodeId, spec);
         nodes.classOf[nodeId] = next.number();
         nodes.cpuMilli[nodeId] = spec.cpuMilli();
@@ -121,6 +129,7 @@ final class Roster {
                 nodes.idle(nodeId, own.allGpus()), "something is still held on node ", nodeId);
         forget(nodeId, own);
         nodes.classOf[nodeId] = NodeTable.UNKNOWN;
+        specs.set(nodeId, null);
         domains.remove(nodeId);
         power.left(nodeId);
         nodes.specials.observe(nodeId, NodeCondition.UNKNOWN);

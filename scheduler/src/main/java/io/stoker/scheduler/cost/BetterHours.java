@@ -6,7 +6,7 @@ import io.stoker.model.cost.WaitFor;
 import java.time.Instant;
 
 /// A job waits for cheap or clean hours.
-public record BetterHours(WaitFor waitFor, long until) implements PendingReason.OfCost {
+public record BetterHours(WaitFor waitFor, long until) implements PendingReason.Further {
 
     /// {@return why a job waits whose first start is put off until a time}
     public static PendingReason orBeginTime(TimeRules time, long until) {

@@ -8,7 +8,7 @@ import java.time.Instant;
 import java.util.Locale;
 
 /// A job waits for one of its queue's [QueueLimits].
-public sealed interface LimitReached extends PendingReason.OfCost {
+public sealed interface LimitReached extends PendingReason.Further {
 
     String queue();
 

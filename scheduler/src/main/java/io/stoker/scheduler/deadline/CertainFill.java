@@ -9,6 +9,8 @@ import io.stoker.scheduler.capacity.Domains;
 import io.stoker.scheduler.capacity.FreeIndex;
 import io.stoker.scheduler.capacity.RoomTable;
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.BitSet;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -47,8 +49,11 @@ final class CertainFill {
 
     /// {@return what each worker would hold, in rank order; empty when the gang does not fit. What
     /// it takes stays taken}
-    List<Allocation> place() {
-        int[] all = free.nodesOf(spec.realm());
+    List<Allocation> place(BitSet excluded) {
+        int[] all =
+                Arrays.stream(free.nodesOf(spec.realm()))
+                        .filter(node -> !excluded.get(node))
+                        .toArray();
         Optional<Level> required = spec.topology().required();
         Optional<Level> preferred = spec.topology().preferred();
         List<Allocation> place = preferred.isEmpty() ? List.of() : inOne(preferred.get(), all);

@@ -182,7 +182,8 @@ public final class PromiseSearch {
         try {
             long until = at + PromisedPlace.holdMillis(spec);
             slots.holdBetween(jobId, spec.realm(), at, until, free);
-            return new CertainFill(free, spec, workers(spec)).place();
+            return new CertainFill(free, spec, workers(spec))
+                    .place(state.windows().selections().excluded(spec));
         } finally {
             free.rollback(mark);
         }

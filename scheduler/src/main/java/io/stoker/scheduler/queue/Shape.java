@@ -3,6 +3,7 @@ package io.stoker.scheduler.queue;
 import io.stoker.model.ArrayTask;
 import io.stoker.model.ElasticRules;
 import io.stoker.model.JobSpec;
+import io.stoker.model.NodeSelector;
 import io.stoker.model.PendingReason;
 import io.stoker.model.Realm;
 import io.stoker.model.Role;
@@ -45,7 +46,15 @@ public final class Shape extends IndexedHeap.Item<Shape> {
                     spec.roles(),
                     throttled(spec),
                     spec.elastic(),
-                    spec.reservation());
+                    scope(spec));
+        }
+
+        /// {@return its reservation and its selector: jobs that differ in them see other nodes}
+        private static Optional<String> scope(JobSpec spec) {
+            String selector = NodeSelector.of(spec);
+            return selector.isEmpty()
+                    ? spec.reservation()
+                    : Optional.of(spec.reservation().orElse("") + "\n" + selector);
         }
 
         /// {@return the array whose throttle may keep the job, 0 for none}
@@ -61,7 +70,10 @@ public final class Shape extends IndexedHeap.Item<Shape> {
         public int hashCode() {
             int places = topology.isNone() ? 0 : topology.hashCode();
             int hash = 31 * (31 * worker.hashCode() + workers) + queue.hashCode();
-            return 31 * (31 * hash + user.hashCode()) + avoidNodes.hashCode() + places;
+            return 31 * (31 * hash + user.hashCode())
+                    + avoidNodes.hashCode()
+                    + places
+                    + reservation.hashCode();
         }
 
         /// A kind of job that may run anywhere.

@@ -1,12 +1,15 @@
 package io.stoker.scheduler.reservation;
 
 import io.stoker.model.JobSpec;
+import io.stoker.model.NodeSelector;
 import io.stoker.model.PendingReason;
 import io.stoker.model.ReservationImage;
 import io.stoker.scheduler.capacity.FreeIndex;
 import io.stoker.scheduler.job.PendingJob;
 import java.util.BitSet;
 import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
 
 /// The free index as one job may see it: nodes that are kept for others while it would run take no
 /// work, and a job that names a reservation sees no other nodes. One view serves one cycle;
@@ -19,6 +22,9 @@ public final class WindowView {
     private final Windows windows;
     private final FreeIndex free;
     private BitSet shut = new BitSet();
+
+    /// Of nodes whose reserved GPUs are left out: those that are really faulty.
+    private final SortedMap<Integer, Long> faulty = new TreeMap<>();
 
     public WindowView(Windows windows, FreeIndex free) {
         this.windows = windows;
@@ -46,7 +52,7 @@ public final class WindowView {
     ///
     /// @return whether it may not use some nodes
     public boolean show(JobSpec job, long from, long until) {
-        if (windows.isEmpty()) {
+        if (windows.isEmpty() && NodeSelector.of(job).isEmpty()) {
             return false;
         }
         BitSet next = windows.shut(job, from, until);
@@ -58,7 +64,14 @@ public final class WindowView {
             next.or(others);
         }
         change(next);
-        return !next.isEmpty();
+        showGpus();
+        windows.shutGpus(job, from, until)
+                .forEach((node, mask) -> {
+                    long before = free.table().faulty()[node];
+                    faulty.put(node, before);
+                    free.listing().exclude(node, before | mask);
+                });
+        return !next.isEmpty() || !faulty.isEmpty();
     }
 
     /// {@return what keeps nodes from the job, if it starts at this time}
@@ -84,6 +97,7 @@ public final class WindowView {
 
     /// Shows all nodes.
     public void clear() {
+        showGpus();
         if (!shut.isEmpty()) {
             change(new BitSet());
         }
@@ -96,5 +110,12 @@ public final class WindowView {
             free.listing().shut(node, next.get(node));
         }
         shut = next;
+    }
+
+    private void showGpus() {
+        if (!faulty.isEmpty()) {
+            faulty.forEach(free.listing()::exclude);
+            faulty.clear();
+        }
     }
 }

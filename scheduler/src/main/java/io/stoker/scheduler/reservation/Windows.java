@@ -2,11 +2,15 @@ package io.stoker.scheduler.reservation;
 
 import io.stoker.model.Allocation;
 import io.stoker.model.JobSpec;
+import io.stoker.model.NodeSelector;
 import io.stoker.model.PendingReason;
 import io.stoker.model.ReservationImage;
+import io.stoker.scheduler.capacity.FreeIndex;
 import java.util.BitSet;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.Optional;
+import java.util.SortedMap;
 import java.util.TreeMap;
 
 /// Which nodes are kept when, and for whom: the scheduler's picture of reservations. Mutable, one
@@ -14,20 +18,35 @@ import java.util.TreeMap;
 public final class Windows {
 
     private final TreeMap<String, ReservationImage> byName = new TreeMap<>();
+    private final TreeMap<String, SortedMap<String, Long>> singleGpus = new TreeMap<>();
+    private final FreeIndex free;
+    private final Selections selections;
+
+    public Windows(FreeIndex free) {
+        this.free = free;
+        this.selections = new Selections(free);
+    }
+
+    /// {@return the selectors of jobs, which keep them off nodes as reservations do}
+    public Selections selections() {
+        return selections;
+    }
 
     /// A reservation was made or moved on.
     public void put(ReservationImage reservation) {
         byName.put(reservation.spec().name(), reservation);
+        singleGpus.put(reservation.spec().name(), reservation.spec().place().singleGpus());
     }
 
     /// A reservation is gone.
     public void remove(String name) {
         byName.remove(name);
+        singleGpus.remove(name);
     }
 
-    /// {@return whether nothing is kept at all}
+    /// {@return whether nothing is kept at all, and no job selects nodes}
     public boolean isEmpty() {
-        return byName.isEmpty();
+        return byName.isEmpty() && selections.isEmpty();
     }
 
     /// {@return the reservation of this name}
@@ -71,19 +90,25 @@ public final class Windows {
     /// @param runsMillis how long it runs, 0 when nobody said: then it is taken not to end
     public Optional<String> keepsOff(
             JobSpec job, Iterable<Allocation> places, long at, long runsMillis) {
-        if (byName.isEmpty() && job.reservation().isEmpty()) {
+        if (isEmpty() && job.reservation().isEmpty()) {
             return Optional.empty();
         }
         Optional<PendingReason> refused = refuses(this, job, at);
         if (refused.isPresent()) {
             return job.reservation();
         }
-        BitSet shut = shut(job, at, runsMillis == 0 ? Long.MAX_VALUE : at + runsMillis);
+        long until = runsMillis == 0 ? Long.MAX_VALUE : at + runsMillis;
+        BitSet shut = shut(job, at, until);
+        SortedMap<Integer, Long> gpus = shutGpus(job, at, until);
         BitSet own = new BitSet();
         job.reservation().flatMap(this::find).ifPresent(window -> window.nodes().forEach(own::set));
         for (Allocation place : places) {
-            if (shut.get(place.nodeId())) {
-                return Optional.of("a reservation");
+            if (shut.get(place.nodeId())
+                    || (gpus.getOrDefault(place.nodeId(), 0L) & place.gpuMask()) != 0) {
+                return Optional.of(
+                        selections.excluded(job).get(place.nodeId())
+                                ? "its nodeSelector"
+                                : "a reservation");
             }
             if (job.reservation().isPresent() && !own.get(place.nodeId())) {
                 return job.reservation();
@@ -94,13 +119,45 @@ public final class Windows {
 
     /// {@return the nodes that are kept from the job at some time between the two}
     public BitSet shut(JobSpec job, long from, long until) {
-        BitSet shut = new BitSet();
+        BitSet shut = (BitSet) selections.excluded(job).clone();
         for (ReservationImage window : byName.values()) {
             if (bars(window, job, from, until)) {
-                window.nodes().forEach(shut::set);
+                for (int node : window.nodes()) {
+                    if (gpusOf(window, node) == -1) {
+                        shut.set(node);
+                    }
+                }
             }
         }
         return shut;
+    }
+
+    /// {@return the GPUs that are kept from the job on nodes of which only some are reserved}
+    SortedMap<Integer, Long> shutGpus(JobSpec job, long from, long until) {
+        SortedMap<Integer, Long> masks = new TreeMap<>();
+        for (ReservationImage window : byName.values()) {
+            boolean own = job.reservation().equals(Optional.of(window.spec().name()));
+            if (!singleGpus
+                            .getOrDefault(window.spec().name(), Collections.emptySortedMap())
+                            .isEmpty()
+                    && (own || bars(window, job, from, until))) {
+                for (int node : window.nodes()) {
+                    long mask = gpusOf(window, node);
+                    if (mask != -1) {
+                        masks.merge(node, own ? ~mask : mask, (a, b) -> a | b);
+                    }
+                }
+            }
+        }
+        return masks;
+    }
+
+    /// {@return the GPUs of a node that a reservation keeps; -1 for the whole node}
+    private long gpusOf(ReservationImage window, int node) {
+        SortedMap<String, Long> single = singleGpus.get(window.spec().name());
+        return single == null || single.isEmpty()
+                ? -1
+                : free.spec(node).map(spec -> single.get(spec.name())).orElse(-1L);
     }
 
     /// {@return the first window that keeps nodes from the job then}
@@ -116,6 +173,7 @@ public final class Windows {
                                         name, window.startAt(), window.endAt()));
             }
         }
-        return Optional.empty();
+        String selector = NodeSelector.of(job);
+        return selector.isEmpty() ? Optional.empty() : Optional.of(new SelectedNodesBusy(selector));
     }
 }

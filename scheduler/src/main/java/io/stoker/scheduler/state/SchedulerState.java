@@ -158,7 +158,7 @@ public record SchedulerState(
                 new RunningJobs(),
                 new Claims(),
                 new PromisedPlaces(),
-                new Windows(),
+                new Windows(free),
                 new Boards(free));
     }
 

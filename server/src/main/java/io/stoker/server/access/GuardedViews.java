@@ -36,6 +36,7 @@ import io.stoker.server.view.CheckpointCopies;
 import io.stoker.server.view.DecisionId;
 import io.stoker.server.view.EventJobs;
 import io.stoker.server.view.JobProgress;
+import io.stoker.server.view.NotifyRules;
 import io.stoker.server.view.PlanRecord;
 import io.stoker.server.view.Views;
 import io.stoker.server.view.WorkerUse;
@@ -274,6 +275,11 @@ final class GuardedViews implements Views {
     }
 
     // What follows tells nothing of anybody's jobs.
+
+    @Override
+    public NotifyRules notifyRules() {
+        return all.notifyRules();
+    }
 
     @Override
     public long index() {

@@ -6,6 +6,7 @@ import io.stoker.model.Pool;
 import io.stoker.model.PoolSpec;
 import io.stoker.model.ServiceSpec;
 import io.stoker.model.Workflow;
+import io.stoker.model.interactive.Notification;
 import io.stoker.server.view.Views;
 import io.stoker.spec.document.Fields;
 import io.stoker.spec.document.FileProblem;
@@ -57,10 +58,23 @@ public final class Bodies {
     public static JobFile.Accepted file(Tree body, Request request, long now, Views views) {
         JobFile.Result result = JobFile.parse(body, defaults(request, now, views));
         return switch (result) {
-            case JobFile.Accepted accepted -> OldDependencies.resolve(accepted, views, now);
+            case JobFile.Accepted accepted -> {
+                requireWebhook(accepted.spec(), views);
+                yield OldDependencies.resolve(accepted, views, now);
+            }
             case JobFile.Refused refused ->
                     throw new ProblemException(Problem.ofFields(refused.problems()));
         };
+    }
+
+    private static void requireWebhook(JobSpec job, Views views) {
+        Notification.of(job.environment())
+                .filter(one -> !one.webhook().isEmpty())
+                .flatMap(one -> views.notifyRules().refuses(one.webhook()))
+                .ifPresent(why -> {
+                    throw new ProblemException(
+                            Problem.of(ProblemCode.INVALID_FIELD, "notify.webhook: " + why));
+                });
     }
 
     private static JobFile.Defaults defaults(Request request, long now, Views views) {
@@ -107,7 +121,10 @@ public final class Bodies {
     public static Workflow workflow(Tree body, Request request, long now, Views views) {
         WorkflowFile.Result result = WorkflowFile.parse(body, defaults(request, now, views));
         return switch (result) {
-            case WorkflowFile.Accepted accepted -> accepted.workflow();
+            case WorkflowFile.Accepted accepted -> {
+                accepted.workflow().steps().forEach(step -> requireWebhook(step.job(), views));
+                yield accepted.workflow();
+            }
             case WorkflowFile.Refused refused ->
                     throw new ProblemException(Problem.ofFields(refused.problems()));
         };

@@ -253,6 +253,7 @@ public enum ProblemCode {
             case Rejection.GangTooLarge no -> GANG_TOO_LARGE;
             case Rejection.RolesTooLarge no -> GANG_TOO_LARGE;
             case Rejection.NoSuchGpus no -> GANG_TOO_LARGE;
+            case Rejection.NoSuchNodes no -> GANG_TOO_LARGE;
             case Rejection.SizeRefused no -> SIZE_REFUSED;
             case Rejection.WrongState no -> WRONG_STATE;
             case Rejection.WaitsWithArray no -> WAITS_WITH_ARRAY;

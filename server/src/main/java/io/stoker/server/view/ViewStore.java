@@ -76,6 +76,7 @@ public final class ViewStore implements Views {
     private volatile HealthStatus health = HealthStatus.OFF;
     private volatile int featureLevel = FeatureLevel.FIRST;
     private volatile boolean ready;
+    private volatile NotifyRules notifyRules = NotifyRules.NONE;
     private volatile Optional<HistoryReader> history = Optional.empty();
 
     // Owned by the brain's thread.
@@ -386,6 +387,15 @@ public final class ViewStore implements Views {
     public Optional<String> formerNodeName(int nodeId) {
         return Optional.ofNullable(formerNodes.get(nodeId))
                 .or(() -> history.flatMap(one -> one.removedNode(nodeId)));
+    }
+
+    public void notifyRules(NotifyRules rules) {
+        notifyRules = rules;
+    }
+
+    @Override
+    public NotifyRules notifyRules() {
+        return notifyRules;
     }
 
     public void history(HistoryReader reader) {

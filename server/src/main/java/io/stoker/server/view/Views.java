@@ -62,6 +62,9 @@ public interface Views {
         return job(id).or(() -> olderJobs().flatMap(history -> history.job(id)).map(this::shown));
     }
 
+    /// {@return where notifications may go}
+    NotifyRules notifyRules();
+
     /// {@return the job as it may be shown to who asks, whose programs and environments stay his
     /// own}
     default JobImage shown(JobImage job) {

@@ -320,6 +320,8 @@ final class JobDecoder {
             JobSpec before = job;
             job = fields.made("reservation", job, () -> before.withReservation(reservation.get()));
         }
+        job = SelectorField.read(fields, job);
+        job = NotifyField.read(fields, job);
         job = job.withOutput(output(fields));
         Optional<String> workdir = fields.text("workdir");
         if (workdir.isPresent()) {
@@ -405,7 +407,6 @@ final class JobDecoder {
         fields.notYet("energy", "leave it out");
         fields.notYet("budget", "leave it out");
         fields.notYet("idlePolicy", "leave it out");
-        fields.notYet("notify", "follow /api/v1/stream");
     }
 
     private static Map<String, JobKind> kinds() {

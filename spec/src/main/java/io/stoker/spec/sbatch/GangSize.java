@@ -1,5 +1,6 @@
 package io.stoker.spec.sbatch;
 
+import io.stoker.model.HostList;
 import io.stoker.spec.document.GpuNames;
 import io.stoker.spec.document.Mark;
 import io.stoker.spec.document.Tree;
@@ -142,6 +143,17 @@ final class GangSize {
                 all.approximated("nodes", "`workers`: the least of the range");
             }
             return nodesWithin(minimum, maximum);
+        }
+        Optional<GivenOption> named = all.option("nodelist").filter(one -> !one.value().isBlank());
+        if (named.isPresent()) {
+            try {
+                long hosts =
+                        Math.max(
+                                1, HostList.names(named.get().value()).stream().distinct().count());
+                return nodesWithin(hosts, hosts);
+            } catch (IllegalArgumentException malformed) {
+                all.wrong(named.get(), "names such as n[1-4]");
+            }
         }
         if (tasks > 0 && tasksPerNode > 0) {
             return upTo(tasks, tasksPerNode);

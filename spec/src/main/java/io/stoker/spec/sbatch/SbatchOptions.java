@@ -83,14 +83,14 @@ public final class SbatchOptions {
             - get-user-env?        GET_USER_ENV     ignored      the submitter's variables are passed on
             - ignore-pbs           IGNORE_PBS       ignored      only #SBATCH and #STOKER lines are read
             - kill-on-invalid-dep= -                ignored      a job that can never start stays in the list: `stoker cancel`
-            - mail-type=           -                ignored      nobody sends mail: `stoker events -f` follows the job
-            - mail-user=           -                ignored      nobody sends mail: `stoker events -f` follows the job
+            - mail-type=           -                approximated `notify.on`, sent by the operator's `notifyCommand` if there is one; nothing is sent before a time limit or for tasks
+            - mail-user=           -                mapped       `notify.to`
             - mcs-label=           -                ignored      there are no such labels
             - network=             NETWORK          ignored      the network is as it is
             k no-kill?             NO_KILL          ignored      a lost node starts the job again
             O overcommit           OVERCOMMIT       mapped       `cpus`: those of one task on each node
             s oversubscribe        -                ignored      nodes are shared anyway
-            - prefer=              -                ignored      a wish; nodes have no features here
+            - prefer=              -                ignored      features are never preferred; `--constraint` requires them
             - profile=             PROFILE          ignored      usage is measured for every job
             - propagate?           -                ignored      limits are the node's
             - reboot               -                ignored      nodes are not booted for jobs
@@ -104,10 +104,10 @@ public final class SbatchOptions {
             - resv-ports?          -                ignored      `MASTER_PORT` is free for the job
             - stepmgr              -                ignored      the script's node manages its steps anyway
             v verbose              DEBUG            ignored      `stoker submit --explain` tells more
-            C constraint=          CONSTRAINT       refused      nodes have no features; name a GPU type (`--gpus-per-node=h100:8`) or a `--reservation`
-            w nodelist=            -                refused      nodes are not chosen by name; reserve them and name the `--reservation`
+            C constraint=          CONSTRAINT       mapped       `nodeSelector`: a feature is a label or a GPU type; `&` and `|`, without counts or brackets
+            w nodelist=            -                approximated `nodeSelector`: only these nodes, but workers that fit on one of them may share it
             F nodefile=            -                refused      nodes are not chosen by name; reserve them and name the `--reservation`
-            x exclude=             -                refused      nodes are not excluded by job; `stoker drain NODE` keeps all jobs off a bad one
+            x exclude=             -                mapped       `nodeSelector`
             i input=               INPUT            refused      let the script read it: `program < FILE`
             L licenses=            -                refused      licences are not counted; a queue with a limit of running jobs can stand for one
             - gpus-per-socket=     -                refused      say `--gpus-per-node`

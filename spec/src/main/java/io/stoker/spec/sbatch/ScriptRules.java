@@ -1,15 +1,22 @@
 package io.stoker.spec.sbatch;
 
 import io.stoker.model.JobSpec;
+import io.stoker.model.NodeSelector;
+import io.stoker.model.interactive.Notification;
+import io.stoker.spec.document.Mark;
 import io.stoker.spec.document.Tree;
 import java.time.Instant;
 import java.time.ZoneId;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /// What a script asks for beside its size: names, times, places, signals.
 ///
@@ -36,6 +43,72 @@ record ScriptRules(Translation all, long now, ZoneId zone) {
         dependencies();
         times();
         all.same("reservation", "reservation");
+        nodes();
+        all.option("mail-type").ifPresent(this::mail);
+    }
+
+    private void nodes() {
+        List<String> terms = new ArrayList<>();
+        List<GivenOption> given =
+                Stream.of("constraint", "nodelist", "exclude")
+                        .flatMap(name -> all.option(name).stream())
+                        .filter(one -> !one.value().isBlank())
+                        .toList();
+        for (GivenOption option : given) {
+            String value = option.value().strip();
+            if (option.option().name().equals("constraint")) {
+                // Slurm reads a|b&c from the left, which a list of conditions would not.
+                boolean plain =
+                        value.matches("[^|()]*|[^&,()]*")
+                                || value.replaceAll("(?<=^|[&,])\\([^&,()]+\\)(?=$|[&,])", "x")
+                                        .matches("[^|()]*");
+                if (!plain || value.matches("(?s).*[\\[*].*")) {
+                    all.wrong(option, "features such as a100&nvme, a100|h100 or nvme&(a100|h100)");
+                }
+                terms.add(value.replace('&', ',').replaceAll("[()]", ""));
+            } else if (value.contains("/")) {
+                all.wrong(option, "names such as n[1-4]; for a file write $(paste -sd, FILE)");
+            } else {
+                boolean excludes = option.option().name().equals("exclude");
+                terms.add(
+                        NodeSelector.split(value).stream()
+                                .map(hosts ->
+                                        (excludes ? "!" : "") + NodeSelector.HOSTNAME + "=" + hosts)
+                                .collect(Collectors.joining(excludes ? "," : "|")));
+            }
+        }
+        if (!terms.isEmpty()) {
+            all.put(given.getFirst(), JobTree.text(String.join(",", terms)), "nodeSelector");
+        }
+    }
+
+    private void mail(GivenOption option) {
+        List<String> on =
+                Stream.of(option.value().toUpperCase(Locale.ROOT).split(","))
+                        .flatMap(type ->
+                                switch (type.strip()) {
+                                    case "BEGIN" -> Stream.of("started");
+                                    case "END" -> Stream.of("ended");
+                                    case "FAIL", "TIME_LIMIT" -> Stream.of("failed");
+                                    case "REQUEUE" -> Stream.of("requeued");
+                                    case "ALL" -> Stream.of("started", "ended", "requeued");
+                                    default -> Stream.<String>empty();
+                                })
+                        .distinct()
+                        .toList();
+        // Templates often keep a placeholder such as <you>@example.org, which must not stop the
+        // job.
+        Optional<GivenOption> user = all.option("mail-user");
+        if (user.isPresent() && !user.get().value().matches(Notification.ADDRESSES)) {
+            all.warn("mail-user", "no mail is sent, because this is no address");
+        } else if (!on.isEmpty()) {
+            all.put(
+                    option,
+                    new Tree.Items(on.stream().<Tree>map(JobTree::text).toList(), new Mark(1, 1)),
+                    "notify",
+                    "on");
+            user.ifPresent(to -> all.put(to, JobTree.text(to.value()), "notify", "to"));
+        }
     }
 
     private void partition(GivenOption option) {

@@ -173,6 +173,7 @@ class OptionsTest {
             case "signal" -> "USR1@60";
             case "segment" -> "1";
             case "priority" -> "700";
+            case "mail-type" -> "END";
             case "open-mode" -> "append";
             default -> "2";
         };
@@ -196,6 +197,7 @@ class OptionsTest {
                 switch (option.name()) {
                     case "mem-per-gpu", "cpus-per-gpu", "ntasks-per-gpu", "exclusive" ->
                             "--gpus-per-node=2 ";
+                    case "mail-user" -> "--mail-type=END ";
                     case "open-mode" -> "--output=a ";
                     default -> "";
                 };

@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.tuple;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class SlurmScriptTest {
 
@@ -119,13 +121,13 @@ class SlurmScriptTest {
 
     @Test
     void whatWouldBeAnotherJobIsRefusedByNameUnlessOneIsLenient() {
-        String script = Scripts.with("--exclude=n17");
+        String script = Scripts.with("--cluster-constraint=a");
 
         assertThat(new Scripts().problems(script))
                 .singleElement()
                 .asString()
-                .startsWith("line 2: --exclude: not supported; ")
-                .contains("stoker drain");
+                .startsWith("line 2: --cluster-constraint: not supported; ")
+                .contains("another cluster");
         assertThat(new Scripts().lenient().file(script)).containsEntry("workers", "1");
     }
 
@@ -226,5 +228,38 @@ class SlurmScriptTest {
     void optionsEndWhereTheScriptIsNamed() throws Misuse {
         assertThat(SlurmScript.behindOptions(List.of("-N2", "-p", "gpu", "a.sh", "-n", "--x")))
                 .containsExactly("a.sh", "-n", "--x");
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = ';',
+            value = {
+                "-C nvme&(a100|h100);nvme,a100|h100;1",
+                "-w n[1,3],m2;hostname=n[1,3]|hostname=m2;3",
+                "-x n[1-2],m2 -C a100;a100,!hostname=n[1-2],!hostname=m2;1"
+            })
+    void nodesAreChosenByFeaturesAndNames(String options, String selector, String workers) {
+        assertThat(new Scripts().file(Scripts.with(options)))
+                .containsEntry("nodeSelector", selector)
+                .containsEntry("workers", workers);
+    }
+
+    @Test
+    void featuresWithCountsOrAnUnclearOrderAreRefused() {
+        assertThat(new Scripts().problems(Scripts.with("-C a100*2"))).hasSize(1);
+        assertThat(new Scripts().problems(Scripts.with("-C a&b|c"))).hasSize(1);
+    }
+
+    @Test
+    void mailOptionsBecomeANotification() {
+        assertThat(
+                        new Scripts()
+                                .file(
+                                        Scripts.with(
+                                                "--mail-type=BEGIN,fail --mail-user=ada@example.org"))
+                                .toString())
+                .contains("started", "failed", "notify.to=ada@example.org");
+        assertThat(new Scripts().file(Scripts.with("--mail-type=ALL --mail-user=<you>")).keySet())
+                .noneMatch(key -> key.startsWith("notify"));
     }
 }

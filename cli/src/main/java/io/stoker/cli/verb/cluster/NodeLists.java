@@ -13,6 +13,7 @@ import io.stoker.cli.verb.ListVerb;
 import io.stoker.client.StokerClient;
 import java.util.List;
 import java.util.Locale;
+import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -63,6 +64,24 @@ public final class NodeLists {
                         right("MEMORY", (Node node) -> size(node.spec().memoryMib())).onlyWide(),
                         right("HEARD", NodeLists::heard).onlyWide(),
                         left("ADDRESS", (Node node) -> node.spec().address()).onlyWide(),
+                        left(
+                                        "LABELS",
+                                        (Node node) ->
+                                                new TreeMap<>(node.metadata().labels())
+                                                        .entrySet().stream()
+                                                                .filter(one ->
+                                                                        !one.getKey()
+                                                                                .equals("limits"))
+                                                                .map(one ->
+                                                                        one.getKey()
+                                                                                + (one.getValue()
+                                                                                                .isEmpty()
+                                                                                        ? ""
+                                                                                        : "="
+                                                                                                + one
+                                                                                                        .getValue()))
+                                                                .collect(Collectors.joining(",")))
+                                .onlyWide(),
                         left("REASON", node -> node.status().drainReason())));
     }
 

@@ -80,7 +80,11 @@ public final class ReservationVerb {
                     Options.text(spec, "RULE", "It recurs: five cron fields.", "--cron");
                     Options.text(
                             spec, "ZONE", "Whose clocks the rule means (default: UTC).", "--zone");
-                    Options.text(spec, "NAMES", "Names of nodes, with commas.", "--nodes");
+                    Options.text(
+                            spec,
+                            "NAMES",
+                            "Names of nodes, or of single GPUs such as n1:0 or n1:2-3, with commas.",
+                            "--nodes");
                     Options.text(spec, "NAME", "All nodes of a block.", "--block");
                     Options.text(spec, "NAME", "All nodes of a rack.", "--rack");
                     Options.text(spec, "COUNT", "Whole nodes with so many GPUs.", "--gpus");

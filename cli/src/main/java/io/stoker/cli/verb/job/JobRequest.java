@@ -90,6 +90,11 @@ public record JobRequest(
                 spec, "NAME", "A port that the node chooses; the job finds it in $PORT.", "--port");
         Options.text(
                 spec, "TIME", "End the job when it has been idle for this long.", "--idle-timeout");
+        Options.text(
+                spec,
+                "LABELS",
+                "Only on such nodes: zone=a,nvme or hostname=n[1-4].",
+                "--node-selector");
         Options.text(spec, "REALM", "real or simulated.", "--realm");
         Options.text(spec, "DIR", "Where workers start.", "--workdir");
     }
@@ -260,6 +265,7 @@ public record JobRequest(
                     "ports",
                     new Json.Arr(arguments.texts("--port").stream().map(Json::of).toList()));
         }
+        text(arguments, "--node-selector", flags, "nodeSelector");
         text(arguments, "--realm", flags, "realm");
         arguments
                 .text("--workdir")

@@ -62,6 +62,7 @@ public final class AgentVerb extends NamedVerb {
                 Setting.JOB_USER,
                 Setting.PRIVATE_TMP,
                 Setting.GPU_SHARING,
+                Setting.NODE_LABELS,
                 Setting.NODE_RACK,
                 Setting.NODE_BLOCK,
                 Setting.NODE_ROW,

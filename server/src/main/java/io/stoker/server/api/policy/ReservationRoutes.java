@@ -33,6 +33,7 @@ import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 
 /// `/api/v1/reservations`.
 public final class ReservationRoutes implements ResourceApi {
@@ -161,6 +162,7 @@ public final class ReservationRoutes implements ResourceApi {
     private Reservation shape(ReservationImage image) {
         ReservationSpec spec = image.spec();
         ReservationSpec.Place place = spec.place();
+        Map<String, Long> single = place.singleGpus();
         return new Reservation(
                 V1,
                 "Reservation",
@@ -185,7 +187,12 @@ public final class ReservationRoutes implements ResourceApi {
                         image.nodes().stream().map(id -> Names.node(views, id)).toList(),
                         image.nodes().stream()
                                 .flatMap(id -> views.node(id).stream())
-                                .mapToInt(node -> node.spec().gpus().size())
+                                .mapToInt(node ->
+                                        Math.min(
+                                                node.spec().gpus().size(),
+                                                Long.bitCount(
+                                                        single.getOrDefault(
+                                                                node.spec().name(), -1L))))
                                 .sum()));
     }
 

@@ -1,0 +1,108 @@
+package io.stoker.model;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SortedSet;
+import java.util.TreeSet;
+
+/// Which nodes a job may use, such as `zone=a,nvme|ssd,!hostname=n[3-5]`: commas separate
+/// conditions that must all hold, `|` alternatives, and `!` negates one.
+///
+/// `key=value` asks for a label's value, and `key` for a label or a GPU type. `hostname` takes a
+/// host list; `rack` and `block` are labels of every node.
+public final class NodeSelector {
+
+    /// The label of a job that holds its selector.
+    public static final String LABEL = "stoker/node-selector";
+
+    public static final String HOSTNAME = "hostname";
+    public static final int MAX_LENGTH = 4_096;
+
+    /// What a label's key or value may be.
+    public static final String WORD = "[A-Za-z0-9][A-Za-z0-9._/:+-]{0,126}";
+
+    private static final int MAX_NAMES = 100_000;
+
+    private final List<List<Condition>> all = new ArrayList<>();
+
+    /// @param values any of them; empty for any value
+    private record Condition(boolean negated, String key, SortedSet<String> values) {
+
+        boolean holds(NodeSpec node) {
+            String value =
+                    switch (key) {
+                        case HOSTNAME -> node.name();
+                        case "rack" -> node.labels().getOrDefault(key, node.rack());
+                        case "block" -> node.labels().getOrDefault(key, node.block());
+                        default -> node.labels().get(key);
+                    };
+            if (values.isEmpty()) {
+                return negated
+                        != (value != null
+                                || node.gpus().stream()
+                                        .anyMatch(gpu -> gpu.type().equalsIgnoreCase(key)));
+            }
+            return negated != (value != null && values.contains(value));
+        }
+    }
+
+    private NodeSelector() {}
+
+    /// {@return a job's selector as text; empty for any node}
+    public static String of(JobSpec job) {
+        return job.labels().isEmpty() ? "" : job.labels().getOrDefault(LABEL, "");
+    }
+
+    /// @throws IllegalArgumentException that says what is wrong
+    public static NodeSelector parse(String text) {
+        if (text.length() > MAX_LENGTH) {
+            throw new IllegalArgumentException(
+                    "nodeSelector: expected at most %d characters, found %d"
+                            .formatted(MAX_LENGTH, text.length()));
+        }
+        NodeSelector selector = new NodeSelector();
+        int names = 0;
+        for (String term : split(text)) {
+            List<Condition> any = new ArrayList<>();
+            for (String word : term.split("\\|", -1)) {
+                any.add(condition(word.strip()));
+                names += any.getLast().values().size();
+                if (names > MAX_NAMES) {
+                    throw new IllegalArgumentException(
+                            "nodeSelector: expected at most %d names, found more"
+                                    .formatted(MAX_NAMES));
+                }
+            }
+            selector.all.add(any);
+        }
+        return selector;
+    }
+
+    /// {@return the parts between commas, except those in the brackets of a host list}
+    public static List<String> split(String text) {
+        return List.of(text.split(",(?![^\\[]*])", -1));
+    }
+
+    private static Condition condition(String word) {
+        String[] sides = word.replaceFirst("^!", "").split("!?=", 2);
+        String key = sides[0].strip();
+        String value = sides.length == 2 ? sides[1].strip() : "";
+        boolean hosts = key.equals(HOSTNAME) && !value.isEmpty();
+        if (!key.matches(WORD) || sides.length == 2 && !hosts && !value.matches(WORD)) {
+            throw new IllegalArgumentException(
+                    "nodeSelector: expected a condition such as zone=a, nvme or !hostname=n[1-4], found \"%s\""
+                            .formatted(word));
+        }
+        return new Condition(
+                word.startsWith("!") != word.contains("!="),
+                key,
+                new TreeSet<>(
+                        hosts
+                                ? HostList.names(value)
+                                : value.isEmpty() ? List.of() : List.of(value)));
+    }
+
+    public boolean matches(NodeSpec node) {
+        return all.stream().allMatch(any -> any.stream().anyMatch(one -> one.holds(node)));
+    }
+}

@@ -1,0 +1,76 @@
+package io.stoker.model.interactive;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/// Whom a job's events are sent to. It travels in the job's variables, which other users do not
+/// see: a webhook's URL is often a secret.
+///
+/// @param webhook empty for the operator's command
+/// @param to the address that the command gets; empty for the job's user
+public record Notification(List<String> on, String webhook, String to) {
+
+    /// `ended` is any of `completed`, `failed` and `cancelled`.
+    public static final List<String> EVENTS =
+            List.of("started", "requeued", "completed", "failed", "cancelled", "ended");
+
+    private static final String ON = "STOKER_NOTIFY_ON";
+    private static final String WEBHOOK = "STOKER_NOTIFY_WEBHOOK";
+    private static final String TO = "STOKER_NOTIFY_TO";
+    private static final int MAX_URL_LENGTH = 2_048;
+    private static final String ADDRESS = "[A-Za-z0-9_][A-Za-z0-9._+@-]{0,253}";
+
+    /// What `to` may be. It cannot begin like an option.
+    public static final String ADDRESSES = ADDRESS + "(," + ADDRESS + "){0,7}";
+
+    /// @throws IllegalArgumentException that names the field
+    public Notification {
+        on = List.copyOf(on);
+        if (on.isEmpty() || !EVENTS.containsAll(on)) {
+            throw new IllegalArgumentException(
+                    "notify.on: expected some of %s, found %s"
+                            .formatted(String.join(", ", EVENTS), on));
+        }
+        if (!webhook.isEmpty()
+                && (webhook.length() > MAX_URL_LENGTH
+                        || !webhook.matches("https?://[A-Za-z0-9.\\[\\]:-]+([/?][!-~]*)?"))) {
+            throw new IllegalArgumentException(
+                    "notify.webhook: expected an http or https URL of at most %d characters, without a user or spaces"
+                            .formatted(MAX_URL_LENGTH));
+        }
+        if (!to.isEmpty() && !to.matches(ADDRESSES)) {
+            throw new IllegalArgumentException(
+                    "notify.to: expected up to 8 addresses such as ada@example.org, with commas between, found "
+                            + to);
+        }
+    }
+
+    /// Users can set these variables themselves, so what is malformed counts as none.
+    public static Optional<Notification> of(Map<String, String> variables) {
+        String on = variables.get(ON);
+        try {
+            return on == null
+                    ? Optional.empty()
+                    : Optional.of(
+                            new Notification(
+                                    List.of(on.split(",")),
+                                    variables.getOrDefault(WEBHOOK, ""),
+                                    variables.getOrDefault(TO, "")));
+        } catch (IllegalArgumentException malformed) {
+            return Optional.empty();
+        }
+    }
+
+    public void addTo(Map<String, String> variables) {
+        variables.put(ON, String.join(",", on));
+        variables.put(WEBHOOK, webhook);
+        variables.put(TO, to);
+    }
+
+    public boolean wants(String event) {
+        return on.contains(event)
+                || on.contains("ended")
+                        && List.of("completed", "failed", "cancelled").contains(event);
+    }
+}

@@ -1,0 +1,81 @@
+package io.stoker.scheduler.reservation;
+
+import io.stoker.model.JobSpec;
+import io.stoker.model.NodeSelector;
+import io.stoker.model.NodeSpec;
+import io.stoker.scheduler.capacity.FreeIndex;
+import java.util.Arrays;
+import java.util.BitSet;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+
+/// The nodes that jobs' selectors leave out, kept for as long as a job has that selector.
+public final class Selections {
+
+    private final FreeIndex free;
+    private final TreeMap<String, Selection> used = new TreeMap<>();
+
+    private static final class Selection {
+        int jobs;
+        long roster = -1;
+        BitSet excluded = new BitSet();
+    }
+
+    Selections(FreeIndex free) {
+        this.free = free;
+    }
+
+    /// A job came, or with -1 has ended.
+    public void count(JobSpec job, int change) {
+        String text = NodeSelector.of(job);
+        // An array stands for its tasks.
+        if (!text.isEmpty() && job.task().isEmpty()) {
+            Selection selection = used.computeIfAbsent(text, _ -> new Selection());
+            selection.jobs += change;
+            if (selection.jobs <= 0) {
+                used.remove(text);
+            }
+        }
+    }
+
+    boolean isEmpty() {
+        return used.isEmpty();
+    }
+
+    /// {@return the nodes that a job may not use; read only}
+    public BitSet excluded(JobSpec job) {
+        String text = NodeSelector.of(job);
+        Selection selection = used.getOrDefault(text, new Selection());
+        if (!text.isEmpty() && selection.roster != free.roster()) {
+            Predicate<NodeSpec> matches = matcher(text);
+            selection.roster = free.roster();
+            selection.excluded = new BitSet();
+            for (int node = 0; node < free.nodeLimit(); node++) {
+                selection.excluded.set(node, free.spec(node).filter(matches.negate()).isPresent());
+            }
+        }
+        return selection.excluded;
+    }
+
+    /// {@return how many workers of a job the nodes that it may use would hold if they were empty}
+    public long capacity(JobSpec job) {
+        BitSet excluded = excluded(job);
+        // A gang with roles has workers of several sizes, so only its nodes are counted.
+        return Arrays.stream(free.nodesOf(job.realm()))
+                .filter(node -> !excluded.get(node))
+                .mapToLong(node ->
+                        job.roles().isEmpty()
+                                ? free.mostWorkersOn(node, job.worker())
+                                : job.workers())
+                .sum();
+    }
+
+    /// A label that was written by hand may be no selector; it then matches no node.
+    private static Predicate<NodeSpec> matcher(String text) {
+        try {
+            return NodeSelector.parse(text)::matches;
+        } catch (IllegalArgumentException malformed) {
+            return _ -> false;
+        }
+    }
+}

@@ -1,0 +1,231 @@
+package io.stoker.server.notify;
+
+import io.stoker.model.Event;
+import io.stoker.model.interactive.Notification;
+import io.stoker.server.http.Json;
+import io.stoker.server.view.NotifyRules;
+import io.stoker.server.view.Views;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Sends notifications while this controller leads. Each user has a queue of their own, so a slow
+/// receiver delays only later notifications of the same user.
+public final class Notifier implements AutoCloseable {
+
+    private static final Logger LOG = LoggerFactory.getLogger(Notifier.class);
+    private static final int MAX_EVENTS = 100_000;
+    private static final int MAX_WAITING_OF_USER = 1_000;
+    private static final int ATTEMPTS = 3;
+    private static final Duration TIMEOUT = Duration.ofSeconds(10);
+
+    private final Views views;
+    private final NotifyRules rules;
+    private final BlockingQueue<Views.Recorded> events = new LinkedBlockingQueue<>(MAX_EVENTS);
+    private final Map<String, java.util.concurrent.ThreadPoolExecutor> users = new HashMap<>();
+    // Redirects are not followed: they could lead to a host that is not allowed.
+    private final HttpClient http =
+            HttpClient.newBuilder()
+                    .version(HttpClient.Version.HTTP_1_1)
+                    .connectTimeout(TIMEOUT)
+                    .build();
+    private final AutoCloseable subscription;
+    private final Thread thread;
+
+    private Notifier(Views views) {
+        this.views = views;
+        this.rules = views.notifyRules();
+        this.thread = Thread.ofVirtual().name("stoker-notify").unstarted(this::dispatch);
+        this.subscription = views.subscribe(this::take);
+    }
+
+    public static Notifier start(Views views) {
+        Notifier notifier = new Notifier(views);
+        notifier.thread.start();
+        return notifier;
+    }
+
+    /// Followers and replays send nothing.
+    private void take(Views.Recorded one) {
+        boolean told =
+                one.event() instanceof Event.JobStarted
+                        || one.event() instanceof Event.JobFinished
+                        || one.event() instanceof Event.JobRequeued;
+        if (told && views.ready()) {
+            events.offer(one);
+        }
+    }
+
+    private void dispatch() {
+        try {
+            while (true) {
+                Views.Recorded one = events.take();
+                while (views.index() < one.index()) {
+                    Thread.sleep(5);
+                }
+                // An array is told of as a whole.
+                views.job(((Event.JobEvent) one.event()).jobId())
+                        .filter(job -> job.spec().task().isEmpty())
+                        .ifPresent(job ->
+                                Notification.of(job.spec().environment())
+                                        .ifPresent(asked ->
+                                                Message.of(one, job)
+                                                        .filter(message ->
+                                                                asked.wants(message.event()))
+                                                        .ifPresent(message ->
+                                                                enqueue(asked, message))));
+            }
+        } catch (InterruptedException closed) {
+            users.values().forEach(ExecutorService::shutdownNow);
+            http.shutdownNow();
+        }
+    }
+
+    private void enqueue(Notification asked, Message message) {
+        users.computeIfAbsent(
+                        message.user(),
+                        user ->
+                                new java.util.concurrent.ThreadPoolExecutor(
+                                        0,
+                                        1,
+                                        1,
+                                        TimeUnit.SECONDS,
+                                        new LinkedBlockingQueue<>(MAX_WAITING_OF_USER),
+                                        Thread.ofVirtual().factory(),
+                                        (_, _) ->
+                                                LOG.warn(
+                                                        "a notification of {} is dropped: {} are waiting",
+                                                        user,
+                                                        MAX_WAITING_OF_USER)))
+                .execute(() -> deliver(asked, message));
+    }
+
+    private void deliver(Notification asked, Message message) {
+        try {
+            if (!asked.webhook().isEmpty()) {
+                warn(
+                        message,
+                        "webhook",
+                        rules.refuses(asked.webhook()).isPresent()
+                                ? "its host is not in notifyHosts"
+                                : post(URI.create(asked.webhook()), message));
+            }
+            if (asked.webhook().isEmpty() || !asked.to().isEmpty()) {
+                warn(
+                        message,
+                        "command",
+                        rules.command().isEmpty()
+                                ? "notifyCommand is not set"
+                                : run(asked.to().isEmpty() ? message.user() : asked.to(), message));
+            }
+        } catch (InterruptedException closed) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private static void warn(Message message, String way, String failure) {
+        if (!failure.isEmpty()) {
+            LOG.warn(
+                    "job {}: \"{}\" was not sent by {}: {}",
+                    message.job(),
+                    message.event(),
+                    way,
+                    failure);
+        }
+    }
+
+    /// {@return why it failed; empty when it did not} The URL stays out of the log.
+    private String post(URI webhook, Message message) throws InterruptedException {
+        HttpRequest request =
+                HttpRequest.newBuilder(webhook)
+                        .timeout(TIMEOUT)
+                        .header("Content-Type", "application/json")
+                        .POST(HttpRequest.BodyPublishers.ofByteArray(Json.bytes(message)))
+                        .build();
+        for (int attempt = 1; ; attempt++) {
+            String failure;
+            try {
+                // The body is not read, so it cannot be endless.
+                HttpResponse<InputStream> response =
+                        http.send(request, HttpResponse.BodyHandlers.ofInputStream());
+                response.body().close();
+                failure = response.statusCode() / 100 == 2 ? "" : "status " + response.statusCode();
+                if (response.statusCode() < 500 && response.statusCode() != 429) {
+                    return failure;
+                }
+            } catch (IOException unreachable) {
+                failure = unreachable.getClass().getSimpleName();
+            }
+            if (attempt == ATTEMPTS) {
+                return failure;
+            }
+            Thread.sleep(1_000L * attempt * attempt);
+        }
+    }
+
+    /// Users' text reaches the command only as variables and input.
+    private String run(String to, Message message) throws InterruptedException {
+        if (!to.matches(Notification.ADDRESSES)) {
+            return "the user's name is no address; set notify.to";
+        }
+        ProcessBuilder builder =
+                new ProcessBuilder("/bin/sh", "-c", rules.command(), "stoker-notify")
+                        .redirectOutput(ProcessBuilder.Redirect.DISCARD)
+                        .redirectError(ProcessBuilder.Redirect.DISCARD);
+        builder.environment()
+                .keySet()
+                .retainAll(Set.of("PATH", "HOME", "USER", "LOGNAME", "LANG", "TZ"));
+        builder.environment()
+                .putAll(
+                        Map.of(
+                                "STOKER_TO",
+                                to,
+                                "STOKER_SUBJECT",
+                                message.text(),
+                                "STOKER_EVENT",
+                                message.event(),
+                                "STOKER_JOB_ID",
+                                Long.toString(message.job())));
+        try {
+            Process process = builder.start();
+            try (OutputStream input = process.getOutputStream()) {
+                input.write(Json.bytes(message));
+                input.write('\n');
+            } catch (IOException unread) {
+                // The command need not read its input.
+            }
+            if (process.waitFor(TIMEOUT.multipliedBy(ATTEMPTS))) {
+                return process.exitValue() == 0 ? "" : "exit code " + process.exitValue();
+            }
+            process.descendants().forEach(ProcessHandle::destroyForcibly);
+            process.destroyForcibly();
+            return "it timed out and was killed";
+        } catch (IOException failed) {
+            return String.valueOf(failed.getMessage());
+        }
+    }
+
+    @Override
+    public void close() {
+        try {
+            subscription.close();
+        } catch (Exception never) {
+            throw new IllegalStateException("ending a subscription cannot fail", never);
+        }
+        thread.interrupt();
+    }
+}

@@ -1,0 +1,146 @@
+package io.stoker.server.http;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.sun.net.httpserver.HttpServer;
+import io.stoker.model.Realm;
+import io.stoker.protocol.net.FreePorts;
+import io.stoker.server.notify.Notifier;
+import io.stoker.server.view.NotifyRules;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Executors;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+@Timeout(60)
+class NotifyTest {
+
+    private final TestServer server = new TestServer();
+    private final BlockingQueue<String> calls = new LinkedBlockingQueue<>();
+    private final CountDownLatch end = new CountDownLatch(1);
+    private final AtomicInteger failures = new AtomicInteger(1);
+    private final HttpServer hooks =
+            HttpServer.create(new InetSocketAddress("127.0.0.1", FreePorts.next()), 0);
+    private final String host = "127.0.0.1:" + hooks.getAddress().getPort();
+
+    NotifyTest() throws IOException {
+        hooks.setExecutor(Executors.newVirtualThreadPerTaskExecutor());
+        hooks.createContext(
+                "/",
+                call -> {
+                    String path = call.getRequestURI().getPath();
+                    try (call) {
+                        if (path.equals("/hangs")) {
+                            end.await();
+                        }
+                        calls.add(
+                                path
+                                        + " "
+                                        + new String(
+                                                call.getRequestBody().readAllBytes(),
+                                                StandardCharsets.UTF_8));
+                        call.getResponseHeaders().add("Location", "/elsewhere");
+                        call.sendResponseHeaders(
+                                path.equals("/moved")
+                                        ? 307
+                                        : failures.getAndDecrement() > 0 ? 503 : 204,
+                                -1);
+                    } catch (InterruptedException stopped) {
+                        Thread.currentThread().interrupt();
+                    }
+                });
+        hooks.start();
+        server.cluster.join("n1", Realm.REAL, 8);
+    }
+
+    @AfterEach
+    void stop() {
+        end.countDown();
+        hooks.stop(0);
+        server.close();
+    }
+
+    private Notifier notifier(String command) {
+        server.cluster
+                .controller()
+                .viewStore()
+                .notifyRules(new NotifyRules(List.of(host), command));
+        return Notifier.start(server.cluster.controller().views());
+    }
+
+    private void run(String user, String notify, int code) {
+        long job =
+                server.submit(
+                        "{'name':'$(id) <b>','user':'%s','run':'true','retries':0,'notify':%s}"
+                                .formatted(user, notify)
+                                .replace('\'', '"'));
+        server.cluster.untilRunning(job);
+        server.cluster.exit(job, 0, code);
+    }
+
+    @Test
+    void aWebhookIsRetriedAndWaitsForNobodyElse() throws InterruptedException {
+        try (Notifier _ = notifier("")) {
+            run("bob", "{'webhook':'http://%s/hangs'}".formatted(host), 0);
+            run("ada", "{'webhook':'http://%s/moved'}".formatted(host), 0);
+            run("ada", "{'on':['failed'],'webhook':'http://%s/ada'}".formatted(host), 0);
+            run("ada", "{'on':['started','failed'],'webhook':'http://%s/ada'}".formatted(host), 3);
+
+            assertThat(calls.take()).startsWith("/moved {\"event\":\"completed\",\"job\":2");
+            assertThat(List.of(calls.take(), calls.take()))
+                    .allMatch(call -> call.startsWith("/ada {\"event\":\"started\",\"job\":4"));
+            assertThat(calls.take()).contains("\"event\":\"failed\"", "\"exitCode\":3");
+        }
+    }
+
+    @Test
+    void theCommandGetsTextAsText(@TempDir Path folder) throws IOException, InterruptedException {
+        Path mail = folder.resolve("mail");
+        try (Notifier _ =
+                notifier(
+                        "cd '%s'; echo \"$STOKER_TO|$STOKER_SUBJECT\" > new; mv new mail"
+                                .formatted(folder))) {
+            run("ada", "{'to':'ada@example.org'}", 0);
+            while (!Files.exists(mail)) {
+                java.util.concurrent.locks.LockSupport.parkNanos(5_000_000);
+            }
+            assertThat(mail).content().startsWith("ada@example.org|Job 1 ($(id)  b ) completed");
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "https://a.example.org/x,true",
+        "https://A.chat.test/,true",
+        "http://a.example.org,true",
+        "https://a.example.org:8443/,false",
+        "https://xa.example.org/,false",
+        "https://evilchat.test/,false",
+        "https://a.example.org.evil.test/,false"
+    })
+    void onlyAllowedHostsAreAccepted(String url, boolean allowed) {
+        server.cluster
+                .controller()
+                .viewStore()
+                .notifyRules(new NotifyRules(List.of("a.example.org", "*.chat.test"), ""));
+        TestServer.Got got =
+                server.post(
+                        "/api/v1/jobs?dryRun=true",
+                        "{\"run\":\"true\",\"notify\":{\"webhook\":\"%s\"}}".formatted(url));
+        assertThat(got.body().contains("notifyHosts")).isEqualTo(!allowed);
+        assertThat(got.status()).isEqualTo(allowed ? 200 : 422);
+    }
+}
