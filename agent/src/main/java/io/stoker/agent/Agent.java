@@ -4,6 +4,7 @@ import io.grpc.Channel;
 import io.stoker.agent.cgroup.Cgroups;
 import io.stoker.agent.cgroup.Isolation;
 import io.stoker.agent.checkpoints.CheckpointKeeper;
+import io.stoker.agent.container.ImagePulls;
 import io.stoker.agent.core.AgentAction;
 import io.stoker.agent.core.AgentCore;
 import io.stoker.agent.core.AgentInput;
@@ -19,7 +20,6 @@ import io.stoker.agent.notify.ProgressBoard;
 import io.stoker.agent.notify.Voices;
 import io.stoker.agent.process.LeaseGuard;
 import io.stoker.agent.process.ProcessWorkers;
-import io.stoker.agent.sandbox.WorkerEnvironment;
 import io.stoker.agent.slurm.SlurmDesk;
 import io.stoker.agent.trust.SecureLines;
 import io.stoker.agent.tunnel.TunnelDesk;
@@ -35,10 +35,8 @@ import io.stoker.protocol.MalformedException;
 import io.stoker.protocol.proto.CheckpointsKept;
 import io.stoker.protocol.proto.FromAgent;
 import io.stoker.protocol.proto.ToAgent;
-import io.stoker.spec.text.OwnEnvironment;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -93,6 +91,7 @@ public final class Agent implements AutoCloseable {
     private final SideRequests requests;
     private final OldFiles oldFiles;
     private final LeaseShell lease;
+    private final ImagePulls pulls;
     private final Launches launches;
     private final Link link;
     private final Wire.Speaker speaker;
@@ -120,12 +119,8 @@ public final class Agent implements AutoCloseable {
                         config.virtualGpus(),
                         config.nodeName(),
                         directory.path().resolve("gpus"));
-        this.cgroups =
-                Cgroups.choose(
-                        new Cgroups.Places(
-                                config.controlGroups(),
-                                Path.of("/proc/self/cgroup"),
-                                "stoker-" + directory.token()));
+        PreparedHost host = PreparedHost.of(config, directory, gpus);
+        this.cgroups = host.cgroups();
         this.isolation = cgroups.isolation();
         this.spec = NodeDescription.of(config, gpus, isolation);
         this.vitals =
@@ -139,17 +134,10 @@ public final class Agent implements AutoCloseable {
         this.processes =
                 new ProcessWorkers(
                         directories,
-                        new WorkerEnvironment(
-                                config.nodeName(),
-                                config.address(),
-                                config.block(),
-                                config.rack(),
-                                config.apiUrl(),
-                                spec.gpus(),
-                                OwnEnvironment.get(),
-                                gpus::indexedLikeCuda),
+                        host.environment(),
                         cgroups,
                         config.confinement(),
+                        host.devices(),
                         listener,
                         timer);
         this.slurm =
@@ -196,6 +184,7 @@ public final class Agent implements AutoCloseable {
                         running,
                         this::say);
         this.lease = new LeaseShell(directory.path(), config.address(), this::tell);
+        this.pulls = host.pulls(config, directories);
         this.launches =
                 new Launches(
                         spec.gpus(),
@@ -203,6 +192,7 @@ public final class Agent implements AutoCloseable {
                         checkpoints,
                         processes,
                         inside,
+                        pulls,
                         lease::endsAt);
         this.link = new Link(config, callable, new StreamEars());
         this.requests =
@@ -212,9 +202,15 @@ public final class Agent implements AutoCloseable {
                         new LogLineReads(directories.workers(), known),
                         slurm,
                         tunnels,
+                        pulls,
                         jobs -> timer.execute(() -> oldFiles.prune(jobs)),
                         list -> SecureLines.learn(config.credentials(), list));
-        this.speaker = new Wire.Speaker(spec, directory.incarnation(), config.version());
+        this.speaker =
+                new Wire.Speaker(
+                        spec,
+                        directory.incarnation(),
+                        config.version(),
+                        !config.host().registries().allowed().isEmpty());
         this.core =
                 new AgentCore(
                         config.core(),
@@ -529,6 +525,7 @@ public final class Agent implements AutoCloseable {
         inside.close();
         slurm.close();
         tunnels.close();
+        pulls.close();
         processes.close();
         voices.close();
         logs.close();
@@ -557,6 +554,7 @@ public final class Agent implements AutoCloseable {
         public void down(WorkerKey key, WorkerExit exit) {
             logs.end(key);
             voices.end(key);
+            cgroups.release(key.directoryName());
             launches.ended(key, () -> tell(new AgentInput.WorkerDown(key, exit)));
         }
     }

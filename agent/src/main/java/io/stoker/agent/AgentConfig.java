@@ -43,6 +43,7 @@ import java.util.TreeMap;
 /// @param logs what is kept of what workers print
 /// @param confinement how far workers are kept from harming this node
 /// @param health how this node checks itself
+/// @param host registries, pinning and variables of this node
 /// @param credentials opens this node's port to other nodes; absent in a cluster of one machine
 public record AgentConfig(
         String nodeName,
@@ -69,6 +70,7 @@ public record AgentConfig(
         LogSpace logs,
         Confinement confinement,
         HealthConfig health,
+        HostSetup host,
         Optional<Credentials> credentials) {
 
     public AgentConfig {
@@ -113,6 +115,7 @@ public record AgentConfig(
                 LogSpace.DEFAULT,
                 Confinement.USUAL,
                 HealthConfig.NONE,
+                HostSetup.DEFAULT,
                 Optional.empty());
     }
 
@@ -185,6 +188,10 @@ public record AgentConfig(
         return toBuilder().health(value).build();
     }
 
+    public AgentConfig withHost(HostSetup value) {
+        return toBuilder().host(value).build();
+    }
+
     public AgentConfig withCredentials(Optional<Credentials> value) {
         return toBuilder().credentials(value).build();
     }
@@ -223,6 +230,7 @@ public record AgentConfig(
         private LogSpace logs;
         private Confinement confinement;
         private HealthConfig health;
+        private HostSetup host;
         private Optional<Credentials> credentials;
 
         private Builder(AgentConfig from) {
@@ -250,6 +258,7 @@ public record AgentConfig(
             logs = from.logs;
             confinement = from.confinement;
             health = from.health;
+            host = from.host;
             credentials = from.credentials;
         }
 
@@ -353,6 +362,11 @@ public record AgentConfig(
             return this;
         }
 
+        public Builder host(HostSetup value) {
+            host = value;
+            return this;
+        }
+
         public Builder credentials(Optional<Credentials> value) {
             credentials = value;
             return this;
@@ -397,6 +411,7 @@ public record AgentConfig(
                     logs,
                     confinement,
                     health,
+                    host,
                     credentials);
         }
     }

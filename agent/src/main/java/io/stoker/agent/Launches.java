@@ -1,6 +1,7 @@
 package io.stoker.agent;
 
 import io.stoker.agent.checkpoints.CheckpointKeeper;
+import io.stoker.agent.container.ImagePulls;
 import io.stoker.agent.core.WorkerKey;
 import io.stoker.agent.health.SiteChecks;
 import io.stoker.agent.process.LeaseGuard;
@@ -24,6 +25,7 @@ final class Launches {
     private final CheckpointKeeper checkpoints;
     private final ProcessWorkers processes;
     private final InsideWorkers inside;
+    private final ImagePulls pulls;
     private final LongSupplier leaseEndsAt;
     private final Map<WorkerKey, List<String>> uuids = new ConcurrentHashMap<>();
 
@@ -33,12 +35,14 @@ final class Launches {
             CheckpointKeeper checkpoints,
             ProcessWorkers processes,
             InsideWorkers inside,
+            ImagePulls pulls,
             LongSupplier leaseEndsAt) {
         this.gpus = gpus;
         this.checks = checks;
         this.checkpoints = checkpoints;
         this.processes = processes;
         this.inside = inside;
+        this.pulls = pulls;
         this.leaseEndsAt = leaseEndsAt;
     }
 
@@ -58,9 +62,22 @@ final class Launches {
                     } else if (order.spec().workload() instanceof Workload.Builtin builtin) {
                         inside.start(key, order, builtin);
                     } else {
-                        restoreAndStart(key, order);
+                        pullAndStart(key, order);
                     }
                 })
+                .exceptionally(failed -> {
+                    processes.refuse(key, "this node could not start it", failed);
+                    return null;
+                });
+    }
+
+    /// Usually the leader has had the image pulled before it placed the gang.
+    private void pullAndStart(WorkerKey key, Order.StartWorker order) {
+        pulls.ensure(order.spec().launch().image())
+                .thenAccept(failure ->
+                        failure.ifPresentOrElse(
+                                why -> processes.reject(key, why),
+                                () -> restoreAndStart(key, order)))
                 .exceptionally(failed -> {
                     processes.refuse(key, "this node could not start it", failed);
                     return null;

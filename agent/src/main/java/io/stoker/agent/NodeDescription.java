@@ -5,6 +5,7 @@ import io.stoker.agent.gpu.Gpus;
 import io.stoker.model.GpuSpec;
 import io.stoker.model.NodeSpec;
 import io.stoker.model.Realm;
+import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -20,7 +21,7 @@ final class NodeDescription {
                         config.nodeName(),
                         Realm.REAL,
                         config.address(),
-                        gpus.specs().stream().map(gpu -> shared(gpu, config)).toList(),
+                        gpus(config, gpus),
                         Host.cpuMilli(),
                         Host.memoryMib(),
                         config.block(),
@@ -30,6 +31,10 @@ final class NodeDescription {
                 .withIo(config.networkMbps(), config.scratchMib())
                 .inRow(config.row())
                 .withIslands(NodeSpec.islandsOf(config.islands(), gpus.specs().size()));
+    }
+
+    static List<GpuSpec> gpus(AgentConfig config, Gpus gpus) {
+        return gpus.specs().stream().map(gpu -> shared(gpu, config)).toList();
     }
 
     private static GpuSpec shared(GpuSpec gpu, AgentConfig config) {

@@ -1,11 +1,13 @@
 package io.stoker.agent;
 
+import io.stoker.agent.container.ImagePulls;
 import io.stoker.agent.logs.LogLineReads;
 import io.stoker.agent.logs.LogPieces;
 import io.stoker.agent.slurm.SlurmDesk;
 import io.stoker.agent.tunnel.TunnelDesk;
 import io.stoker.protocol.proto.EndedJobs;
 import io.stoker.protocol.proto.FromAgent;
+import io.stoker.protocol.proto.ImagePulled;
 import io.stoker.protocol.proto.ToAgent;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
@@ -17,6 +19,7 @@ record SideRequests(
         LogLineReads lines,
         SlurmDesk slurm,
         TunnelDesk tunnels,
+        ImagePulls pulls,
         Consumer<EndedJobs> ended,
         Consumer<String> revocations) {
 
@@ -28,6 +31,7 @@ record SideRequests(
             case OPEN_TUNNEL ->
                     link.channel()
                             .ifPresent(channel -> tunnels.open(channel, message.getOpenTunnel()));
+            case PULL_IMAGE -> pull(message.getPullImage());
             case SLURM_ANSWER -> slurm.heard(message.getSlurmAnswer());
             case GANG_WORD -> slurm.heard(message.getGangWord());
             case ENDED_JOBS -> ended.accept(message.getEndedJobs());
@@ -37,6 +41,16 @@ record SideRequests(
             }
         }
         return true;
+    }
+
+    private void pull(String image) {
+        pulls.ensure(image)
+                .thenAccept(failure ->
+                        answer(reply ->
+                                reply.setImagePulled(
+                                        ImagePulled.newBuilder()
+                                                .setImage(image)
+                                                .setFailed(failure.isPresent()))));
     }
 
     private void answer(UnaryOperator<FromAgent.Builder> reply) {

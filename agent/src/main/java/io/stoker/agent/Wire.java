@@ -56,7 +56,7 @@ final class Wire {
     /// Who speaks.
     ///
     /// @param incarnation changes when the agent lost its memory of its workers
-    record Speaker(NodeSpec node, String incarnation, String version) {}
+    record Speaker(NodeSpec node, String incarnation, String version, boolean pullsImages) {}
 
     /// What rides along with a heartbeat.
     record Readings(List<GpuReading> gpus, Host.Usage host) {}
@@ -144,6 +144,7 @@ final class Wire {
                         .setIncarnation(speaker.incarnation())
                         .setNumber(hello.number())
                         .setClockMillis(System.currentTimeMillis())
+                        .setPullsImages(speaker.pullsImages())
                         .setAgentVersion(speaker.version());
         hello.workers().forEach(key -> register.addRunning(encode(key)));
         hello.ended().forEach(key -> register.addEnded(encode(key)));
@@ -275,6 +276,7 @@ final class Wire {
                     READ_LINES,
                     GANG_WORD,
                     OPEN_TUNNEL,
+                    PULL_IMAGE,
                     SLURM_ANSWER,
                     COPY_CHECKPOINT,
                     ENDED_JOBS,

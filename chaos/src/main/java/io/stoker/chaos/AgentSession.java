@@ -166,6 +166,8 @@ final class AgentSession implements AgentProtocol.Agent {
         way.accept(
                 switch (order) {
                     case Order.AssignWitnesses o -> new AgentInput.WitnessesAssigned(o);
+                    case Order.PullImage _ ->
+                            throw new IllegalStateException("simulated nodes pull no images");
                     case Order.QueryWitness o -> new AgentInput.WitnessQueried(o);
                     case Order.StartWorker o -> new AgentInput.StartOrdered(o);
                     case Order.StopWorker o ->

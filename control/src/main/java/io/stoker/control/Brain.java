@@ -207,6 +207,19 @@ public final class Brain {
                             out);
                 }
             }
+            case Input.PullsImages p -> {
+                if (leading && scheduling.images().connected(p.nodeId(), p.pulls(), state(), out)) {
+                    scheduling.markDirty(now, out);
+                }
+            }
+            case Input.ImagePulled p -> {
+                if (leading
+                        && scheduling
+                                .images()
+                                .answered(now, p.nodeId(), p.image(), p.failed(), state())) {
+                    scheduling.markDirty(now, out);
+                }
+            }
             case Input.Wake() -> wake(now);
             case Input.Lead l -> {
                 leading = true;

@@ -76,6 +76,12 @@ public sealed interface Input {
     /// A time asked for by [Effect.WakeAt] has come. Waking early or twice does no harm.
     record Wake() implements Input {}
 
+    /// A node's agent has connected, and says whether it pulls images. Soft.
+    record PullsImages(int nodeId, boolean pulls) implements Input {}
+
+    /// A node answers [io.stoker.model.Order.PullImage]. Soft.
+    record ImagePulled(int nodeId, String image, boolean failed) implements Input {}
+
     /// Somebody wants a scheduling cycle although nothing changed.
     record PlanNow() implements Input {}
 

@@ -112,6 +112,9 @@ public sealed interface Order {
     /// @param revoke whether the witness must refuse further extensions for now
     record QueryWitness(int nodeId, int subject, long askedAt, boolean revoke) implements Order {}
 
+    /// Fetch a container image, if the node may and does not have it.
+    record PullImage(int nodeId, String image) implements Order {}
+
     /// Where the members of a gang are, as every one of them must know.
     ///
     /// @param nodes node name of each member, in the order of their ranks

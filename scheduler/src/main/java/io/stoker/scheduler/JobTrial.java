@@ -112,6 +112,11 @@ final class JobTrial {
             cycle.pass(shape);
             return false;
         }
+        if (queue.isSetAside(head.job())) {
+            passedOver.add(demand.key());
+            cycle.skip(shape);
+            return false;
+        }
         cycle.look();
         Optional<PendingReason> notOpen = view.refuses(head.job(), now);
         if (notOpen.isPresent()) {

@@ -32,6 +32,7 @@ final class LoneStart {
             SchedulerState state, PolicySpec policy, long now, int mostPlacements) {
         Optional<QueuedJob> lone = mostPlacements > 0 ? state.pending().lone() : Optional.empty();
         if (lone.isEmpty()
+                || state.pending().isSetAside(lone.get().job())
                 || !startsOnly(policy)
                 || state.running().elastic().anyAsked()
                 || !nothingKept(state)

@@ -19,13 +19,36 @@ public record Cell(List<Path> directories, Optional<Path> oomCounter, String con
     /// A worker without limits.
     public static final Cell NONE = new Cell(List.of(), Optional.empty(), "");
 
+    private static final String ENGINE_LEAF = "engine";
+
     public Cell {
         directories = List.copyOf(directories);
     }
 
     /// {@return the files a process writes its number into to join}
     public List<Path> joins() {
-        return directories.stream().map(directory -> directory.resolve("cgroup.procs")).toList();
+        return directories.stream()
+                .map(group -> hasLeaf(group) ? group.resolve(ENGINE_LEAF) : group)
+                .map(group -> group.resolve("cgroup.procs"))
+                .toList();
+    }
+
+    /// Under version 2 a group with controllers for its children holds no process. So the shim and
+    /// the engine join a leaf beside the container's group.
+    public void prepareForContainer() throws IOException {
+        if (!containerGroup.isEmpty()) {
+            Files.createDirectories(directories.getFirst().resolve(ENGINE_LEAF));
+        }
+    }
+
+    private boolean hasLeaf(Path group) {
+        return !containerGroup.isEmpty() && Files.isDirectory(group.resolve(ENGINE_LEAF));
+    }
+
+    Cell with(Path group) {
+        List<Path> all = new ArrayList<>(directories);
+        all.add(group);
+        return directories.contains(group) ? this : new Cell(all, oomCounter, containerGroup);
     }
 
     /// {@return whether the kernel killed a process of this worker for the memory it used}

@@ -12,7 +12,7 @@ import java.util.concurrent.locks.LockSupport;
 
 /// The host's control groups, as far as this process may use them. Chosen once at start: version 2
 /// where it has the memory controller, else version 1, else none, with a note that says why.
-public sealed interface Cgroups permits Version1, Version2, Cgroups.None {
+public sealed interface Cgroups permits Version1, Version2, CorePinning, Cgroups.None {
 
     /// How often groups are tried that cannot be removed yet.
     int REMOVE_ATTEMPTS = 5;
@@ -34,6 +34,16 @@ public sealed interface Cgroups permits Version1, Version2, Cgroups.None {
 
     /// {@return the groups of a worker that an agent before this one made}
     Cell find(String name);
+
+    /// Prepares the cpuset controller.
+    ///
+    /// @return the group below which workers get their cores; empty without that controller
+    default Optional<Path> cpusets() throws IOException {
+        return Optional.empty();
+    }
+
+    /// A worker has ended: other workers may have its cores.
+    default void release(String name) {}
 
     /// {@return the groups that hold all workers' groups}
     List<Path> parents();
@@ -98,10 +108,18 @@ public sealed interface Cgroups permits Version1, Version2, Cgroups.None {
 
     /// {@return the control groups of this host, ready to use}
     static Cgroups choose(Places places) {
+        return choose(places, false);
+    }
+
+    /// @param realGpus whether groups are worth having only to hide devices
+    static Cgroups choose(Places places, boolean realGpus) {
         List<String> tried = new ArrayList<>();
         Optional<Cgroups> chosen = Version2.open(places, tried);
         if (chosen.isEmpty()) {
             chosen = Version1.open(places, tried);
+        }
+        if (chosen.isEmpty() && realGpus) {
+            chosen = Version2.forDevicesOnly(places);
         }
         return chosen.orElseGet(() -> new None(String.join("; ", tried)));
     }

@@ -9,18 +9,29 @@ import java.util.List;
 /// @param processes processes and threads together, 0 for no limit
 /// @param hiddenDevices devices that it may not open, as `c MAJOR:MINOR`
 /// @param diskRate how fast it may read and write
+/// @param gpuMask the GPUs that its cores should be near
 public record Limits(
         int cpuMilli,
         long memoryMib,
         int processes,
         List<String> hiddenDevices,
-        DiskRate diskRate) {
+        DiskRate diskRate,
+        long gpuMask) {
 
     /// All that the machine has.
     public static final Limits NONE = new Limits(0, 0, 0, List.of(), DiskRate.NONE);
 
     public Limits {
         hiddenDevices = List.copyOf(hiddenDevices);
+    }
+
+    public Limits(
+            int cpuMilli,
+            long memoryMib,
+            int processes,
+            List<String> hiddenDevices,
+            DiskRate diskRate) {
+        this(cpuMilli, memoryMib, processes, hiddenDevices, diskRate, 0);
     }
 
     /// {@return a limit of CPU and memory alone}
@@ -30,6 +41,6 @@ public record Limits(
 
     /// {@return the same with other processes}
     public Limits withProcesses(int value) {
-        return new Limits(cpuMilli, memoryMib, value, hiddenDevices, diskRate);
+        return new Limits(cpuMilli, memoryMib, value, hiddenDevices, diskRate, gpuMask);
     }
 }

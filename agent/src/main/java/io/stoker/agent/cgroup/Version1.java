@@ -20,7 +20,8 @@ import java.util.stream.Stream;
 /// @param groups for each kind of limit, the group that holds all workers' groups
 /// @param tracking the same group in the trees by which systemd knows a unit's processes:
 ///   `systemd`, and `unified` on a hybrid host
-record Version1(Map<Held, Path> groups, List<Path> tracking) implements Cgroups {
+/// @param places where the cpuset tree is looked for, once cores are to be pinned
+record Version1(Map<Held, Path> groups, List<Path> tracking, Places places) implements Cgroups {
     private static final long PERIOD_MICROS = 100_000;
 
     Version1 {
@@ -39,7 +40,7 @@ record Version1(Map<Held, Path> groups, List<Path> tracking) implements Cgroups 
                         .filter(tree -> Files.isWritable(tree.resolve("cgroup.procs")))
                         .map(tree -> tree.resolve(places.parent()))
                         .toList();
-        return useful ? Optional.of(new Version1(groups, tracking)) : Optional.empty();
+        return useful ? Optional.of(new Version1(groups, tracking, places)) : Optional.empty();
     }
 
     private static String controller(Held held) {
@@ -109,7 +110,8 @@ record Version1(Map<Held, Path> groups, List<Path> tracking) implements Cgroups 
         if (groups.containsKey(Held.DEVICES) && !limits.hiddenDevices().isEmpty()) {
             Path group = make(Held.DEVICES, name, made);
             for (String device : limits.hiddenDevices()) {
-                Files.writeString(group.resolve("devices.deny"), device + " rwm");
+                // Not `m`: runc allows making any device, which a group below a denial cannot.
+                Files.writeString(group.resolve("devices.deny"), device + " rw");
             }
         }
         if (groups.containsKey(Held.IO) && !limits.diskRate().disks().isEmpty()) {
@@ -146,6 +148,15 @@ record Version1(Map<Held, Path> groups, List<Path> tracking) implements Cgroups 
                         .filter(Files::isDirectory)
                         .map(group -> group.resolve("memory.oom_control"));
         return new Cell(found, oomCounter, "");
+    }
+
+    @Override
+    public Optional<Path> cpusets() throws IOException {
+        Optional<Path> parent = parent(places, "cpuset", new ArrayList<>());
+        if (parent.isPresent()) {
+            Cpusets.inherit(parent.get());
+        }
+        return parent;
     }
 
     @Override

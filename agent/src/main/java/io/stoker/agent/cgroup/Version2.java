@@ -17,7 +17,9 @@ import java.util.Set;
 /// @param mount where the tree is mounted
 /// @param parent the group that holds all workers' groups
 /// @param controllers those that hold for the workers
-record Version2(Path mount, Path parent, List<String> controllers) implements Cgroups {
+/// @param filters whether this process may attach a [DeviceFilter]
+record Version2(Path mount, Path parent, List<String> controllers, boolean filters)
+        implements Cgroups {
     private static final long PERIOD_MICROS = 100_000;
     private static final List<String> WANTED = List.of("memory", "cpu", "pids", "io");
 
@@ -44,6 +46,20 @@ record Version2(Path mount, Path parent, List<String> controllers) implements Cg
                         own -> below(root, Cgroups.below(root, own), places.parent(), true, tried));
     }
 
+    /// {@return a tree without controllers, whose groups can still hide devices}
+    static Optional<Cgroups> forDevicesOnly(Places places) {
+        Path parent = places.mount().resolve(places.parent());
+        if (!Files.exists(places.mount().resolve("cgroup.controllers"))) {
+            return Optional.empty();
+        }
+        parent.toFile().mkdir();
+        if (DeviceFilter.works(parent)) {
+            return Optional.of(new Version2(places.mount(), parent, List.of(), true));
+        }
+        parent.toFile().delete();
+        return Optional.empty();
+    }
+
     private static Optional<Cgroups> below(
             Path mount, Path group, String name, boolean leave, List<String> tried) {
         try {
@@ -57,7 +73,7 @@ record Version2(Path mount, Path parent, List<String> controllers) implements Cg
             List<String> usable = WANTED.stream().filter(held::contains).toList();
             if (!usable.isEmpty()) {
                 comeLast(parent);
-                return Optional.of(new Version2(mount, parent, usable));
+                return Optional.of(new Version2(mount, parent, usable, DeviceFilter.works(parent)));
             }
             tried.add("no controller is handed down to " + parent);
         } catch (IOException notAllowed) {
@@ -109,8 +125,6 @@ record Version2(Path mount, Path parent, List<String> controllers) implements Cg
         }
     }
 
-    /// Which devices a group may open is not a file of version 2 but a program for the kernel; the
-    /// engines of containers bring one.
     @Override
     public Isolation isolation() {
         Set<Held> held = EnumSet.noneOf(Held.class);
@@ -123,6 +137,9 @@ record Version2(Path mount, Path parent, List<String> controllers) implements Cg
                         default -> Held.IO;
                     });
         }
+        if (filters) {
+            held.add(Held.DEVICES);
+        }
         return Isolation.of("cgroup v2", held);
     }
 
@@ -132,10 +149,14 @@ record Version2(Path mount, Path parent, List<String> controllers) implements Cg
         boolean limitCpu = limits.cpuMilli() > 0 && controllers.contains("cpu");
         boolean limitProcesses = limits.processes() > 0 && controllers.contains("pids");
         List<String> disks = controllers.contains("io") ? limits.diskRate().disks() : List.of();
-        if (!limitMemory && !limitCpu && !limitProcesses && disks.isEmpty()) {
+        boolean hide = filters && !limits.hiddenDevices().isEmpty();
+        if (!limitMemory && !limitCpu && !limitProcesses && disks.isEmpty() && !hide) {
             return Cell.NONE;
         }
         Path group = Files.createDirectories(parent.resolve(name));
+        if (hide) {
+            DeviceFilter.attach(group, limits.hiddenDevices());
+        }
         if (limitMemory) {
             Files.writeString(group.resolve("memory.max"), Long.toString(limits.memoryMib() << 20));
             Path swap = group.resolve("memory.swap.max");
@@ -172,6 +193,17 @@ record Version2(Path mount, Path parent, List<String> controllers) implements Cg
                 ? new Cell(
                         List.of(group), Optional.of(group.resolve("memory.events")), inside(group))
                 : Cell.NONE;
+    }
+
+    @Override
+    public Optional<Path> cpusets() throws IOException {
+        for (Path group : List.of(parent.resolve("..").normalize(), parent)) {
+            if (!words(group.resolve("cgroup.controllers")).contains("cpuset")) {
+                return Optional.empty();
+            }
+            Files.writeString(group.resolve("cgroup.subtree_control"), "+cpuset");
+        }
+        return Optional.of(parent);
     }
 
     @Override

@@ -47,7 +47,7 @@ public record Container(Path folder, String name) {
     /// @param environment all of its variables
     /// @param directory where it starts
     /// @param mounts in this order
-    /// @param devices files of devices that it may use
+    /// @param edits the node's devices, with what their drivers need
     /// @param group its control group, from the top of the tree; empty for one inside that of who
     ///   starts it
     /// @param uid the user it runs as, by number
@@ -57,7 +57,7 @@ public record Container(Path folder, String name) {
             SortedMap<String, String> environment,
             Path directory,
             List<Mount> mounts,
-            List<Path> devices,
+            ContainerEdits edits,
             String group,
             int uid,
             int gid) {}

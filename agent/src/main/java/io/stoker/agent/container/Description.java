@@ -35,6 +35,8 @@ final class Description {
     private static final List<String> READ_ONLY =
             List.of("/proc/bus", "/proc/fs", "/proc/irq", "/proc/sys", "/proc/sysrq-trigger");
 
+    private static final int HOOK_TIMEOUT_SECONDS = 120;
+
     private Description() {}
 
     /// @param hidden a folder that programs inside do not see
@@ -49,6 +51,7 @@ final class Description {
             json.writeEndObject();
             mounts(json, inside);
             linux(json, inside, hidden);
+            hooks(json, inside.edits().hooks());
             json.writeEndObject();
         }
         return bytes.toByteArray();
@@ -89,7 +92,15 @@ final class Description {
                 "/dev/pts",
                 List.of("nosuid", "noexec", "newinstance", "ptmxmode=0666", "mode=0620"));
         mount(json, "sysfs", "sysfs", "/sys", List.of("nosuid", "noexec", "nodev", "ro"));
-        for (Container.Mount one : inside.mounts()) {
+        mount(
+                json,
+                "tmpfs",
+                "tmpfs",
+                "/sys/fs/cgroup",
+                List.of("nosuid", "noexec", "nodev", "mode=755", "size=64k"));
+        for (Container.Mount one :
+                Stream.concat(inside.mounts().stream(), inside.edits().mounts().stream())
+                        .toList()) {
             mount(
                     json,
                     "bind",
@@ -123,11 +134,14 @@ final class Description {
         json.writeEndObject();
         json.writeEndArray();
         json.writeArrayFieldStart("devices");
-        for (Path device : inside.devices()) {
+        for (ContainerEdits.Device device : inside.edits().devices()) {
             json.writeStartObject();
-            json.writeStringField("path", device.toString());
-            numbers(json, device);
-            json.writeNumberField("fileMode", 0666);
+            json.writeStringField("path", device.target().toString());
+            numbers(json, device.source());
+            json.writeNumberField(
+                    "fileMode", device.open() ? 0666 : attribute(device.source(), "mode") & 0777);
+            json.writeNumberField("uid", attribute(device.source(), "uid"));
+            json.writeNumberField("gid", attribute(device.source(), "gid"));
             json.writeEndObject();
         }
         json.writeEndArray();
@@ -137,10 +151,10 @@ final class Description {
         json.writeBooleanField("allow", false);
         json.writeStringField("access", "rwm");
         json.writeEndObject();
-        for (Path device : inside.devices()) {
+        for (ContainerEdits.Device device : inside.edits().devices()) {
             json.writeStartObject();
             json.writeBooleanField("allow", true);
-            numbers(json, device);
+            numbers(json, device.source());
             json.writeStringField("access", "rw");
             json.writeEndObject();
         }
@@ -152,6 +166,30 @@ final class Description {
                 Stream.concat(MASKED.stream(), Stream.of(hidden.toString())).toList());
         texts(json, "readonlyPaths", READ_ONLY);
         json.writeEndObject();
+    }
+
+    private static void hooks(JsonGenerator json, List<ContainerEdits.Hook> hooks)
+            throws IOException {
+        json.writeObjectFieldStart("hooks");
+        for (String stage : hooks.stream().map(ContainerEdits.Hook::stage).distinct().toList()) {
+            json.writeArrayFieldStart(stage);
+            for (ContainerEdits.Hook hook : hooks) {
+                if (hook.stage().equals(stage)) {
+                    json.writeStartObject();
+                    json.writeStringField("path", hook.path());
+                    texts(json, "args", hook.args().isEmpty() ? List.of(hook.path()) : hook.args());
+                    texts(json, "env", hook.env());
+                    json.writeNumberField("timeout", HOOK_TIMEOUT_SECONDS);
+                    json.writeEndObject();
+                }
+            }
+            json.writeEndArray();
+        }
+        json.writeEndObject();
+    }
+
+    private static int attribute(Path file, String name) throws IOException {
+        return (int) Files.getAttribute(file, "unix:" + name);
     }
 
     /// A device's number as the C library packs it (`gnu_dev_major` and `gnu_dev_minor`).

@@ -65,7 +65,7 @@ public record Image(Path root, SortedMap<String, String> environment) {
         Path root = Path.of(mounted.text().strip().lines().findFirst().orElse(""));
         if (mounted.code() != 0 || !root.isAbsolute()) {
             throw new Missing(
-                    "image: found no '%s' in %s, and podman does not have it; run `podman pull %s` on this node"
+                    "image: found no '%s' in %s, and podman does not have it; run `podman pull %s` on this node, or give its full name, HOST/PATH:TAG, with that host in the node's imageRegistries"
                             .formatted(name, images, name));
         }
         String each = "{{range .Config.Env}}{{println .}}{{end}}";

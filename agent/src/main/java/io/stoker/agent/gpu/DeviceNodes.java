@@ -15,12 +15,14 @@ import java.util.Optional;
 ///
 /// @param minors for each GPU of the node, the number in the name of its file; empty where the
 ///   driver does not tell
-public record DeviceNodes(List<Optional<Integer>> minors) {
+/// @param addresses for each GPU, its PCI address
+public record DeviceNodes(List<Optional<Integer>> minors, List<Optional<String>> addresses) {
     /// Major number of `/dev/nvidia0` and its neighbours, the same on every Linux.
     private static final int NVIDIA = 195;
 
     public DeviceNodes {
         minors = List.copyOf(minors);
+        addresses = List.copyOf(addresses);
     }
 
     /// {@return the files of these GPUs}
@@ -28,6 +30,7 @@ public record DeviceNodes(List<Optional<Integer>> minors) {
     /// @param driver where NVIDIA's driver has a folder for each GPU
     public static DeviceNodes of(Path driver, List<GpuSpec> gpus) {
         Map<String, Integer> known = new HashMap<>();
+        Map<String, String> places = new HashMap<>();
         try (DirectoryStream<Path> folders = Files.newDirectoryStream(driver)) {
             for (Path folder : folders) {
                 String uuid = "";
@@ -42,13 +45,15 @@ public record DeviceNodes(List<Optional<Integer>> minors) {
                 }
                 if (minor >= 0) {
                     known.put(uuid, minor);
+                    places.put(uuid, folder.getFileName().toString());
                 }
             }
         } catch (IOException | NumberFormatException noDriver) {
             known.clear();
         }
         return new DeviceNodes(
-                gpus.stream().map(gpu -> Optional.ofNullable(known.get(gpu.uuid()))).toList());
+                gpus.stream().map(gpu -> Optional.ofNullable(known.get(gpu.uuid()))).toList(),
+                gpus.stream().map(gpu -> Optional.ofNullable(places.get(gpu.uuid()))).toList());
     }
 
     /// {@return the files of GPUs that are not in the mask, as control groups name them}

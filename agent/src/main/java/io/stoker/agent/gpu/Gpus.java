@@ -6,6 +6,7 @@ import io.stoker.model.health.GpuActivity;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.IntStream;
 
 /// The GPUs of a node. One thread at a time.
@@ -109,5 +110,10 @@ public interface Gpus extends AutoCloseable {
 
         @Override
         public void close() {}
+    }
+
+    /// {@return the driver's ids of the GPU instances, by the UUIDs of their MIG slices}
+    default Map<String, Long> migInstances() {
+        return Map.of();
     }
 }

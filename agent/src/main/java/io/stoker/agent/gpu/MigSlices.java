@@ -3,7 +3,9 @@ package io.stoker.agent.gpu;
 import io.stoker.model.MigDevice;
 import io.stoker.model.MigProfile;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -65,6 +67,20 @@ final class MigSlices {
             taken |= found.getLast().slices();
         }
         return found;
+    }
+
+    /// {@return the ids of the GPU instances, by the UUIDs of their slices}
+    static Map<String, Long> instances(Nvml nvml, Nvml.Device gpu) {
+        Map<String, Long> ids = new HashMap<>();
+        for (int i = 0; i < nvml.maxMigDevices(gpu); i++) {
+            nvml.migDevice(gpu, i)
+                    .ifPresent(slice ->
+                            nvml.uuid(slice)
+                                    .ifPresent(uuid ->
+                                            nvml.gpuInstanceId(slice)
+                                                    .ifPresent(id -> ids.put(uuid, id))));
+        }
+        return ids;
     }
 
     private static long sizeByName(String profile, long memoryMib) {

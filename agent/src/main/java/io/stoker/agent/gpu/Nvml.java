@@ -331,7 +331,7 @@ final class Nvml implements AutoCloseable {
     /// {@return where a MIG slice is; empty where the driver does not say, as to users without
     /// privileges}
     Optional<Placement> migPlacement(Device device, Device slice) {
-        OptionalLong id = int32("nvmlDeviceGetGpuInstanceId", slice.handle(), out);
+        OptionalLong id = gpuInstanceId(slice);
         if (id.isEmpty()) {
             return Optional.empty();
         }
@@ -340,6 +340,10 @@ final class Nvml implements AutoCloseable {
                 .filter(instance -> ok("nvmlGpuInstanceGetInfo", instance, out))
                 .map(_ -> new Placement(out.get(JAVA_INT, 16), out.get(JAVA_INT, 20)))
                 .filter(place -> place.start() >= 0 && place.size() > 0);
+    }
+
+    OptionalLong gpuInstanceId(Device slice) {
+        return int32("nvmlDeviceGetGpuInstanceId", slice.handle(), out);
     }
 
     /// Version 2 is version, cluster UUID, status, clique, state and health mask. Version 1 lacks

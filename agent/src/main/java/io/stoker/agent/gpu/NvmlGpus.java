@@ -25,6 +25,7 @@ public final class NvmlGpus implements Gpus {
     private final List<GpuSpec> specs;
     private final Map<String, NvmlGpu> gpus = new HashMap<>();
     private final Set<XidEvent> undrained = new LinkedHashSet<>();
+    private final Map<String, Long> migInstances = new HashMap<>();
     private Optional<Nvml> nvml = Optional.empty();
     private Optional<MemorySegment> events = Optional.empty();
     private boolean installed = true;
@@ -99,11 +100,19 @@ public final class NvmlGpus implements Gpus {
             missing = ReturnCodes.describe(driver.lastCode());
             return Optional.empty();
         }
+        if (spec.mig()) {
+            migInstances.putAll(MigSlices.instances(driver, device.get()));
+        }
         if (!gpus.containsKey(spec.uuid())) {
             gpus.put(spec.uuid(), new NvmlGpu(driver, device.get()));
             events.ifPresent(set -> driver.register(device.get(), set));
         }
         return Optional.of(spec);
+    }
+
+    @Override
+    public Map<String, Long> migInstances() {
+        return Map.copyOf(migInstances);
     }
 
     private static GpuSpec spec(Nvml nvml, Nvml.Device device, String uuid) {

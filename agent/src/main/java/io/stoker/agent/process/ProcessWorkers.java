@@ -6,6 +6,7 @@ import io.stoker.agent.core.AgentAction.Stage;
 import io.stoker.agent.core.Predecessor;
 import io.stoker.agent.core.WorkerKey;
 import io.stoker.agent.core.WorkerListener;
+import io.stoker.agent.device.ContainerDevices;
 import io.stoker.agent.launch.MasterPort;
 import io.stoker.agent.os.ProcessStat;
 import io.stoker.agent.os.Signals;
@@ -102,6 +103,7 @@ public final class ProcessWorkers implements AutoCloseable {
             WorkerEnvironment environment,
             Cgroups cgroups,
             Confinement confinement,
+            ContainerDevices devices,
             WorkerListener listener,
             ScheduledExecutorService timer) {
         String bootId = ProcessStat.bootId();
@@ -121,7 +123,10 @@ public final class ProcessWorkers implements AutoCloseable {
                         cgroups,
                         enclosure,
                         new ContainerLaunch(
-                                engine, confinement.images(directories.tools()), searchPath),
+                                engine,
+                                confinement.images(directories.tools()),
+                                searchPath,
+                                devices),
                         leftovers,
                         probes,
                         attachments,
@@ -204,6 +209,11 @@ public final class ProcessWorkers implements AutoCloseable {
     /// Says that this node cannot start a worker.
     public void refuse(WorkerKey key, String what, Throwable why) {
         refuse(key, 126, Cause.NODE, what + ": " + why.getMessage());
+    }
+
+    /// Says that a worker cannot start because of what its job asks for.
+    public void reject(WorkerKey key, String message) {
+        refuse(key, 126, Cause.USER_ERROR, message);
     }
 
     /// What no node could start is the job's fault; everything else is this node's.

@@ -189,7 +189,6 @@ record WorkerLaunch(
                             work,
                             folders,
                             cell,
-                            enclosure.devices(holds),
                             user);
         } else if (user.isPresent()) {
             outside = Handover.carrying(variables);

@@ -3,9 +3,11 @@ package io.stoker.agent.sandbox;
 import io.stoker.agent.cgroup.Cell;
 import io.stoker.agent.container.Container;
 import io.stoker.agent.container.Container.Mount;
+import io.stoker.agent.container.ContainerEdits;
 import io.stoker.agent.container.Engine;
 import io.stoker.agent.container.Image;
-import io.stoker.agent.gpu.DriverFiles;
+import io.stoker.agent.device.ContainerDevices;
+import io.stoker.agent.device.DriverFiles;
 import io.stoker.agent.workdir.WorkerDirectory;
 import io.stoker.model.Order;
 import java.io.IOException;
@@ -17,8 +19,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 
 /// Puts a worker's program into a container. It finds there what it finds outside, under the same
 /// names: its own folder, its checkpoints, outputs and GPUs, the programs that speak to the agent,
@@ -27,11 +27,23 @@ import java.util.stream.IntStream;
 /// @param engine what makes containers here
 /// @param images root file systems by name
 /// @param searchPath the agent's own `PATH`
-public record ContainerLaunch(Engine engine, Path images, String searchPath) {
+/// @param devices what containers get of the hardware
+public record ContainerLaunch(
+        Engine engine, Path images, String searchPath, ContainerDevices devices) {
 
     /// Variables that name places of the node, which the image does not have.
     private static final List<String> OF_THE_NODE =
             List.of("LD_LIBRARY_PATH", "SHELL", "SSL_CERT_DIR", "SSL_CERT_FILE", "CUDA_HOME");
+
+    /// Where a container finds a control group, by a file that only such a group has.
+    private static final Map<String, String> LIMIT_FILES =
+            Map.of(
+                    "cgroup.controllers",
+                    "",
+                    "memory.limit_in_bytes",
+                    "memory",
+                    "cpu.cfs_quota_us",
+                    "cpu");
 
     private static final List<Path> NETWORK_FILES =
             List.of(
@@ -88,7 +100,6 @@ public record ContainerLaunch(Engine engine, Path images, String searchPath) {
             Path work,
             ContainerFolders folders,
             Cell cell,
-            List<Path> devices,
             Optional<JobUser> user)
             throws IOException {
         List<Mount> own = new ArrayList<>();
@@ -98,14 +109,10 @@ public record ContainerLaunch(Engine engine, Path images, String searchPath) {
         own.add(Mount.shown(directory.path()));
         directory.openToWorker().stream().map(Mount::shared).forEach(own::add);
         List<Mount> mounts = folders.around(own);
-        List<Path> usable = new ArrayList<>(devices);
-        if (!devices.isEmpty()) {
-            DriverFiles driver = DriverFiles.find();
-            usable.addAll(driver.devices());
-            driver.libraries()
-                    .forEach((target, source) -> mounts.add(new Mount(source, target, false)));
-        }
-        adapt(order, image, variables, directory, devices.size());
+        cell.prepareForContainer();
+        mounts.addAll(limitFiles(cell));
+        ContainerEdits edits = devices.of(order.allocation());
+        adapt(order, image, variables, directory, edits);
         // The engine would make and enter it as root.
         boolean entersItself = user.isPresent() && !work.equals(directory.work());
         List<String> command = new ArrayList<>();
@@ -124,7 +131,7 @@ public record ContainerLaunch(Engine engine, Path images, String searchPath) {
                                 variables,
                                 entersItself ? directory.work() : work,
                                 mounts,
-                                usable,
+                                edits,
                                 cell.containerGroup(),
                                 user.map(JobUser::uid).orElse(0),
                                 user.map(JobUser::gid).orElse(0)));
@@ -135,7 +142,7 @@ public record ContainerLaunch(Engine engine, Path images, String searchPath) {
             Image image,
             SortedMap<String, String> variables,
             WorkerDirectory directory,
-            int gpus) {
+            ContainerEdits edits) {
         Map<String, String> asked = order.spec().environment();
         OF_THE_NODE.stream().filter(name -> !asked.containsKey(name)).forEach(variables::remove);
         image.environment().forEach(variables::putIfAbsent);
@@ -151,16 +158,36 @@ public record ContainerLaunch(Engine engine, Path images, String searchPath) {
                 variables.put("HOME", directory.work().toString());
             }
         }
-        if (gpus > 0 && !asked.containsKey("CUDA_VISIBLE_DEVICES")) {
-            variables.put(
-                    "CUDA_VISIBLE_DEVICES",
-                    IntStream.range(0, gpus)
-                            .mapToObj(Integer::toString)
-                            .collect(Collectors.joining(",")));
+        edits.environment()
+                .forEach((name, value) -> {
+                    if (!asked.containsKey(name)) {
+                        variables.put(name, value);
+                    }
+                });
+        appendIfMounted(DriverFiles.LIBRARIES, "LD_LIBRARY_PATH", variables, edits);
+        appendIfMounted(DriverFiles.PROGRAMS, "PATH", variables, edits);
+    }
+
+    private static void appendIfMounted(
+            Path folder, String name, Map<String, String> variables, ContainerEdits edits) {
+        if (edits.mounts().stream().anyMatch(mount -> mount.target().startsWith(folder))) {
             variables.merge(
-                    "LD_LIBRARY_PATH",
-                    DriverFiles.INSIDE.toString(),
-                    (before, driver) -> before + ":" + driver);
+                    name,
+                    folder.toString(),
+                    (before, added) -> before.isEmpty() ? added : before + ":" + added);
         }
+    }
+
+    /// Runtimes size their heaps and thread pools by these files.
+    private static List<Mount> limitFiles(Cell cell) {
+        List<Mount> mounts = new ArrayList<>();
+        for (Path group : cell.directories()) {
+            LIMIT_FILES.forEach((file, target) -> {
+                if (Files.exists(group.resolve(file))) {
+                    mounts.add(new Mount(group, Path.of("/sys/fs/cgroup", target), false));
+                }
+            });
+        }
+        return mounts;
     }
 }

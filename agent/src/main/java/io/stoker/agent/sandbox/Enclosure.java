@@ -119,16 +119,12 @@ public final class Enclosure {
                 holds.memoryMib(),
                 processes,
                 hidden(holds),
-                DiskRate.of(Path.of("/sys/block"), confinement.diskMibPerSecond()));
+                DiskRate.of(Path.of("/sys/block"), confinement.diskMibPerSecond()),
+                holds.gpuMask());
     }
 
     private List<String> hidden(Allocation holds) {
         return hidesDevices ? devices.without(holds.gpuMask()) : List.of();
-    }
-
-    /// {@return files of the real GPUs that a worker holds}
-    public List<Path> devices(Allocation holds) {
-        return devices.within(holds.gpuMask());
     }
 
     /// Who cannot open other GPUs counts its own from 0.

@@ -40,6 +40,7 @@ import java.util.function.BooleanSupplier;
 /// @param gpus this node's GPUs, by index
 /// @param inherited the agent's own environment
 /// @param indexedLikeCuda false once a GPU is lost or has moved: GPUs are then named by UUID
+/// @param own variables that the node's operator gives every worker
 public record WorkerEnvironment(
         String nodeName,
         String address,
@@ -48,7 +49,8 @@ public record WorkerEnvironment(
         String apiUrl,
         List<GpuSpec> gpus,
         Map<String, String> inherited,
-        BooleanSupplier indexedLikeCuda) {
+        BooleanSupplier indexedLikeCuda,
+        Map<String, String> own) {
 
     /// For a node whose GPUs CUDA numbers as the node does.
     public WorkerEnvironment(
@@ -59,7 +61,7 @@ public record WorkerEnvironment(
             String apiUrl,
             List<GpuSpec> gpus,
             Map<String, String> inherited) {
-        this(nodeName, address, block, rack, apiUrl, gpus, inherited, () -> true);
+        this(nodeName, address, block, rack, apiUrl, gpus, inherited, () -> true, Map.of());
     }
 
     public WorkerEnvironment {
@@ -111,6 +113,7 @@ public record WorkerEnvironment(
     public SortedMap<String, String> of(Order.StartWorker order, Places places, long nowMillis) {
         TreeMap<String, String> variables = new TreeMap<>();
         passThrough(variables);
+        variables.putAll(own);
         GangPlace place = GangPlace.of(order, nodeName);
         gang(order, place, variables);
         gpus(order.allocation(), variables);

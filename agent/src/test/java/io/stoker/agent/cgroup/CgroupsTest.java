@@ -155,7 +155,7 @@ class CgroupsTest {
         assertThat(before).isEqualTo("4096");
         assertThat(text("pids/stoker/7.1.0/pids.max")).isEqualTo("0");
         assertThat(refused).isTrue();
-        assertThat(text("devices/stoker/7.1.0/devices.deny")).isEqualTo("c 195:3 rwm");
+        assertThat(text("devices/stoker/7.1.0/devices.deny")).isEqualTo("c 195:3 rw");
         assertThat(cell.containerGroup()).isEmpty();
     }
 
@@ -173,6 +173,17 @@ class CgroupsTest {
         assertThat(text("stoker/7.1.0/pids.max")).isEqualTo("100");
         assertThat(text("stoker/io.weight")).isEqualTo("default 50");
         assertThat(cell.containerGroup()).isEqualTo("/stoker/7.1.0/container");
+    }
+
+    @Test
+    void keepsProcessesOutOfTheGroupAboveAContainerOfVersion2() throws IOException {
+        version2();
+        Cgroups cgroups = choose();
+
+        cgroups.create("7.1.0", Limits.of(0, 64)).prepareForContainer();
+
+        assertThat(cgroups.find("7.1.0").joins())
+                .containsExactly(mount.resolve("stoker/7.1.0/engine/cgroup.procs"));
     }
 
     @Test

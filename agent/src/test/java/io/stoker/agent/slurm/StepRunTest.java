@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.stoker.agent.cgroup.Cgroups;
 import io.stoker.agent.core.WorkerKey;
 import io.stoker.agent.core.WorkerListener;
+import io.stoker.agent.device.ContainerDevices;
 import io.stoker.agent.process.ProcessWorkers;
 import io.stoker.agent.sandbox.Confinement;
 import io.stoker.agent.sandbox.WorkerEnvironment;
@@ -56,6 +57,7 @@ class StepRunTest {
                                                 directory.resolve("none"),
                                                 "test")),
                                 Confinement.USUAL,
+                                ContainerDevices.NO_GPUS,
                                 nobody,
                                 timer)) {
             StepRun run =

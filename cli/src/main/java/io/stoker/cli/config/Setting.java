@@ -153,6 +153,23 @@ public enum Setting {
             "",
             Kind.TEXT,
             "folder of root file systems that jobs may name as `image`; default images in this node's data directory"),
+    IMAGE_REGISTRIES(
+            "imageRegistries",
+            "",
+            Kind.TEXT,
+            "where this node may pull the `image` of a job from, as HOST[:PORT][/PATH] joined by commas; default nowhere"),
+    IMAGE_PULL_TIMEOUT(
+            "imagePullTimeout", "30m", Kind.SPAN, "time after which the pull of an image fails"),
+    PIN_CORES(
+            "pinCores",
+            "auto",
+            Kind.TEXT,
+            "give workers that ask for whole cores their own, near their GPUs: true, false, or auto for nodes with real GPUs"),
+    NODE_ENV(
+            "nodeEnv",
+            "",
+            Kind.TEXT,
+            "variables for every worker on this node, as NAME=VALUE separated by spaces, such as NCCL_IB_HCA=mlx5_0,mlx5_1"),
     NODE_PROCESSES(
             "nodeProcesses",
             "",

@@ -29,6 +29,7 @@ public final class SchedulingLoop implements Loop {
 
     private final Timings config;
     private final Interruptions interruptions = new Interruptions();
+    private final ImageGate images = new ImageGate();
     private boolean dirty;
     private int plansInFlight;
     private long pausedUntil;
@@ -63,6 +64,7 @@ public final class SchedulingLoop implements Loop {
     public void lead(long now, ClusterState state, Actions actions) {
         plansInFlight = 0;
         interruptions.clear();
+        images.clear(state);
         markDirty(now, actions);
         firstTickAt = now + config.planTickMillis();
         lastTickAt = now;
@@ -165,6 +167,7 @@ public final class SchedulingLoop implements Loop {
 
     @Override
     public void wake(long now, ClusterState state, Actions actions) {
+        dirty |= images.wake(now, state, actions);
         dirty |= now >= nextSlotAt;
         nextSlotAt = state.scheduling().promised().nextStartAfter(now);
         if (nextSlotAt != PromisedPlaces.NO_TIME) {
@@ -189,7 +192,8 @@ public final class SchedulingLoop implements Loop {
         } else if (dirty && plansInFlight == 0 && !recover(now, state, actions)) {
             dirty = false;
             CyclePlan cycle = plan(now, state);
-            Plan plan = PlanSize.cut(cycle.plan(), PlanSize.MOST_PLACES);
+            Plan ready = images.filter(now, cycle.plan(), state, actions);
+            Plan plan = PlanSize.cut(ready, PlanSize.MOST_PLACES);
             if (!plan.isEmpty()) {
                 plansInFlight++;
                 dirty =
@@ -197,6 +201,11 @@ public final class SchedulingLoop implements Loop {
                                 || plan.placements().size() >= config.mostPlacementsPerPlan()
                                 || takesKeptPlace(state, plan);
                 actions.propose(new Command.CommitPlan(now, plan));
+            }
+            if (ready != cycle.plan()) {
+                // Others may have the places of the jobs that now wait for an image.
+                dirty = true;
+                actions.wakeAt(now);
             }
             againAt = cycle.againAt();
             stirred = false;
@@ -251,6 +260,10 @@ public final class SchedulingLoop implements Loop {
         } catch (RuntimeException bug) {
             throw new PlanningFailure(bug);
         }
+    }
+
+    public ImageGate images() {
+        return images;
     }
 
     public void pause(long untilAt) {

@@ -1,5 +1,6 @@
 package io.stoker.dist.assembly;
 
+import io.stoker.agent.HostSetup;
 import io.stoker.agent.logs.LogSpace;
 import io.stoker.agent.sandbox.Confinement;
 import io.stoker.agent.workdir.OutputSpace;
@@ -48,6 +49,18 @@ final class DaemonSettings {
                 settings.truth(Setting.PRIVATE_TMP),
                 Quantities.memoryMib(settings.text(Setting.NODE_DISK_RATE)).orElse(0),
                 List.of());
+    }
+
+    static HostSetup host(Settings settings) {
+        try {
+            return HostSetup.parse(
+                    settings.text(Setting.IMAGE_REGISTRIES),
+                    settings.millis(Setting.IMAGE_PULL_TIMEOUT),
+                    settings.text(Setting.PIN_CORES),
+                    settings.text(Setting.NODE_ENV));
+        } catch (IllegalArgumentException wrong) {
+            throw CliFailure.usage(String.valueOf(wrong.getMessage()));
+        }
     }
 
     /// {@return the issuer whose users are let in, when there is one}

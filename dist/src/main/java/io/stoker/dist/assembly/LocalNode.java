@@ -69,6 +69,7 @@ final class LocalNode implements AutoCloseable {
                         .withLogs(DaemonSettings.nodeLogs(settings))
                         .withIo(settings.nodeBandwidthMbps(), settings.nodeScratchMib())
                         .withConfinement(DaemonSettings.confinement(settings))
+                        .withHost(DaemonSettings.host(settings))
                         .withGpuSharing(settings.gpuSharing())
                         .withPlace(
                                 settings.text(Setting.NODE_BLOCK), settings.text(Setting.NODE_RACK))

@@ -3,6 +3,7 @@ package io.stoker.dist.doctor;
 import io.stoker.agent.cgroup.Isolation;
 import io.stoker.agent.cgroup.Isolation.Held;
 import io.stoker.agent.container.Engine;
+import io.stoker.agent.os.LockedMemory;
 import io.stoker.cli.core.Session;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -48,6 +49,7 @@ final class IsolationChecks {
                             "name another user with --job-user, or run the agent as one"));
         }
         checks.add(containers());
+        LockedMemory.raise(); // As an agent does.
         lockedMemory(Path.of("/proc/self/limits")).ifPresent(checks::add);
         return checks;
     }
@@ -100,7 +102,7 @@ final class IsolationChecks {
                     Check.note(
                             subject,
                             "not limited: a job that ignores CUDA_VISIBLE_DEVICES can open other jobs' GPUs",
-                            "run such jobs in a container: `image` in the job file");
+                            "run the agent as root; under cgroup v2 the kernel needs CONFIG_CGROUP_BPF. Or give such jobs an `image`");
         };
     }
 

@@ -1,5 +1,7 @@
 package io.stoker.scheduler.queue;
 
+import io.stoker.model.ArrayTask;
+import io.stoker.model.JobSpec;
 import io.stoker.model.PendingReason;
 import io.stoker.model.PolicySpec;
 import io.stoker.model.Realm;
@@ -21,6 +23,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
@@ -58,6 +61,10 @@ public final class PendingQueue {
     private final LearnedMix learned = new LearnedMix();
     private Optional<WorkMix> foreseen = Optional.empty();
     private Reasons reasons = Reasons.NONE;
+
+    /// Replaced, never changed: [Reasons] shares it with other threads.
+    private SortedMap<Long, PendingReason> setAside = new TreeMap<>();
+
     private final Ranking ranking;
 
     /// How many shapes a queue has waiting, and whether it was paused in the last cycle.
@@ -439,8 +446,24 @@ public final class PendingQueue {
         for (Demand demand : demands.values()) {
             all.add(demand.reasons());
         }
-        reasons = new Reasons(all, blocked, perUser, barred);
+        reasons = new Reasons(all, blocked, perUser, barred, setAside);
         return reasons;
+    }
+
+    /// Has cycles pass over these jobs, for reasons that the scheduler cannot see.
+    ///
+    /// @param jobs by [#asideKey]
+    public void setAside(SortedMap<Long, PendingReason> jobs) {
+        setAside = new TreeMap<>(jobs);
+    }
+
+    public boolean isSetAside(PendingJob job) {
+        return !setAside.isEmpty() && setAside.containsKey(asideKey(job.jobId(), job.spec()));
+    }
+
+    /// {@return a job's id, or that of its array: tasks are set aside together}
+    public static long asideKey(long jobId, JobSpec spec) {
+        return spec.task().map(ArrayTask::arrayId).orElse(jobId);
     }
 
     private void unlist(QueuedJob queued) {

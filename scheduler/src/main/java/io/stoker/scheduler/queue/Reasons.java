@@ -24,6 +24,7 @@ public final class Reasons {
                     List.of(),
                     List.of(),
                     Collections.emptySortedSet(),
+                    Collections.emptySortedMap(),
                     Collections.emptySortedMap());
 
     /// What one demand's shapes wait for.
@@ -78,6 +79,7 @@ public final class Reasons {
     private final List<Blocked> blocked;
     private final Set<String> perUser;
     private final Map<Shape.Key, PendingReason> barred;
+    private final Map<Long, PendingReason> setAside;
 
     /// @param perUser queues that tell their users apart; never changed afterwards
     /// @param barred kinds of jobs that reservations kept waiting; never changed afterwards
@@ -85,7 +87,9 @@ public final class Reasons {
             List<OfDemand> demands,
             List<Blocked> blocked,
             Set<String> perUser,
-            Map<Shape.Key, PendingReason> barred) {
+            Map<Shape.Key, PendingReason> barred,
+            Map<Long, PendingReason> setAside) {
+        this.setAside = setAside;
         this.barred = barred;
         this.demands = demands;
         this.perUser = perUser;
@@ -94,7 +98,8 @@ public final class Reasons {
 
     /// {@return why this job waits; empty when no cycle has seen a job that wants such GPUs}
     public Optional<PendingReason> reasonFor(long jobId, JobSpec spec, List<Integer> avoidNodes) {
-        return find(key(spec, avoidNodes), Optional.of(jobId));
+        return Optional.ofNullable(setAside.get(PendingQueue.asideKey(jobId, spec)))
+                .or(() -> find(key(spec, avoidNodes), Optional.of(jobId)));
     }
 
     /// {@return why the first job of this kind waits; empty when no cycle has seen a job that wants

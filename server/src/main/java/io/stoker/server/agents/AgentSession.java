@@ -2,6 +2,7 @@ package io.stoker.server.agents;
 
 import com.google.protobuf.ByteString;
 import io.grpc.stub.StreamObserver;
+import io.stoker.control.Input;
 import io.stoker.control.Outcome;
 import io.stoker.control.replica.AgentProtocol;
 import io.stoker.model.CheckpointReport;
@@ -30,6 +31,7 @@ import io.stoker.protocol.proto.FaultSeen;
 import io.stoker.protocol.proto.FromAgent;
 import io.stoker.protocol.proto.Heartbeat;
 import io.stoker.protocol.proto.HeartbeatSeen;
+import io.stoker.protocol.proto.ImagePulled;
 import io.stoker.protocol.proto.PlannedStop;
 import io.stoker.protocol.proto.Refused;
 import io.stoker.protocol.proto.Register;
@@ -78,6 +80,7 @@ final class AgentSession implements StreamObserver<FromAgent> {
     private volatile Optional<Seal> seal = Optional.empty();
 
     private volatile Revocations told = Revocations.NONE;
+    private volatile boolean pullsImages;
     private boolean ended;
     private volatile List<String> toldControllers = List.of();
 
@@ -113,6 +116,7 @@ final class AgentSession implements StreamObserver<FromAgent> {
                     WitnessAnswer m = message.getWitnessAnswer();
                     protocol.witnessAnswered(m.getSubject(), m.getAskedAt(), m.getLeftMillis());
                 }
+                case IMAGE_PULLED -> pulled(message.getImagePulled());
                 case PLANNED_STOP -> protocol.plannedStop();
                 case LOG -> endpoint.answered(message.getLog());
                 case LINES -> endpoint.answered(message.getLines());
@@ -154,6 +158,7 @@ final class AgentSession implements StreamObserver<FromAgent> {
                 message.getEndedList().stream()
                         .map(WordsCodec::decode)
                         .collect(Collectors.toSet()));
+        pullsImages = message.getPullsImages();
         protocol.register(
                 new AgentProtocol.Hello(
                         spec,
@@ -191,6 +196,11 @@ final class AgentSession implements StreamObserver<FromAgent> {
         protocol.redirect(leader);
     }
 
+    private void pulled(ImagePulled m) {
+        NodeLimits.require(m);
+        shell.tell(new Input.ImagePulled(protocol.nodeId(), m.getImage(), m.getFailed()));
+    }
+
     private void acceptWitnesses(AcceptWitnesses m) {
         NodeLimits.require(m, protocol.nodeId());
         protocol.acceptWitnesses(m.getReplaces(), m.getContact(), m.getWitnessesList());
@@ -217,6 +227,7 @@ final class AgentSession implements StreamObserver<FromAgent> {
                                             .addAllControllers(toldControllers))
                             .build());
             endpoint.opened(id, AgentSession.this);
+            shell.tell(new Input.PullsImages(id, pullsImages));
             if (over()) {
                 forget(); // Its agent went while it was being registered.
                 return false;

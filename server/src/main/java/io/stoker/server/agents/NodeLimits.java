@@ -3,6 +3,7 @@ package io.stoker.server.agents;
 import io.stoker.model.NodeLease;
 import io.stoker.protocol.WitnessContact;
 import io.stoker.protocol.proto.AcceptWitnesses;
+import io.stoker.protocol.proto.ImagePulled;
 import io.stoker.protocol.proto.Node;
 import io.stoker.protocol.proto.Register;
 import java.util.List;
@@ -14,6 +15,7 @@ final class NodeLimits {
 
     private static final int LONGEST_INCARNATION = 128;
     private static final int LONGEST_MESSAGE = 1_000;
+    private static final int MAX_IMAGE_LENGTH = 2_048;
     private static final int MOST_DESCRIPTION_BYTES = 64 << 10;
 
     /// An exbibyte, or 35 years in milliseconds: a million of them still add up in a long.
@@ -38,6 +40,10 @@ final class NodeLimits {
         return message.length() <= LONGEST_MESSAGE
                 ? message
                 : message.substring(0, LONGEST_MESSAGE) + "...";
+    }
+
+    static void require(ImagePulled answer) {
+        atMost("image", answer.getImage().length(), MAX_IMAGE_LENGTH, "characters");
     }
 
     private static void atMost(String field, long found, long most, String unit) {

@@ -36,6 +36,7 @@ final class OrderWire {
                             .setContact(o.contact())
                             .addAllCurrent(witnesses(o.current(), o.nodeId()))
                             .addAllProposed(witnesses(o.proposed(), o.nodeId()));
+            case Order.PullImage o -> out.setPullImage(o.image());
             case Order.QueryWitness o ->
                     out.getQueryWitnessBuilder()
                             .setSubject(o.subject())

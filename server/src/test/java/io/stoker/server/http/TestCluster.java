@@ -207,7 +207,7 @@ public final class TestCluster implements AutoCloseable {
                                         start.epoch(),
                                         start.allocation().rank()));
                 case Order.TellGang _, Order.AskToSave _ -> {}
-                case Order.AssignWitnesses _, Order.QueryWitness _ -> {}
+                case Order.AssignWitnesses _, Order.QueryWitness _, Order.PullImage _ -> {}
                 case Order.StopWorker stop ->
                         shell.propose(at ->
                                 new Command.ReportWorkerExited(

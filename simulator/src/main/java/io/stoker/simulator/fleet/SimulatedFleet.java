@@ -262,7 +262,9 @@ public final class SimulatedFleet implements Fleet {
         switch (order) {
             case Order.StartWorker start -> workers.start(index, node, start);
             case Order.StopWorker stop -> workers.stop(node, stop);
-            case Order.AssignWitnesses _, Order.QueryWitness _ -> {} // For real agents only.
+            case Order.AssignWitnesses _,
+                    Order.QueryWitness _,
+                    Order.PullImage _ -> {} // For real agents only.
             case Order.TellGang _ -> {} // Its workers share their work anyway.
             case Order.AskToSave ask -> workers.save(node, ask);
         }

@@ -96,6 +96,7 @@ public record JobRequest(
                 "Only on such nodes: zone=a,nvme or hostname=n[1-4].",
                 "--node-selector");
         Options.text(spec, "REALM", "real or simulated.", "--realm");
+        Options.text(spec, "NAME", "Run in a container of this image.", "--image");
         Options.text(spec, "DIR", "Where workers start.", "--workdir");
     }
 
@@ -259,6 +260,7 @@ public record JobRequest(
         arguments
                 .whole("--retries", 0, 1_000_000)
                 .ifPresent(retries -> flags.put("retries", Json.of(retries)));
+        text(arguments, "--image", flags, "image");
         text(arguments, "--idle-timeout", flags, "idleTimeout");
         if (!arguments.texts("--port").isEmpty()) {
             flags.put(

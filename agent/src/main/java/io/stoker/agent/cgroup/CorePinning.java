@@ -1,0 +1,138 @@
+package io.stoker.agent.cgroup;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Gives a worker that asks for whole cores CPUs of its own. All other workers share the CPUs that
+/// are left, or all CPUs when none is left. Safe for any thread.
+public final class CorePinning implements Cgroups {
+    private static final Logger LOG = LoggerFactory.getLogger(CorePinning.class);
+
+    private final Cgroups inner;
+    private final Path parent;
+    private final Path notes;
+    private final CoreTopology topology;
+    private final SortedSet<Integer> all;
+    private final Map<String, SortedSet<Integer>> pinned = new HashMap<>();
+
+    private CorePinning(Cgroups inner, Path parent, Path notes, CoreTopology topology)
+            throws IOException {
+        this.inner = inner;
+        this.parent = parent;
+        this.notes = Files.createDirectories(notes);
+        this.topology = topology;
+        Path effective = parent.resolve("cpuset.cpus.effective");
+        this.all = Cpusets.read(Files.exists(effective) ? effective : parent.resolve(Cpusets.CPUS));
+        try (Stream<Path> files = Files.list(notes)) {
+            files.forEach(file -> pinned.put(file.getFileName().toString(), Cpusets.read(file)));
+        }
+    }
+
+    /// {@return `inner` with pinning, or as it is where cpusets cannot be used}
+    ///
+    /// @param notes a folder that tells the next agent which workers have which CPUs
+    public static Cgroups over(Cgroups inner, Path notes, CoreTopology topology) {
+        try {
+            Optional<Path> parent = inner.cpusets();
+            if (parent.isPresent()) {
+                return new CorePinning(inner, parent.get(), notes, topology);
+            }
+            LOG.warn("pinCores: cores are not pinned, because the agent has no cpuset controller");
+        } catch (IOException refused) {
+            LOG.warn("pinCores: cores are not pinned: {}", refused.toString());
+        }
+        return inner;
+    }
+
+    @Override
+    public Cell create(String name, Limits limits) throws IOException {
+        Cell cell = inner.create(name, limits);
+        return cell.with(assign(name, limits));
+    }
+
+    private synchronized Path assign(String name, Limits limits) throws IOException {
+        // Workers that ended while no agent ran, or that never started.
+        List.copyOf(pinned.keySet()).stream()
+                .filter(one -> !Files.isDirectory(parent.resolve(one)))
+                .forEach(this::release);
+        Path group = Files.createDirectories(parent.resolve(name));
+        Cpusets.inherit(group);
+        int count = limits.cpuMilli() % 1_000 == 0 ? limits.cpuMilli() / 1_000 : 0;
+        SortedSet<Integer> free = free();
+        if (count == 0 || count > free.size()) {
+            Cpusets.move(group, free.isEmpty() ? all : free);
+            return group;
+        }
+        SortedSet<Integer> own = topology.choose(count, limits.gpuMask(), free);
+        Cpusets.write(notes.resolve(name), own);
+        pinned.put(name, own);
+        Cpusets.move(group, own);
+        moveUnpinned();
+        return group;
+    }
+
+    @Override
+    public synchronized void release(String name) {
+        if (pinned.remove(name) != null) {
+            notes.resolve(name).toFile().delete();
+            moveUnpinned();
+        }
+    }
+
+    private SortedSet<Integer> free() {
+        SortedSet<Integer> free = new TreeSet<>(all);
+        pinned.values().forEach(free::removeAll);
+        return free;
+    }
+
+    private void moveUnpinned() {
+        SortedSet<Integer> free = free();
+        for (String name : Objects.requireNonNullElse(parent.toFile().list(), new String[0])) {
+            Path group = parent.resolve(name);
+            if (Files.isDirectory(group)
+                    && !pinned.containsKey(name)
+                    && !name.equals(GUARD_GROUP)) {
+                try {
+                    Cpusets.move(group, free.isEmpty() ? all : free);
+                } catch (IOException failed) {
+                    LOG.debug(
+                            "worker {} keeps its CPUs; it may just have ended: {}",
+                            name,
+                            failed.toString());
+                }
+            }
+        }
+    }
+
+    @Override
+    public Cell find(String name) {
+        Path group = parent.resolve(name);
+        return Files.isDirectory(group) ? inner.find(name).with(group) : inner.find(name);
+    }
+
+    @Override
+    public Isolation isolation() {
+        return inner.isolation();
+    }
+
+    @Override
+    public List<Path> parents() {
+        return Stream.concat(inner.parents().stream(), Stream.of(parent)).distinct().toList();
+    }
+
+    @Override
+    public List<Path> guardGroups() {
+        return inner.guardGroups();
+    }
+}

@@ -1,0 +1,153 @@
+package io.stoker.agent.container;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Pulls images with podman, each once however many ask for it. Safe for any thread.
+public final class ImagePulls implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(ImagePulls.class);
+    private static final int MAX_RUNNING = 2;
+    private static final int MAX_KNOWN = 256;
+    private static final int MAX_ERROR_LENGTH = 400;
+    private static final long LOOKUP_TIMEOUT_MILLIS = 30_000;
+
+    /// The worker that the leader starts after a failed pull gets that failure at once.
+    private static final long KEEP_FAILURE_SECONDS = 30;
+
+    private final Registries registries;
+    private final Path images;
+    private final Optional<Path> podman;
+    private final Semaphore slots = new Semaphore(MAX_RUNNING, true);
+    private final Map<String, CompletableFuture<Optional<String>>> pulls =
+            new ConcurrentHashMap<>();
+    private final ExecutorService threads =
+            Executors.newCachedThreadPool(
+                    Thread.ofPlatform().daemon().name("stoker-pull").factory());
+
+    /// @param images root file systems by name, which come before podman's
+    public ImagePulls(Registries registries, Path images, String searchPath) {
+        this.registries = registries;
+        this.images = images;
+        this.podman = Engine.program("podman", searchPath);
+    }
+
+    /// Pulls an image that is allowed and not here yet. Any other name succeeds at once, and is
+    /// looked up when its worker starts.
+    ///
+    /// @return why it failed, if it did
+    public synchronized CompletableFuture<Optional<String>> ensure(String image) {
+        if (podman.isEmpty()
+                || !registries.allows(image)
+                || Files.isDirectory(images.resolve(image))) {
+            return CompletableFuture.completedFuture(Optional.empty());
+        }
+        CompletableFuture<Optional<String>> known = pulls.get(image);
+        if (known != null) {
+            return known;
+        }
+        if (pulls.size() >= MAX_KNOWN) {
+            return CompletableFuture.completedFuture(
+                    failure(
+                            image,
+                            "%d other pulls wait or have just failed; try again later"
+                                    .formatted(MAX_KNOWN)));
+        }
+        CompletableFuture<Optional<String>> pull =
+                CompletableFuture.supplyAsync(() -> pull(image), threads);
+        pulls.put(image, pull);
+        pull.whenComplete((failure, bug) ->
+                CompletableFuture.delayedExecutor(
+                                bug == null && failure.isPresent() ? KEEP_FAILURE_SECONDS : 0,
+                                TimeUnit.SECONDS)
+                        .execute(() -> pulls.remove(image)));
+        return pull;
+    }
+
+    private Optional<String> pull(String image) {
+        long start = System.nanoTime();
+        try {
+            if (run(LOOKUP_TIMEOUT_MILLIS, "image", "exists", image).isEmpty()) {
+                return Optional.empty();
+            }
+            if (!slots.tryAcquire(registries.timeoutMillis(), TimeUnit.MILLISECONDS)) {
+                throw new TimeoutException();
+            }
+            try {
+                LOG.info("pulling image {}", image);
+                long leftMillis =
+                        registries.timeoutMillis()
+                                - TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - start);
+                // With the transport named, no part of the name can be taken for another one.
+                return run(leftMillis, "pull", "--quiet", "docker://" + image)
+                        .flatMap(error ->
+                                failure(
+                                        image,
+                                        error
+                                                + "; check the name and tag, and this node's `podman login`"));
+            } finally {
+                slots.release();
+            }
+        } catch (TimeoutException late) {
+            return failure(
+                    image,
+                    "timeout after %d s; raise imagePullTimeout, or pull it by hand"
+                            .formatted(registries.timeoutMillis() / 1_000));
+        } catch (IOException | InterruptedException failed) {
+            return failure(image, failed.toString());
+        }
+    }
+
+    /// {@return podman's last line, when it fails}
+    private Optional<String> run(long timeoutMillis, String... words)
+            throws IOException, InterruptedException, TimeoutException {
+        List<String> command = new ArrayList<>(List.of(podman.orElseThrow().toString()));
+        command.addAll(List.of(words));
+        Path errors = Files.createTempFile("stoker-pull", ".log");
+        try {
+            Process process =
+                    new ProcessBuilder(command)
+                            .redirectInput(Path.of("/dev/null").toFile())
+                            .redirectOutput(ProcessBuilder.Redirect.DISCARD)
+                            .redirectError(errors.toFile())
+                            .start();
+            try {
+                if (!process.waitFor(timeoutMillis, TimeUnit.MILLISECONDS)) {
+                    throw new TimeoutException();
+                }
+            } finally {
+                process.destroyForcibly();
+            }
+            String text = new String(Files.readAllBytes(errors), StandardCharsets.UTF_8).strip();
+            String last = text.substring(text.lastIndexOf('\n') + 1).replaceAll("\\p{Cntrl}", " ");
+            return process.exitValue() == 0
+                    ? Optional.empty()
+                    : Optional.of(last.substring(Math.max(0, last.length() - MAX_ERROR_LENGTH)));
+        } finally {
+            Files.deleteIfExists(errors);
+        }
+    }
+
+    private static Optional<String> failure(String image, String why) {
+        return Optional.of("image: cannot pull '%s': %s".formatted(image, why));
+    }
+
+    @Override
+    public void close() {
+        threads.shutdownNow();
+    }
+}

@@ -1,0 +1,124 @@
+package io.stoker.agent.device;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.stoker.agent.container.ContainerEdits;
+import io.stoker.model.Allocation;
+import io.stoker.model.GpuSpec;
+import io.stoker.model.Isolation;
+import io.stoker.model.MigDevice;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// A node made of plain files. Its GPU 0 is `/dev/nvidia3` and under MPS; GPU 1 has two MIG slices.
+class ContainerDevicesTest {
+    private static final MigDevice SLICE = new MigDevice("MIG-b", "3g.40gb", 4);
+    private static final String SPEC =
+            """
+            {"kind": "nvidia.com/gpu",
+             "containerEdits": {"mounts": [{"hostPath": "%s", "containerPath": "/lib/libcuda.so.1", "options": ["ro"]}]},
+             "devices": [
+              {"name": "all", "containerEdits": {"deviceNodes": [{"path": "/dev/nvidia0"}, {"path": "/dev/nvidia3"}]}},
+              {"name": "0", "containerEdits": {"deviceNodes": [{"path": "/dev/nvidia0"}]}},
+              {"name": "1", "containerEdits": {"deviceNodes": [{"path": "/dev/nvidia3"}], "env": ["FROM=cdi"]}}]}
+            """;
+
+    @TempDir Path root;
+
+    private void file(String path, String text) throws IOException {
+        Files.createDirectories(root.resolve(path).getParent());
+        Files.writeString(root.resolve(path), text);
+    }
+
+    @BeforeEach
+    void makeNode() throws IOException {
+        file("proc/driver/nvidia/gpus/a/information", "GPU UUID: GPU-0\nDevice Minor: 3\n");
+        file("proc/driver/nvidia/gpus/b/information", "GPU UUID: GPU-1\nDevice Minor: 0\n");
+        file(
+                "proc/driver/nvidia-caps/mig-minors",
+                "config 1\ngpu0/gi1/access 12\ngpu0/gi1/ci0/access 13\ngpu0/gi11/access 102\n");
+        for (String path :
+                List.of(
+                        "dev/nvidia0",
+                        "dev/nvidia3",
+                        "dev/nvidiactl",
+                        "dev/nvidia-caps/nvidia-cap1",
+                        "dev/nvidia-caps/nvidia-cap12",
+                        "dev/nvidia-caps/nvidia-cap13",
+                        "dev/nvidia-caps/nvidia-cap102",
+                        "usr/lib64/libcuda.so.1",
+                        "usr/lib64/libcudart.so.12",
+                        "usr/bin/nvidia-smi",
+                        "mps/control")) {
+            file(path, "");
+        }
+    }
+
+    private ContainerEdits edits(long mask, int milli, int slices) throws IOException {
+        List<GpuSpec> gpus =
+                List.of(
+                        new GpuSpec("GPU-0", "H100", 81_920, false).withSharing(Isolation.MEMORY),
+                        new GpuSpec(
+                                "GPU-1",
+                                "H100",
+                                81_920,
+                                false,
+                                Isolation.HARDWARE,
+                                List.of(new MigDevice("MIG-a", "3g.40gb", 0), SLICE),
+                                ""));
+        return new ContainerDevices(
+                        new DriverFiles(root), gpus, Map.of("MIG-a", 11L, "MIG-b", 1L), "/mps")
+                .of(new Allocation(0, 0, mask, milli, 0, 0, 0, 0, slices, 0));
+    }
+
+    private static List<String> devices(ContainerEdits edits) {
+        return edits.devices().stream().map(one -> one.target().getFileName().toString()).toList();
+    }
+
+    private static List<String> mounts(ContainerEdits edits) {
+        return edits.mounts().stream().map(one -> one.target().getFileName().toString()).toList();
+    }
+
+    @Test
+    void aSliceGetsItsOwnCapabilitiesAndKeepsItsUuid() throws IOException {
+        ContainerEdits edits = edits(0b10, 500, SLICE.slices());
+
+        assertThat(devices(edits))
+                .containsExactlyInAnyOrder("nvidia0", "nvidiactl", "nvidia-cap12", "nvidia-cap13");
+        assertThat(edits.environment()).containsEntry("CUDA_VISIBLE_DEVICES", "MIG-b");
+    }
+
+    @Test
+    void onlyAShareReachesTheMpsDaemon() throws IOException {
+        assertThat(mounts(edits(0b01, 1_000, 0)))
+                .containsExactlyInAnyOrder("libcuda.so", "libcuda.so.1", "nvidia-smi");
+        assertThat(mounts(edits(0b01, 500, 0))).contains("nvidia-mps");
+        assertThat(edits(0b01, 500, 0).environment())
+                .containsEntry(ContainerDevices.MPS_VARIABLE, "/run/nvidia-mps");
+    }
+
+    @Test
+    void aSpecificationWithoutUuidsIsMatchedByDeviceFile() throws IOException {
+        file("etc/cdi/nvidia.json", SPEC.formatted("/usr/lib64/libcuda.so.1"));
+
+        ContainerEdits edits = edits(0b01, 1_000, 0);
+
+        assertThat(devices(edits)).containsExactly("nvidia3");
+        assertThat(edits.environment()).containsEntry("FROM", "cdi");
+    }
+
+    @Test
+    void aStaleOrDamagedSpecificationIsPassedOver() throws IOException {
+        file("etc/cdi/nvidia.json", SPEC.formatted("/usr/lib64/libcuda.so.535"));
+        file("var/run/cdi/nvidia.yaml", "kind: [");
+
+        assertThat(devices(edits(0b01, 1_000, 0)))
+                .containsExactlyInAnyOrder("nvidia3", "nvidiactl");
+    }
+}
