@@ -2,6 +2,7 @@ package io.stoker.agent.account;
 
 import io.stoker.agent.os.ThreadIdentity;
 import io.stoker.model.edge.SmallFile;
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -50,6 +51,22 @@ public record Account(
                         "--inh-caps=-all",
                         "--"));
         return words;
+    }
+
+    /// {@return a system program as this account} Its jobs can inspect it, so it has neither the
+    /// agent's variables, folder nor terminal.
+    public ProcessBuilder command(String... argv) {
+        List<String> words = new ArrayList<>(List.of("setsid"));
+        words.addAll(become());
+        words.addAll(List.of(argv));
+        ProcessBuilder builder =
+                new ProcessBuilder(words)
+                        .directory(new File("/"))
+                        .redirectInput(new File("/dev/null"))
+                        .redirectError(ProcessBuilder.Redirect.DISCARD);
+        builder.environment().clear();
+        builder.environment().put("PATH", NameService.SEARCH_PATH);
+        return builder;
     }
 
     private String groupList() {

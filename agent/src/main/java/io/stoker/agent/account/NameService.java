@@ -24,7 +24,7 @@ public final class NameService {
     private static final int MAX_ANSWER_BYTES = 1 << 20;
     private static final int DEFAULT_UID_MIN = 1_000;
     private static final int NOBODY = 65_534;
-    private static final String SEARCH_PATH = "/usr/sbin:/usr/bin:/sbin:/bin";
+    static final String SEARCH_PATH = "/usr/sbin:/usr/bin:/sbin:/bin";
 
     /// Rows of `/proc/PID/limits` and their options of `prlimit`. Locked memory is left out: RDMA
     /// needs the agent's, which is unlimited.

@@ -1,6 +1,7 @@
 package io.stoker.agent.checkpoints;
 
 import com.google.protobuf.ByteString;
+import io.stoker.agent.account.UserFiles;
 import io.stoker.agent.core.WorkerKey;
 import io.stoker.agent.process.Restored;
 import io.stoker.agent.store.CheckpointStore;
@@ -13,6 +14,7 @@ import io.stoker.agent.store.Taken;
 import io.stoker.agent.store.chunk.ContentId;
 import io.stoker.agent.trust.PeerSecret;
 import io.stoker.agent.workdir.Directories;
+import io.stoker.agent.workdir.WorkerDirectory;
 import io.stoker.model.CheckpointReport;
 import io.stoker.protocol.proto.CheckpointPlaces;
 import io.stoker.protocol.proto.CheckpointsKept;
@@ -102,6 +104,16 @@ public final class CheckpointKeeper implements AutoCloseable {
         this.settings = settings;
         this.controller = controller;
         this.secret = new PeerSecret(settings.credentials());
+        if (settings.othersSave()) {
+            for (Path folder :
+                    List.of(
+                            settings.data().resolve("checkpoint-store"),
+                            settings.data().resolve("checkpoint-queue"))) {
+                Files.setPosixFilePermissions(
+                        Files.createDirectories(folder),
+                        PosixFilePermissions.fromString("rwx------"));
+            }
+        }
         deleteHalfRestored(settings.directories().checkpoints());
         int cores = Runtime.getRuntime().availableProcessors();
         int lanes = Math.clamp(cores / CORES_A_LANE, 1, MOST_LANES);
@@ -281,7 +293,16 @@ public final class CheckpointKeeper implements AutoCloseable {
         }
         // The job's directory was given to its user, who cannot replace it.
         int user = (int) Files.getAttribute(directory(saved.origin().jobId()), "unix:uid");
-        return store.takeOwned(saved.origin(), place(saved), name(saved), user);
+        Origin origin = saved.origin();
+        UserFiles files =
+                WorkerDirectory.of(
+                                settings.directories().workers(),
+                                new WorkerKey(origin.jobId(), origin.epoch(), origin.rank()))
+                        .files();
+        if (files.account().isEmpty()) {
+            files = UserFiles.ofOwner(directory(origin.jobId()));
+        }
+        return store.takeOwned(origin, files.access(() -> place(saved)), name(saved), user, files);
     }
 
     /// {@return where it is now, without links: since it was told, its job may have put one in its
@@ -383,7 +404,14 @@ public final class CheckpointKeeper implements AutoCloseable {
     private Restored putBack(long jobId, List<CheckpointPlaces> parts) {
         long start = System.nanoTime();
         try {
-            Path directory = Files.createDirectories(directory(jobId));
+            // Closed to other users until the job's user gets it.
+            Path directory =
+                    settings.othersSave()
+                            ? Files.createDirectories(
+                                    directory(jobId),
+                                    PosixFilePermissions.asFileAttribute(
+                                            PosixFilePermissions.fromString("rwx------")))
+                            : Files.createDirectories(directory(jobId));
             for (CheckpointPlaces part : parts) {
                 if (store.find(Peers.id(part)).isEmpty()) {
                     peers.fetch(part);

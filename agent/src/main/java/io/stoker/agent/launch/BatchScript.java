@@ -41,13 +41,18 @@ public final class BatchScript {
             return HOLD;
         }
         if (workload instanceof Workload.Script script && script.text().startsWith("#!")) {
-            Path file = Files.writeString(folder.resolve("script"), script.text());
+            Path file = Files.writeString(file(folder), script.text());
             Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rwx------"));
             List<String> command = new ArrayList<>(List.of(file.toString()));
             command.addAll(script.arguments());
             return command;
         }
         return argv;
+    }
+
+    /// {@return where [#command] puts a script}
+    public static Path file(Path folder) {
+        return folder.resolve("script");
     }
 
     /// {@return the command that runs the script's resolved program as the job's first task}

@@ -1,8 +1,7 @@
 package io.stoker.agent.notify;
 
+import io.stoker.agent.account.UserFiles;
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
@@ -21,32 +20,31 @@ final class Marker {
     private static final Pattern NUMBER = Pattern.compile(".*?(\\d{1,18})\\D*");
 
     private final Path file;
+    private final UserFiles files;
     private FileTime changed;
 
     /// @param since changes before this time are not this worker's
-    Marker(Path file, FileTime since) {
+    Marker(Path file, FileTime since, UserFiles files) {
+        this.files = files;
         this.file = file;
         this.changed = since;
     }
 
     /// {@return the checkpoint that the file names, when it has changed since the last call}
-    ///
-    /// Links are not followed: the agent may read more than the worker, and tells it what it read.
+
     Optional<Said.Checkpoint> changed() {
         try {
             BasicFileAttributes now =
-                    Files.readAttributes(
-                            file, BasicFileAttributes.class, LinkOption.NOFOLLOW_LINKS);
+                    files.access(() ->
+                            Files.readAttributes(
+                                    file, BasicFileAttributes.class, LinkOption.NOFOLLOW_LINKS));
             if (!now.isRegularFile()
                     || now.lastModifiedTime().compareTo(changed) <= 0
                     || now.size() > MOST_BYTES) {
                 return Optional.empty();
             }
             changed = now.lastModifiedTime();
-            try (InputStream in = Files.newInputStream(file, LinkOption.NOFOLLOW_LINKS)) {
-                byte[] text = in.readNBytes(MOST_BYTES);
-                return named(new String(text, StandardCharsets.UTF_8).strip());
-            }
+            return named(files.text(file, MOST_BYTES).strip());
         } catch (IOException absent) {
             return Optional.empty();
         }

@@ -1,5 +1,6 @@
 package io.stoker.agent.notify;
 
+import io.stoker.agent.account.UserFiles;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.util.function.Consumer;
@@ -16,6 +17,7 @@ import java.util.function.Predicate;
 /// @param log takes lines that explain to the job's owner what was wrong
 /// @param printed what it prints
 /// @param progressPattern how it prints its progress, empty for the usual ways
+/// @param files access with its rights
 public record Places(
         Path notifications,
         Path progress,
@@ -25,7 +27,31 @@ public record Places(
         FileTime startedAt,
         Consumer<String> log,
         Path printed,
-        String progressPattern) {
+        String progressPattern,
+        UserFiles files) {
+    /// For a worker that runs as the agent's user.
+    public Places(
+            Path notifications,
+            Path progress,
+            Path workingDirectory,
+            Path checkpoints,
+            Predicate<Path> writable,
+            FileTime startedAt,
+            Consumer<String> log,
+            Path printed,
+            String progressPattern) {
+        this(
+                notifications,
+                progress,
+                workingDirectory,
+                checkpoints,
+                writable,
+                startedAt,
+                log,
+                printed,
+                progressPattern,
+                UserFiles.AGENT);
+    }
 
     /// {@return whether the worker may save here}
     ///

@@ -49,6 +49,14 @@ final class SavedFiles {
             return failed("its path is longer than %d".formatted(CheckpointReport.LONGEST_PATH));
         }
         try {
+            return places.files().access(() -> inspect(said, places, since));
+        } catch (IOException noRights) {
+            return failed(String.valueOf(noRights.getMessage()));
+        }
+    }
+
+    private static CheckpointReport inspect(Said.Checkpoint said, Places places, long since) {
+        try {
             Path path = places.workingDirectory().resolve(said.path()).normalize();
             Path real = path.toRealPath();
             if (!places.hold(real)) {

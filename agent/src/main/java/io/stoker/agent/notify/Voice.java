@@ -70,7 +70,7 @@ final class Voice {
                         ? List.of()
                         : Stream.of("latest", "latest_checkpointed_iteration.txt")
                                 .map(places.checkpoints()::resolve)
-                                .map(file -> new Marker(file, places.startedAt()))
+                                .map(file -> new Marker(file, places.startedAt(), places.files()))
                                 .toList();
     }
 

@@ -53,7 +53,7 @@ public final class ThreadIdentity {
 
     private static final int OWN_GID = own("Gid:")[0];
     private static final int[] OWN_GROUPS = own("Groups:");
-    private static final ThreadLocal<Boolean> CHANGED = ThreadLocal.withInitial(() -> false);
+    private static final ThreadLocal<Long> CURRENT = ThreadLocal.withInitial(() -> UNCHANGED);
 
     private ThreadIdentity() {}
 
@@ -68,10 +68,13 @@ public final class ThreadIdentity {
         if (calls == null) {
             throw new IOException("jobUser: not supported on " + System.getProperty("os.arch"));
         }
-        if (CHANGED.get()) {
-            throw new IllegalStateException("this thread acts as a user already");
+        if (CURRENT.get() == uid) {
+            return action.run();
         }
-        CHANGED.set(true);
+        if (CURRENT.get() != UNCHANGED) {
+            throw new IllegalStateException("this thread acts as another user already");
+        }
+        CURRENT.set((long) uid);
         try {
             if (!setGroups(calls, groups.stream().mapToInt(Integer::intValue).toArray())
                     || !call(calls.setGids(), UNCHANGED, gid, UNCHANGED)
@@ -80,7 +83,7 @@ public final class ThreadIdentity {
             }
             return action.run();
         } finally {
-            CHANGED.set(false);
+            CURRENT.remove();
             call(calls.setUids(), UNCHANGED, 0, UNCHANGED);
             call(calls.setGids(), UNCHANGED, OWN_GID, UNCHANGED);
             setGroups(calls, OWN_GROUPS);

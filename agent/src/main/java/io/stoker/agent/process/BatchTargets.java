@@ -15,7 +15,7 @@ final class BatchTargets {
     /// {@return who gets the signal that asks to save; empty when the job has no `--signal`, or
     /// when nobody would get it by Slurm's rules, so that any handler does}
     static Optional<List<ProcessStat>> ofWarning(LiveWorker worker, int signal) {
-        Map<String, String> job = ProcessStat.environment(worker.shim().pid());
+        Map<String, String> job = worker.environment();
         String target = job.getOrDefault(OptionVariables.SIGNAL_TO, "");
         if (target.equals("batch")) {
             return Optional.of(trapping(worker, signal))
@@ -29,7 +29,7 @@ final class BatchTargets {
 
     /// {@return whether the signal to save is for a script that runs on another worker}
     static boolean onlyHoldsPlace(LiveWorker worker) {
-        Map<String, String> job = ProcessStat.environment(worker.shim().pid());
+        Map<String, String> job = worker.environment();
         return "batch".equals(job.get(OptionVariables.SIGNAL_TO))
                 && !"0".equals(job.get("STOKER_RANK"));
     }

@@ -59,7 +59,7 @@ final class Ends {
                             && Files.isDirectory(directory.container())
                             && cell.filledMemory();
             if (code.get() == 0) {
-                WorkerExit kept = OutputPromise.of(directory).check();
+                WorkerExit kept = OutputPromise.check(directory);
                 if (kept.code() != 0) {
                     directory.explain(kept.message());
                 }

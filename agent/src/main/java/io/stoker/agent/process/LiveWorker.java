@@ -3,9 +3,11 @@ package io.stoker.agent.process;
 import io.stoker.agent.cgroup.Cell;
 import io.stoker.agent.os.ProcessStat;
 import io.stoker.agent.os.Spawn;
+import io.stoker.agent.sandbox.Handover;
 import io.stoker.agent.workdir.WorkerDirectory;
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedMap;
 
 /// A worker that is a process, as its agent holds it.
 ///
@@ -32,5 +34,10 @@ record LiveWorker(
 
     boolean alive() {
         return child.isPresent() ? !child.get().code().isDone() : shim.alive();
+    }
+
+    /// {@return the variables that its program was started with}
+    SortedMap<String, String> environment() {
+        return Handover.unpacked(ProcessStat.environment(shim.pid()));
     }
 }

@@ -15,6 +15,7 @@ import io.stoker.agent.probe.ReplicaProbes;
 import io.stoker.agent.sandbox.Confinement;
 import io.stoker.agent.sandbox.ContainerLaunch;
 import io.stoker.agent.sandbox.Enclosure;
+import io.stoker.agent.sandbox.JobUsers;
 import io.stoker.agent.sandbox.Program;
 import io.stoker.agent.sandbox.WorkerEnvironment;
 import io.stoker.agent.workdir.Directories;
@@ -196,6 +197,12 @@ public final class ProcessWorkers implements AutoCloseable {
                 watch(key, started);
             } catch (Program.NotRunnable notRunnable) {
                 refuse(key, notRunnable.code(), Cause.USER_ERROR, notRunnable.message());
+            } catch (JobUsers.UnknownAccount unknown) {
+                refuse(
+                        key,
+                        WorkerExit.NO_ACCOUNT,
+                        Cause.NODE,
+                        String.valueOf(unknown.getMessage()));
             } catch (MasterPort.Taken taken) {
                 refuse(key, 126, Cause.NETWORK, String.valueOf(taken.getMessage()));
             } catch (IllegalArgumentException impossible) {

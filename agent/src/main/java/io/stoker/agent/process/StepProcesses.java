@@ -1,11 +1,14 @@
 package io.stoker.agent.process;
 
 import com.google.protobuf.ByteString;
+import io.stoker.agent.account.UserFiles;
 import io.stoker.agent.core.WorkerKey;
 import io.stoker.agent.launch.RankStarter;
 import io.stoker.agent.os.ProcessStat;
 import io.stoker.agent.os.Signals;
 import io.stoker.agent.sandbox.Enclosure;
+import io.stoker.agent.sandbox.Handover;
+import io.stoker.agent.sandbox.JobUser;
 import io.stoker.agent.sandbox.Program;
 import io.stoker.agent.workdir.WorkerDirectory;
 import io.stoker.model.Cause;
@@ -89,6 +92,11 @@ public final class StepProcesses {
     /// The file in a part's folder that holds what was piped into its `srun`.
     public static final String INPUT = "input";
 
+    /// The files in a part's folder where it prints when its output is fetched.
+    public static final String OUTPUT = "output";
+
+    public static final String ERRORS = "errors";
+
     private static final String DEVICES = "devices";
 
     private record Started(WorkerKey worker, int step) {}
@@ -109,14 +117,20 @@ public final class StepProcesses {
 
     /// {@return the variables that a worker was started with; empty when it does not run here}
     public Optional<SortedMap<String, String>> environment(WorkerKey key) {
-        return workers.apply(key)
-                .filter(LiveWorker::alive)
-                .map(worker -> ProcessStat.environment(worker.shim().pid()));
+        return workers.apply(key).filter(LiveWorker::alive).map(LiveWorker::environment);
     }
 
     /// {@return where a worker starts that was told no other place}
     public Optional<Path> workingDirectory(WorkerKey key) {
         return workers.apply(key).map(worker -> worker.directory().work());
+    }
+
+    /// {@return access to the files that a worker controls}
+    public UserFiles files(WorkerKey key) throws IOException {
+        return workers.apply(key)
+                .orElseThrow(() -> new IOException("the worker has ended"))
+                .directory()
+                .files();
     }
 
     /// {@return where the files of a part are}
@@ -137,10 +151,7 @@ public final class StepProcesses {
         if (worker == null || Files.exists(worker.directory().step(step).path())) {
             return;
         }
-        if (enclosure.user(worker.directory()).isPresent()) {
-            // Its shim would run as root, with the step's variables and in its folder.
-            throw new NotStarted(126, "jobUser: this node runs no steps; use another launcher");
-        }
+        Optional<JobUser> user = enclosure.user(worker.directory());
         WorkerDirectory directory = worker.directory().step(step);
         List<String> argv = new ArrayList<>(part.before());
         // The wrappers' shell drops bash's exported functions, whose names are not its own.
@@ -156,6 +167,7 @@ public final class StepProcesses {
         try {
             argv.addAll(
                     Program.resolve(
+                            user,
                             part.argv(),
                             part.directory(),
                             part.environment().getOrDefault("PATH", "")));
@@ -165,10 +177,17 @@ public final class StepProcesses {
         Files.createDirectories(directory.path());
         Files.write(directory.path().resolve(DEVICES), part.devices());
         Files.write(directory.path().resolve(INPUT), part.input().toByteArray());
+        Path ranks = directory.path().resolve("ranks");
+        if (user.isPresent()) {
+            user.get().own(Files.createDirectory(ranks));
+            user.get().own(directory.path().resolve(INPUT));
+            user.get().own(Files.createFile(directory.path().resolve(OUTPUT)));
+            user.get().own(Files.createFile(directory.path().resolve(ERRORS)));
+        }
         List<String> command =
                 RankStarter.command(
                         new RankStarter.Manner(
-                                directory.path().resolve("ranks"),
+                                ranks,
                                 worker.directory().stopFile(),
                                 part.graceMillis(),
                                 List.of(),
@@ -184,18 +203,25 @@ public final class StepProcesses {
                         "stoker-step",
                         part.output().toString(),
                         part.error().toString()));
+        Map<String, String> outside = part.environment();
+        if (user.isPresent()) {
+            command = Handover.command(part.directory(), command);
+            outside = Handover.carrying(part.environment());
+            // By this the lease guard knows its shim.
+            outside.put("STOKER_NOTIFY", worker.directory().notifications().toString());
+        }
         command = enclosure.confine(worker.directory(), command);
         ProcessBuilder builder =
                 new ProcessBuilder(
                                 enclosure.command(directory.path(), worker.cell().joins(), command))
-                        .directory(part.directory().toFile())
+                        .directory((user.isPresent() ? Path.of("/") : part.directory()).toFile())
                         .redirectInput(Path.of("/dev/null").toFile())
                         .redirectErrorStream(true)
                         .redirectOutput(
                                 ProcessBuilder.Redirect.appendTo(
                                         worker.directory().log().toFile()));
         builder.environment().clear();
-        builder.environment().putAll(part.environment());
+        builder.environment().putAll(outside);
         Started started = new Started(key, step);
         Process child = enclosure.start(builder);
         children.put(started, child);

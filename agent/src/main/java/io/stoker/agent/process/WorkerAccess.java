@@ -179,8 +179,10 @@ public final class WorkerAccess {
                 .pid();
     }
 
-    private static Path workingDirectory(LiveWorker worker) {
+    private static Path workingDirectory(LiveWorker worker) throws IOException {
         Path started = worker.directory().work().resolve(worker.spec().workingDirectory());
-        return Files.isDirectory(started) ? started : worker.directory().work();
+        return worker.directory().files().test(started, Files::isDirectory)
+                ? started
+                : worker.directory().work();
     }
 }

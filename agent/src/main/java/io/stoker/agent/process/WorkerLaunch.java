@@ -143,14 +143,17 @@ record WorkerLaunch(
             int place = order.gang().placeOf(order.allocation().rank());
             program =
                     BatchScript.command(place, order.spec().workload(), program, directory.path());
+            if (user.isPresent()) {
+                user.get().own(directory.asks());
+                if (Files.exists(BatchScript.file(directory.path()))) {
+                    user.get().own(BatchScript.file(directory.path()));
+                }
+            }
         }
         List<String> argv = program;
         if (!contained) {
             String searchPath = variables.getOrDefault("PATH", "");
-            argv =
-                    user.isPresent()
-                            ? Program.find(program, work, searchPath)
-                            : Program.resolve(program, work, searchPath);
+            argv = Program.resolve(user, program, work, searchPath);
         }
         if (order.spec().launch().launcher() == LaunchRules.Launcher.BATCH
                 && order.gang().placeOf(order.allocation().rank()) == 0) {
@@ -239,13 +242,7 @@ record WorkerLaunch(
     /// What others share belongs to whom it belongs.
     private void hand(
             JobUser user, Order.StartWorker order, WorkerDirectory directory, Path checkpoints)
-            throws IOException, Program.NotRunnable {
-        if (order.spec().launch().launcher() == LaunchRules.Launcher.BATCH) {
-            throw new Program.NotRunnable(
-                    126,
-                    "launcher: this node runs jobs as user '%s', and batch scripts only as its agent's; use another launcher"
-                            .formatted(user.name()));
-        }
+            throws IOException {
         List<Path> others =
                 new ArrayList<>(List.of(directories.outputs(order.jobId(), order.spec())));
         if (order.spec().checkpoint().path().isEmpty()) {
@@ -340,7 +337,8 @@ record WorkerLaunch(
     /// The controller's record says what to go on from, not what happens to lie here. Where nodes
     /// keep checkpoints, its newest may have been lost with its node.
     private static String resumeFrom(
-            Order.StartWorker order, Optional<Restored> restored, WorkerDirectory directory) {
+            Order.StartWorker order, Optional<Restored> restored, WorkerDirectory directory)
+            throws IOException {
         Order.Recovery newest = order.recovery();
         String step = newest.step() < 0 ? "" : " of step " + newest.step();
         if (restored.isPresent()) {
@@ -351,7 +349,7 @@ record WorkerLaunch(
             }
             return restored.get().path().toString();
         }
-        if (newest.path().isEmpty() || Files.exists(Path.of(newest.path()))) {
+        if (newest.path().isEmpty() || directory.files().exists(Path.of(newest.path()))) {
             return newest.path();
         }
         String why =

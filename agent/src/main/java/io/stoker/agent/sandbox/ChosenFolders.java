@@ -5,8 +5,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
@@ -44,7 +42,8 @@ public record ChosenFolders(JobUser user, Enclosure enclosure) {
     Mount mount(Path real, boolean writable) throws IOException, Program.NotRunnable {
         Path firm = Path.of("/");
         for (Path name : real) {
-            if (!stays(Entry.at(firm.resolve(name)), Entry.at(firm))) {
+            Path folder = firm;
+            if (!user.access(() -> stays(Entry.at(folder.resolve(name)), Entry.at(folder)))) {
                 break;
             }
             firm = firm.resolve(name);
@@ -70,8 +69,12 @@ public record ChosenFolders(JobUser user, Enclosure enclosure) {
     private boolean stays(Entry entry, Entry folder) {
         boolean guarded =
                 (folder.mode() & OTHERS_OR_GROUP_WRITE) == 0
-                        || ((folder.mode() & STICKY) != 0 && entry.uid() != user.uid());
-        return guarded && folder.uid() != user.uid() && (entry.mode() & FORMAT_BITS) != LINK;
+                        || ((folder.mode() & STICKY) != 0 && !runsJobs(entry.uid()));
+        return guarded && !runsJobs(folder.uid()) && (entry.mode() & FORMAT_BITS) != LINK;
+    }
+
+    private boolean runsJobs(int uid) {
+        return user.personal() ? uid != 0 : uid == user.uid();
     }
 
     private Program.NotRunnable refused(String field, String deed, Path path) {
@@ -82,19 +85,11 @@ public record ChosenFolders(JobUser user, Enclosure enclosure) {
     }
 
     private boolean succeeds(String text, Path path) throws IOException {
-        List<String> command = new ArrayList<>(user.become());
-        command.addAll(List.of("/bin/sh", "-c", text, "stoker-folder", path.toString()));
-        // Jobs can look into it: it has neither the agent's variables, folder nor terminal.
-        command.addFirst("setsid");
-        ProcessBuilder builder =
-                new ProcessBuilder(command)
-                        .directory(Path.of("/").toFile())
-                        .redirectInput(Path.of("/dev/null").toFile())
-                        .redirectOutput(ProcessBuilder.Redirect.DISCARD)
-                        .redirectErrorStream(true);
-        builder.environment().clear();
-        builder.environment().put("PATH", WorkerEnvironment.DEFAULT_PATH);
-        Process shell = enclosure.start(builder);
+        Process shell =
+                enclosure.start(
+                        user.account()
+                                .command("/bin/sh", "-c", text, "stoker-folder", path.toString())
+                                .redirectOutput(ProcessBuilder.Redirect.DISCARD));
         try {
             return shell.waitFor(PATIENCE_SECONDS, TimeUnit.SECONDS) && shell.exitValue() == 0;
         } catch (InterruptedException closing) {

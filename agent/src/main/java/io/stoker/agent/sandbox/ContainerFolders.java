@@ -55,7 +55,7 @@ public final class ContainerFolders {
                 .map(Mount::shown)
                 .forEach(last::add);
         Path from = Path.of(variables.getOrDefault("STOKER_RESUME_FROM", ""));
-        if (from.isAbsolute() && !from.startsWith(saves) && Files.exists(from)) {
+        if (from.isAbsolute() && !from.startsWith(saves) && directory.files().exists(from)) {
             variables.put("STOKER_RESUME_FROM", addChosen(from, false).toString());
         }
         return start;
@@ -67,7 +67,7 @@ public final class ContainerFolders {
             return path;
         }
         try {
-            Path real = path.toRealPath();
+            Path real = chosen.get().user().access(path::toRealPath);
             // In front, so that what may only be read does not cover what may be written.
             first.addFirst(chosen.get().mount(real, writable));
             return real;

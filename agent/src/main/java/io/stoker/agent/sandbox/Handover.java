@@ -48,6 +48,21 @@ public final class Handover {
         return carried;
     }
 
+    /// {@return the variables that an environment carries; itself when it carries none}
+    public static SortedMap<String, String> unpacked(SortedMap<String, String> environment) {
+        if (!environment.containsKey(COUNT)) {
+            return environment;
+        }
+        SortedMap<String, String> variables = new TreeMap<>();
+        environment.forEach((name, carried) -> {
+            String[] pair = carried.split("=", 2);
+            if (name.startsWith(COUNT + "_") && pair.length == 2) {
+                variables.put(pair[0], pair[1]);
+            }
+        });
+        return variables;
+    }
+
     /// {@return the command that enters `work`, sets what was carried, and becomes `argv`}
     public static List<String> command(Path work, List<String> argv) {
         List<String> command =

@@ -1,6 +1,7 @@
 package io.stoker.agent.sandbox;
 
 import io.stoker.agent.account.Account;
+import io.stoker.agent.account.UserFiles;
 import io.stoker.agent.os.AccessList;
 import io.stoker.agent.os.ThreadIdentity;
 import io.stoker.agent.workdir.WorkerDirectory;
@@ -12,6 +13,7 @@ import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
@@ -56,14 +58,36 @@ public record JobUser(Account account, boolean personal) {
             }
         }
         admit(directory.path());
+        // Steps append to it, and programs open it again as /dev/stdout.
+        own(
+                Files.write(
+                        directory.log(),
+                        new byte[0],
+                        StandardOpenOption.CREATE,
+                        StandardOpenOption.APPEND));
         List<Path> all = new ArrayList<>(directory.openToWorker());
-        all.addAll(others);
-        if (personal) {
-            for (Path folder : others) {
+        for (Path folder : others) {
+            if (personal) {
                 Files.setPosixFilePermissions(folder, PosixFilePermissions.fromString("rwx------"));
+            }
+            // Into a folder that is the user's already, the user may have moved files of root's.
+            if ((int) Files.getAttribute(folder, "unix:uid") != uid()) {
+                all.add(folder);
             }
         }
         give(all);
+    }
+
+    /// Gives this user one file or empty folder, which lies in a folder of the agent's.
+    public void own(Path path) throws IOException {
+        if (personal) {
+            Files.setPosixFilePermissions(
+                    path,
+                    PosixFilePermissions.fromString(
+                            Files.isExecutable(path) ? "rwx------" : "rw-------"));
+        }
+        Files.setAttribute(path, "unix:gid", gid());
+        Files.setAttribute(path, "unix:uid", uid());
     }
 
     /// The folder stays the agent's, so an access control list names who may enter. Without such
@@ -85,9 +109,8 @@ public record JobUser(Account account, boolean personal) {
         }
     }
 
-    /// What is the user's already stays as it is: others of its workers may be writing there, and
-    /// checkpoints count as changed when their owner is set again. Nor may a folder that one of
-    /// them replaces by a link lead to files of the node; `chown` sees to that.
+    /// Another worker of the job may start meanwhile and replace a folder by a link; `chown`
+    /// follows none.
     private void give(List<Path> all) throws IOException {
         List<String> command =
                 new ArrayList<>(
@@ -120,7 +143,10 @@ public record JobUser(Account account, boolean personal) {
         put("LOGNAME", name(), variables, asked);
         put(
                 "HOME",
-                (Files.isDirectory(account.home()) ? account.home() : work).toString(),
+                (new UserFiles(Optional.of(account)).test(account.home(), Files::isDirectory)
+                                ? account.home()
+                                : work)
+                        .toString(),
                 variables,
                 asked);
     }

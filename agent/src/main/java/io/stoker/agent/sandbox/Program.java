@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /// Finds the file behind a program's name before anything is started, so that a missing one gets a
 /// clear message, and so that no name can mean a builtin of the shim's shell.
@@ -53,9 +54,32 @@ public final class Program {
         return found;
     }
 
-    /// {@return the same without a look into the file} Another user's job may not be allowed to
-    /// read it, or put a named pipe in its place.
-    public static List<String> find(List<String> argv, Path workingDirectory, String searchPath)
+    /// {@return the same as a worker's user finds it} The file is not read then: that user could
+    /// put a named pipe in its place.
+    public static List<String> resolve(
+            Optional<JobUser> user, List<String> argv, Path workingDirectory, String searchPath)
+            throws IOException, NotRunnable {
+        if (user.isEmpty()) {
+            return resolve(argv, workingDirectory, searchPath);
+        }
+        List<NotRunnable> refused = new ArrayList<>();
+        List<String> found =
+                user.get()
+                        .access(() -> {
+                            try {
+                                return find(argv, workingDirectory, searchPath);
+                            } catch (NotRunnable missing) {
+                                refused.add(missing);
+                                return argv;
+                            }
+                        });
+        if (!refused.isEmpty()) {
+            throw refused.getFirst();
+        }
+        return found;
+    }
+
+    private static List<String> find(List<String> argv, Path workingDirectory, String searchPath)
             throws NotRunnable {
         String name = argv.getFirst();
         Path found =

@@ -1,22 +1,19 @@
 package io.stoker.agent.slurm;
 
+import io.stoker.agent.account.UserFiles;
 import io.stoker.agent.slurm.CommandLine.Misuse;
-import io.stoker.model.edge.AtomicFile;
-import io.stoker.model.edge.SmallFile;
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.BasicFileAttributes;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 
 /// One command that a script waits for.
 ///
@@ -24,8 +21,13 @@ import java.util.TreeMap;
 /// @param words the command's name and its arguments
 /// @param environment what the script exports
 /// @param directory where the script is
-record Ask(Path folder, List<String> words, SortedMap<String, String> environment, Path directory) {
-
+/// @param files access with the rights of the script
+record Ask(
+        Path folder,
+        List<String> words,
+        SortedMap<String, String> environment,
+        Path directory,
+        UserFiles files) {
     static final int MAX_NOTE_BYTES = 1 << 20;
 
     /// More than Linux lets a program be started with.
@@ -36,24 +38,28 @@ record Ask(Path folder, List<String> words, SortedMap<String, String> environmen
         environment = Collections.unmodifiableSortedMap(new TreeMap<>(environment));
     }
 
+    Ask(Path folder, List<String> words, SortedMap<String, String> environment, Path directory) {
+        this(folder, words, environment, directory, UserFiles.AGENT);
+    }
+
     /// {@return the command that was written down there}
     ///
     /// @throws Misuse when no command wrote that
-    static Ask read(Path folder) throws IOException, Misuse {
+    static Ask read(Path folder, UserFiles files) throws IOException, Misuse {
         SortedMap<String, String> environment = new TreeMap<>();
-        for (String one : parts(folder.resolve("environment"))) {
+        for (String one : parts(files, folder.resolve("environment"))) {
             int equals = one.indexOf('=');
             if (equals > 0) {
                 environment.put(one.substring(0, equals), one.substring(equals + 1));
             }
         }
-        List<String> words = parts(folder.resolve("words"));
+        List<String> words = parts(files, folder.resolve("words"));
         if (words.isEmpty()) {
             throw new Misuse("words: expected the name of a command, found nothing");
         }
-        String directory = text(folder.resolve("directory")).stripTrailing();
+        String directory = text(files, folder.resolve("directory")).stripTrailing();
         try {
-            return new Ask(folder, words, environment, Path.of("/").resolve(directory));
+            return new Ask(folder, words, environment, Path.of("/").resolve(directory), files);
         } catch (InvalidPathException noPath) {
             throw new Misuse("directory: expected a path: " + noPath.getReason());
         }
@@ -61,27 +67,25 @@ record Ask(Path folder, List<String> words, SortedMap<String, String> environmen
 
     /// Ends the command of a folder that cannot be read or carried out, so that it is not looked at
     /// again.
-    static void refuse(Path folder, String errors) throws IOException {
+    static void refuse(Path folder, UserFiles files, String errors) throws IOException {
         try {
-            new Ask(folder, List.of(), new TreeMap<>(), folder).end(1, "", errors);
+            new Ask(folder, List.of(), new TreeMap<>(), folder, files).end(1, "", errors);
         } catch (IOException nobodyWaits) {
-            Files.writeString(folder.resolve("ended"), "1\n");
+            files.replace(folder.resolve("ended"), "1\n");
         }
     }
 
     /// Reading a pipe would hold up the commands of all jobs.
-    private static String text(Path file) throws IOException, Misuse {
-        BasicFileAttributes found = Files.readAttributes(file, BasicFileAttributes.class);
-        if (!found.isRegularFile() || found.size() > MOST_BYTES) {
-            throw new Misuse(
-                    "%s: expected a plain file of at most %d bytes"
-                            .formatted(file.getFileName(), MOST_BYTES));
+    private static String text(UserFiles files, Path file) throws IOException, Misuse {
+        try {
+            return files.text(file, MOST_BYTES);
+        } catch (UserFiles.UnexpectedFile unexpected) {
+            throw new Misuse(String.valueOf(unexpected.getMessage()));
         }
-        return new String(Files.readAllBytes(file), StandardCharsets.UTF_8);
     }
 
-    private static List<String> parts(Path file) throws IOException, Misuse {
-        String text = text(file);
+    private static List<String> parts(UserFiles files, Path file) throws IOException, Misuse {
+        String text = text(files, file);
         List<String> parts = new ArrayList<>();
         int from = 0;
         for (int end = text.indexOf('\0'); end >= 0; end = text.indexOf('\0', from)) {
@@ -99,20 +103,21 @@ record Ask(Path folder, List<String> words, SortedMap<String, String> environmen
     /// {@return a name that no other command of the same script has, also when process numbers come
     /// round}
     String identity() throws IOException {
-        return pid() + "." + Files.getLastModifiedTime(folder.resolve("words")).toMillis();
+        return pid() + "." + files.modifiedAt(folder.resolve("words")).toMillis();
     }
 
     /// Writes numbers down for an agent after this one.
     void note(String name, List<Long> numbers) throws IOException {
-        AtomicFile.of(folder.resolve(name))
-                .write(next -> Files.write(next, numbers.stream().map(String::valueOf).toList()));
+        files.replace(
+                folder.resolve(name),
+                numbers.stream().map(number -> number + "\n").collect(Collectors.joining()));
     }
 
     /// {@return the numbers under this name; none when nothing was written}
     List<Long> noted(String name) throws IOException {
         Path file = folder.resolve(name);
-        return Files.exists(file)
-                ? SmallFile.regularText(file, MAX_NOTE_BYTES).lines().map(Long::valueOf).toList()
+        return files.exists(file)
+                ? files.text(file, MAX_NOTE_BYTES).lines().map(Long::valueOf).toList()
                 : List.of();
     }
 
@@ -129,7 +134,8 @@ record Ask(Path folder, List<String> words, SortedMap<String, String> environmen
     /// {@return whether what the command prints goes into this file}
     boolean printsInto(Path file) {
         try {
-            return Files.isSameFile(Path.of("/proc", Long.toString(pid()), "fd", "1"), file);
+            return files.access(() ->
+                    Files.isSameFile(Path.of("/proc", Long.toString(pid()), "fd", "1"), file));
         } catch (IOException closed) {
             return false;
         }
@@ -148,23 +154,23 @@ record Ask(Path folder, List<String> words, SortedMap<String, String> environmen
     /// {@return the names of the signals that the command has got for its tasks, in order}
     List<String> signals() throws IOException {
         Path file = folder.resolve("signals");
-        return Files.isRegularFile(file)
-                ? SmallFile.regularText(file, MAX_NOTE_BYTES).lines().toList()
+        return files.test(file, Files::isRegularFile)
+                ? files.text(file, MAX_NOTE_BYTES).lines().toList()
                 : List.of();
     }
 
     /// Has the command copy its standard input, once: `stream` or `spool`.
     void feed(String how) throws IOException {
         Path fed = folder.resolve("fed");
-        if (!Files.exists(fed)) {
-            Files.createFile(fed);
+        if (!files.exists(fed)) {
+            files.replace(fed, "");
             say(how + "\n");
         }
     }
 
     /// {@return whether somebody interrupted the command}
     boolean cancelled() {
-        return Files.exists(folder.resolve("cancel"));
+        return files.exists(folder.resolve("cancel"));
     }
 
     /// Lets the command print something, and go on waiting.
@@ -178,8 +184,8 @@ record Ask(Path folder, List<String> words, SortedMap<String, String> environmen
         append("errors", errors);
         // One word at a time in the pipe: a script that does not read must not stop the agent.
         Path shown = folder.resolve("shown");
-        if (!Files.exists(shown)) {
-            Files.createFile(shown);
+        if (!files.exists(shown)) {
+            files.replace(shown, "");
             say("show\n");
         }
     }
@@ -188,13 +194,13 @@ record Ask(Path folder, List<String> words, SortedMap<String, String> environmen
     void end(int code, String output, String errors) throws IOException {
         append("output", bytes(output));
         append("errors", bytes(errors));
-        Files.writeString(folder.resolve("ended"), code + "\n");
+        files.replace(folder.resolve("ended"), code + "\n");
         say("end " + code + "\n");
     }
 
     /// {@return whether what was asked there was answered; its process may not have noticed yet}
-    static boolean ended(Path folder) {
-        return Files.exists(folder.resolve("ended"));
+    static boolean ended(Path folder, UserFiles files) {
+        return files.exists(folder.resolve("ended"));
     }
 
     private static byte[] bytes(String text) {
@@ -203,21 +209,11 @@ record Ask(Path folder, List<String> words, SortedMap<String, String> environmen
 
     private void append(String name, byte[] text) throws IOException {
         if (text.length > 0) {
-            Files.write(folder.resolve(name), text, StandardOpenOption.APPEND);
+            files.write(folder.resolve(name), text, StandardOpenOption.APPEND);
         }
     }
 
-    /// Opened for both directions, a pipe keeps nobody waiting.
     private void say(String line) throws IOException {
-        try (FileChannel pipe =
-                FileChannel.open(
-                        folder.resolve("answer"),
-                        StandardOpenOption.READ,
-                        StandardOpenOption.WRITE)) {
-            ByteBuffer bytes = ByteBuffer.wrap(line.getBytes(StandardCharsets.US_ASCII));
-            while (bytes.hasRemaining()) {
-                pipe.write(bytes);
-            }
-        }
+        files.send(folder.resolve("answer"), line);
     }
 }

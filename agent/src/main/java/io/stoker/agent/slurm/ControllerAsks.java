@@ -174,7 +174,8 @@ final class ControllerAsks {
                     Optional.of(
                             new ScriptRead(
                                     name,
-                                    piped ? one.ask.input() : one.ask.directory().resolve(name)));
+                                    piped ? one.ask.input() : one.ask.directory().resolve(name),
+                                    one.ask.files().account()));
         } else if (answer.getSubmitted() == 0) {
             waiting.remove(answer.getRequest());
             one.ask.end(answer.getCode(), answer.getOutput(), answer.getErrors());

@@ -1,12 +1,16 @@
 package io.stoker.agent.slurm;
 
+import io.stoker.agent.account.Account;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
 
 /// The text of a script that `sbatch` submits, read by a thread of its own: what comes through a
 /// pipe may take long, or never end.
@@ -22,7 +26,7 @@ final class ScriptRead {
     /// Begins to read a file.
     ///
     /// @param name what its user calls it
-    ScriptRead(String name, Path file) {
+    ScriptRead(String name, Path file, Optional<Account> account) {
         this.name = name;
         this.reader =
                 Thread.ofPlatform()
@@ -30,7 +34,10 @@ final class ScriptRead {
                         .name("stoker-sbatch")
                         .start(() -> {
                             try {
-                                text.complete(read(file));
+                                text.complete(
+                                        account.isPresent()
+                                                ? read(file, account.get())
+                                                : read(file));
                             } catch (IOException unreadable) {
                                 text.completeExceptionally(unreadable);
                             }
@@ -45,6 +52,27 @@ final class ScriptRead {
             }
         }
         return new String(bytes.array(), 0, bytes.position(), StandardCharsets.UTF_8);
+    }
+
+    /// A process of the account's own reads it: a thread would reach the agent's files through
+    /// `/proc/self`.
+    private static String read(Path file, Account account) throws IOException {
+        Process head =
+                account.command("head", "-c", String.valueOf(MOST_BYTES), "--", file.toString())
+                        .start();
+        FutureTask<byte[]> bytes =
+                new FutureTask<>(() -> head.getInputStream().readNBytes(MOST_BYTES));
+        Thread.ofPlatform().daemon().name("stoker-sbatch-read").start(bytes);
+        try {
+            if (head.waitFor() != 0) {
+                throw new IOException(file + " cannot be read");
+            }
+            return new String(bytes.get(), StandardCharsets.UTF_8);
+        } catch (InterruptedException | ExecutionException stopped) {
+            throw new IOException(stopped);
+        } finally {
+            head.destroyForcibly();
+        }
     }
 
     /// {@return what its user calls the file}

@@ -1,10 +1,10 @@
 package io.stoker.agent.slurm;
 
+import io.stoker.agent.account.UserFiles;
 import io.stoker.agent.core.WorkerKey;
 import io.stoker.agent.process.ProcessWorkers;
 import io.stoker.agent.slurm.CommandLine.Misuse;
 import io.stoker.model.HostList;
-import io.stoker.model.edge.SmallFile;
 import io.stoker.protocol.proto.GangWord;
 import io.stoker.protocol.proto.SlurmAnswer;
 import io.stoker.protocol.proto.SlurmAsk;
@@ -134,15 +134,17 @@ public final class SlurmDesk implements AutoCloseable {
     private void passAlone(long now, WorkerKey script, Path folder) {
         Asked asked = new Asked(script, Long.parseLong(folder.getFileName().toString()));
         try {
+            UserFiles files = workers.steps().files(script);
             try {
-                pass(now, asked, folder);
+                pass(now, asked, folder, files);
             } catch (Misuse unreadable) {
-                Ask.refuse(folder, "stoker: error: %s%n".formatted(unreadable.getMessage()));
+                Ask.refuse(folder, files, "stoker: error: %s%n".formatted(unreadable.getMessage()));
             } catch (RuntimeException violation) {
                 LOG.error("{}: a command could not be carried out", script, violation);
                 runs.remove(asked);
                 Ask.refuse(
                         folder,
+                        files,
                         "stoker: error: a mistake of Stoker's own; the agent's log tells more\n");
             }
         } catch (IOException gone) {
@@ -151,11 +153,12 @@ public final class SlurmDesk implements AutoCloseable {
         }
     }
 
-    private void pass(long now, Asked asked, Path folder) throws IOException, Misuse {
+    private void pass(long now, Asked asked, Path folder, UserFiles files)
+            throws IOException, Misuse {
         StepRun run = runs.get(asked);
         if (run == null) {
-            if (!Ask.ended(folder) && !controller.knows(folder)) {
-                answer(asked, Ask.read(folder));
+            if (!Ask.ended(folder, files) && !controller.knows(folder)) {
+                answer(asked, Ask.read(folder, files));
             }
             return;
         }
@@ -207,7 +210,7 @@ public final class SlurmDesk implements AutoCloseable {
         if (input.isEmpty()) {
             return Optional.empty();
         }
-        boolean resumed = Files.exists(ask.folder().resolve("step"));
+        boolean resumed = ask.files().exists(ask.folder().resolve("step"));
         int number = number(ask);
         long graceMillis =
                 1_000 * Long.parseLong(job.getOrDefault("STOKER_STOP_GRACE_SECONDS", "5"));
@@ -218,7 +221,7 @@ public final class SlurmDesk implements AutoCloseable {
                         || !ask.printsInto(workers.steps().log(script).orElseThrow());
         StepPlan plan = StepPlan.of(ask, request, number, hosts, graceMillis, relayed, input.get());
         if (request.files().truncate() && !resumed) {
-            plan.truncateFiles(Path.of("/proc", Long.toString(ask.pid()), "root"));
+            plan.truncateFiles(Path.of("/proc", Long.toString(ask.pid()), "root"), ask.files());
         }
         return Optional.of(
                 new StepRun(
@@ -235,16 +238,16 @@ public final class SlurmDesk implements AutoCloseable {
     /// asks again}
     private static int number(Ask ask) throws IOException {
         Path given = ask.folder().resolve("step");
-        if (Files.exists(given)) {
-            return Integer.parseInt(SmallFile.regularText(given, Ask.MAX_NOTE_BYTES).strip());
+        if (ask.files().exists(given)) {
+            return Integer.parseInt(ask.files().text(given, Ask.MAX_NOTE_BYTES).strip());
         }
         Path last = ask.folder().resolveSibling("steps");
         int number =
-                Files.exists(last)
-                        ? Integer.parseInt(SmallFile.regularText(last, Ask.MAX_NOTE_BYTES).strip())
+                ask.files().exists(last)
+                        ? Integer.parseInt(ask.files().text(last, Ask.MAX_NOTE_BYTES).strip())
                         : 0;
-        Files.writeString(last, (number + 1) + "\n");
-        Files.writeString(given, number + "\n");
+        ask.files().replace(last, (number + 1) + "\n");
+        ask.files().replace(given, number + "\n");
         return number;
     }
 

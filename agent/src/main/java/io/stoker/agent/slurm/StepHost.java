@@ -44,9 +44,9 @@ final class StepHost {
                     "srun");
 
     /// Where a part prints whose output is fetched, below its folder.
-    private static final String OUTPUT = "output";
+    private static final String OUTPUT = StepProcesses.OUTPUT;
 
-    private static final String ERRORS = "errors";
+    private static final String ERRORS = StepProcesses.ERRORS;
 
     /// Most bytes of each that are fetched at once.
     private static final int MOST_BYTES = 128 << 10;
@@ -109,7 +109,8 @@ final class StepHost {
             StepStart order,
             SortedMap<String, String> own,
             List<String> taken,
-            Optional<Ask> caller) {
+            Optional<Ask> caller)
+            throws IOException {
         SortedMap<String, String> variables =
                 StepVariables.onWorker(
                         order,
@@ -120,7 +121,7 @@ final class StepHost {
         Path folder = processes.folder(key, step).orElseThrow();
         boolean relayed = order.getRelayed();
         Path asked = Path.of(order.getDirectory());
-        boolean there = Files.isDirectory(asked) && Files.isExecutable(asked);
+        boolean there = processes.files(key).test(asked.resolve("."), Files::isDirectory);
         return new Part(
                 TASK,
                 new ArrayList<>(order.getArgvList()),

@@ -33,7 +33,7 @@ final class StepInput {
             return Optional.of(input.setInputFile(mode).build());
         }
         Path pipe = ask.folder().resolve("in");
-        if (mode.equalsIgnoreCase("none") || !Files.exists(pipe)) {
+        if (mode.equalsIgnoreCase("none") || !ask.files().exists(pipe)) {
             return Optional.of(StepStart.getDefaultInstance());
         }
         String stream = pipe.toString().replace("%", "%%");
@@ -45,12 +45,14 @@ final class StepInput {
         ask.feed("spool");
         Path spool = ask.folder().resolve("input");
         boolean spooled =
-                Files.exists(ask.folder().resolve("spooled")) && Files.isRegularFile(spool);
-        if (spooled && Files.size(spool) <= MAX_BYTES) {
+                ask.files().exists(ask.folder().resolve("spooled"))
+                        && ask.files().test(spool, Files::isRegularFile);
+        if (spooled && ask.files().access(() -> Files.size(spool)) <= MAX_BYTES) {
             return Optional.of(
-                    input.setInputData(ByteString.copyFrom(Files.readAllBytes(spool))).build());
+                    input.setInputData(ByteString.copyFrom(ask.files().read(spool, MAX_BYTES)))
+                            .build());
         }
-        long askedAt = Files.getLastModifiedTime(ask.folder().resolve("fed")).toMillis();
+        long askedAt = ask.files().modifiedAt(ask.folder().resolve("fed")).toMillis();
         if (!spooled && System.currentTimeMillis() - askedAt < TIMEOUT_MILLIS) {
             return Optional.empty();
         }

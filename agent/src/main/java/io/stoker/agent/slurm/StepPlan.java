@@ -1,5 +1,6 @@
 package io.stoker.agent.slurm;
 
+import io.stoker.agent.account.UserFiles;
 import io.stoker.agent.launch.FilePattern;
 import io.stoker.protocol.proto.StepStart;
 import java.io.IOException;
@@ -69,7 +70,7 @@ record StepPlan(
     /// starts, because several tasks may share a file.
     ///
     /// @param root the file system as the script sees it
-    void truncateFiles(Path root) throws IOException {
+    void truncateFiles(Path root, UserFiles files) throws IOException {
         for (Map.Entry<Integer, StepStart> entry : parts.entrySet()) {
             StepStart part = entry.getValue();
             Map<String, String> variables = StepVariables.received(part);
@@ -81,12 +82,20 @@ record StepPlan(
                             Path.of(part.getDirectory())
                                     .resolve(FilePattern.fill(pattern, variables));
                     Path seen = Path.of(root + file.toString());
-                    if (Files.isRegularFile(seen, LinkOption.NOFOLLOW_LINKS)
-                            && Files.isWritable(seen)) {
-                        Files.write(seen, new byte[0]);
+                    if (files.test(
+                            seen, one -> Files.isRegularFile(one, LinkOption.NOFOLLOW_LINKS))) {
+                        truncate(seen, files);
                     }
                 }
             }
+        }
+    }
+
+    private static void truncate(Path file, UserFiles files) throws IOException {
+        try {
+            files.write(file, new byte[0], StandardOpenOption.TRUNCATE_EXISTING);
+        } catch (FileSystemException readOnly) {
+            // The task reports it when it opens the file.
         }
     }
 }

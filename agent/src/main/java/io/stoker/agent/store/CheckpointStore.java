@@ -1,6 +1,7 @@
 package io.stoker.agent.store;
 
 import com.google.protobuf.ByteString;
+import io.stoker.agent.account.UserFiles;
 import io.stoker.agent.store.chunk.ChunkSizes;
 import io.stoker.agent.store.chunk.ContentId;
 import io.stoker.agent.store.disk.ChangedMeanwhileException;
@@ -126,8 +127,9 @@ public final class CheckpointStore {
     ///
     /// @param source an absolute path without links
     /// @param uid that user, who must own all of it
-    public Taken takeOwned(Origin origin, Path source, String name, int uid) throws IOException {
-        return take(origin, source, name, new OwnedFiles(uid));
+    public Taken takeOwned(Origin origin, Path source, String name, int uid, UserFiles files)
+            throws IOException {
+        return take(origin, source, name, new OwnedFiles(uid, files));
     }
 
     private Taken take(Origin origin, Path source, String name, Opening opening)
@@ -137,7 +139,7 @@ public final class CheckpointStore {
         }
         return wholeOrNothing(
                 origin.jobId(),
-                () -> Survey.of(source).bytes(),
+                () -> Survey.of(source, opening).bytes(),
                 () -> takeOnce(origin, source, name, opening));
     }
 
@@ -193,7 +195,7 @@ public final class CheckpointStore {
             ChunkSizes sizes = sizes(survey.bytes(), last);
             Intake intake = new Intake(chunks, settings, sizes, lanes, room, opening);
             List<CheckpointEntry> entries = intake.read(source, survey, unchanged(last, chunks));
-            if (!Survey.of(source).equals(survey)) {
+            if (!Survey.of(source, opening).equals(survey)) {
                 throw new ChangedMeanwhileException(source);
             }
             Manifest manifest =

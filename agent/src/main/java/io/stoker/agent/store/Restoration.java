@@ -1,5 +1,7 @@
 package io.stoker.agent.store;
 
+import io.stoker.agent.account.Account;
+import io.stoker.agent.account.UserFiles;
 import io.stoker.agent.os.Trees;
 import io.stoker.agent.store.chunk.ContentId;
 import io.stoker.protocol.proto.CheckpointEntry;
@@ -9,6 +11,7 @@ import io.stoker.protocol.proto.FileStamp;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -109,8 +112,8 @@ final class Restoration {
     boolean isThere(List<CheckpointEntry> restored) throws IOException {
         Survey survey;
         try {
-            survey = Survey.of(target());
-        } catch (NoSuchFileException gone) {
+            survey = survey();
+        } catch (NoSuchFileException | AccessDeniedException gone) {
             return false;
         }
         return same(survey, entries) || same(survey, restored);
@@ -129,7 +132,15 @@ final class Restoration {
 
     /// {@return its files as they are now}
     List<CheckpointEntry> found() throws IOException {
-        return Survey.of(target()).entries();
+        try {
+            return survey().entries();
+        } catch (AccessDeniedException closed) {
+            return List.of();
+        }
+    }
+
+    private Survey survey() throws IOException {
+        return UserFiles.ofOwner(directory).access(() -> Survey.of(target()));
     }
 
     private static boolean same(Survey.Found found, CheckpointEntry entry) {
@@ -188,6 +199,15 @@ final class Restoration {
             if (!entry.hasLink()) {
                 Files.setPosixFilePermissions(at(fresh, entry), permissions(entry.getMode()));
             }
+            handOver(at(fresh, entry));
+        }
+    }
+
+    /// Gives a file to the owner of the job's directory while it is still out of that user's reach.
+    private void handOver(Path file) throws IOException {
+        if (UserFiles.ofOwner(directory).account().orElse(null) instanceof Account owner) {
+            Files.setAttribute(file, "unix:gid", owner.gid(), LinkOption.NOFOLLOW_LINKS);
+            Files.setAttribute(file, "unix:uid", owner.uid(), LinkOption.NOFOLLOW_LINKS);
         }
     }
 
@@ -237,7 +257,7 @@ final class Restoration {
     }
 
     /// @param way from the folder `to` to the checkpoint
-    private static void place(
+    private void place(
             SecureDirectoryStream<Path> from,
             SecureDirectoryStream<Path> to,
             SecureDirectoryStream<Path> away,
@@ -250,7 +270,7 @@ final class Restoration {
             return;
         }
         if (!isFolder(to, first)) {
-            Files.createDirectory(aside.resolve(FOLDER));
+            handOver(Files.createDirectory(aside.resolve(FOLDER)));
             replace(from, FOLDER, to, first, away);
         }
         try (SecureDirectoryStream<Path> next =

@@ -63,9 +63,12 @@ record Survey(List<Found> found) {
 
     /// The same, where only some users' files may be read.
     static Survey of(Path root, Opening opening) throws IOException {
-        List<Found> found = new ArrayList<>();
-        add(root, "", found, opening);
-        return new Survey(found);
+        return opening.files()
+                .access(() -> {
+                    List<Found> found = new ArrayList<>();
+                    add(root, "", found, opening);
+                    return new Survey(found);
+                });
     }
 
     /// {@return the same as entries of a manifest that names no chunks}

@@ -1,5 +1,6 @@
 package io.stoker.agent.workdir;
 
+import io.stoker.agent.account.UserFiles;
 import io.stoker.agent.core.WorkerKey;
 import io.stoker.agent.notify.Places;
 import io.stoker.model.JobSpec;
@@ -54,10 +55,16 @@ public record Directories(Path workers, Path checkpoints, Path outputs, Path too
     /// directory here}
     public Optional<Places> places(WorkerKey key) {
         WorkerDirectory directory = WorkerDirectory.of(workers, key);
-        return directory.spec().map(spec -> places(key, directory, spec));
+        try {
+            UserFiles files = directory.files();
+            return directory.spec().map(spec -> places(key, directory, spec, files));
+        } catch (IOException damaged) {
+            return Optional.empty();
+        }
     }
 
-    private Places places(WorkerKey key, WorkerDirectory directory, WorkerDirectory.Spec spec) {
+    private Places places(
+            WorkerKey key, WorkerDirectory directory, WorkerDirectory.Spec spec, UserFiles files) {
         Path start = directory.work().resolve(spec.workingDirectory());
         Path saves = checkpoints(key.jobId(), spec.checkpoints());
         return new Places(
@@ -72,7 +79,8 @@ public record Directories(Path workers, Path checkpoints, Path outputs, Path too
                 directory.startedAt(),
                 directory::explain,
                 directory.log(),
-                spec.progressPattern());
+                spec.progressPattern(),
+                files);
     }
 
     private static boolean holds(Path folder, Path real) {

@@ -70,6 +70,21 @@ public record OutputPromise(Path folder, List<String> paths) {
         }
     }
 
+    /// {@return the result of [#check()] for a worker, with its rights}
+    public static WorkerExit check(WorkerDirectory directory) {
+        OutputPromise promise = of(directory);
+        try {
+            return promise.paths().isEmpty()
+                    ? WorkerExit.SUCCESS
+                    : directory.files().access(promise::check);
+        } catch (IOException noRights) {
+            return new WorkerExit(
+                    EXIT_CODE,
+                    Cause.NODE,
+                    "its outputs cannot be checked: " + noRights.getMessage());
+        }
+    }
+
     /// {@return how a worker ended that says that it succeeded: a failure when something is
     /// missing}
     public WorkerExit check() {

@@ -1,6 +1,7 @@
 package io.stoker.agent.workdir;
 
 import io.stoker.agent.account.Account;
+import io.stoker.agent.account.UserFiles;
 import io.stoker.agent.core.AgentAction.Stage;
 import io.stoker.agent.core.WorkerKey;
 import io.stoker.agent.os.ProcessStat;
@@ -145,6 +146,17 @@ public record WorkerDirectory(Path path) {
     /// {@return the account that the worker runs as; empty for the agent's own}
     public Optional<Account> account() throws IOException {
         return Account.read(path.resolve("account"));
+    }
+
+    /// {@return access to the files that the worker controls}
+    public UserFiles files() throws IOException {
+        Optional<Account> account = account();
+        // Earlier versions recorded no account.
+        return account.isEmpty()
+                        && Files.exists(work())
+                        && !Files.getOwner(work()).equals(Files.getOwner(path))
+                ? UserFiles.ofOwner(work())
+                : new UserFiles(account);
     }
 
     public void account(Account account) throws IOException {

@@ -56,7 +56,8 @@ class CheckpointStoreTest {
 
     /// @param offset 0 for the files of who runs this test
     private Opening owned(int offset) throws IOException {
-        return new OwnedFiles((int) Files.getAttribute(directory, "unix:uid") + offset);
+        return new OwnedFiles(
+                (int) Files.getAttribute(directory, "unix:uid") + offset, UserFiles.AGENT);
     }
 
     private static Origin step(long step) {

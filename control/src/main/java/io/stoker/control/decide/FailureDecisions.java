@@ -10,10 +10,12 @@ import io.stoker.model.Event;
 import io.stoker.model.FailureRules;
 import io.stoker.model.FailureRules.Action;
 import io.stoker.model.FailureRules.Rule;
+import io.stoker.model.FeatureLevel;
 import io.stoker.model.JobState;
 import io.stoker.model.Rejection;
 import io.stoker.model.WorkerExit;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -62,6 +64,10 @@ final class FailureDecisions {
         Optional<Rule> rule = rules.ruleFor(exit);
         Action action = rule.map(Rule::action).orElse(Action.RETRY);
         int avoided = rules.avoidsNodes() || action == Action.AVOID_NODE ? nodeId : -1;
+        if (state.featureLevel() >= FeatureLevel.SIXTH && noNodeHasAccount(job, exit, nodeId)) {
+            JobEnds.finish(job.id(), JobState.FAILED, exit.cause(), exit.code(), message, events);
+            return;
+        }
         if (stuck(job, at)) {
             String why =
                     "restarted %d times in a row without a new checkpoint; last: %s"
@@ -79,6 +85,30 @@ final class FailureDecisions {
             }
             case RETRY, AVOID_NODE -> again(state, at, job, exit, message, nodeId, avoided, events);
         }
+    }
+
+    /// Failures of nodes use no retries, so a job would be placed for ever if no node had its
+    /// account. It gives up when placement returns to a node that has refused it twice, or when
+    /// every attempt that the state keeps was refused.
+    private static boolean noNodeHasAccount(Job job, WorkerExit exit, int nodeId) {
+        if (!lacksAccount(exit)) {
+            return false;
+        }
+        List<Integer> refusedBy =
+                job.attempts().stream()
+                        .filter(attempt -> !attempt.live())
+                        .flatMap(attempt ->
+                                attempt.workers().stream()
+                                        .filter(worker -> lacksAccount(worker.exit()))
+                                        .limit(1))
+                        .map(worker -> worker.allocation().nodeId())
+                        .toList();
+        return Collections.frequency(refusedBy, nodeId) >= 2
+                || refusedBy.size() >= Job.ATTEMPTS_KEPT - 1;
+    }
+
+    private static boolean lacksAccount(@Nullable WorkerExit exit) {
+        return exit != null && exit.cause() == Cause.NODE && exit.code() == WorkerExit.NO_ACCOUNT;
     }
 
     private static String word(WorkerExit exit) {

@@ -1,5 +1,6 @@
 package io.stoker.agent.slurm;
 
+import io.stoker.agent.account.UserFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,7 +17,7 @@ public final class AskReaders {
             Files.write(folder.resolve(name), bytes);
         }
         Files.writeString(folder.resolve("directory"), "/home/ana\n");
-        return Ask.read(folder).words().getFirst();
+        return Ask.read(folder, UserFiles.AGENT).words().getFirst();
     }
 
     /// Reads a command that is honest but for where it was called.
@@ -25,6 +26,6 @@ public final class AskReaders {
             Files.writeString(folder.resolve(name), "squeue\0");
         }
         Files.write(folder.resolve("directory"), bytes);
-        return Ask.read(folder);
+        return Ask.read(folder, UserFiles.AGENT);
     }
 }

@@ -111,7 +111,8 @@ public final class GuardedController implements Controller {
         return all.readLines(question);
     }
 
-    /// A tunnel acts as the job's Unix account, so operators have none to the jobs of others.
+    /// A tunnel acts as the job's Unix account, so operators and a queue's administrators have none
+    /// to the jobs of others.
     @Override
     public CompletableFuture<Duplex> tunnel(TunnelRequest request) {
         Identity who = caller.identity();
@@ -122,9 +123,9 @@ public final class GuardedController implements Controller {
                         .orElseThrow(() ->
                                 new NotAllowedException(
                                         "job %d is not known here".formatted(request.jobId())));
-        if (!who.changes(job) || !who.owns(job) && who.role() != AccessRole.ADMIN) {
+        if (!who.changes(job) || !who.owns(job) && !who.unlimited()) {
             throw new NotAllowedException(
-                    "only %s and administrators may enter job %d"
+                    "only %s and administrators of the cluster may enter job %d"
                             .formatted(job.spec().user(), job.id()));
         }
         return all.tunnel(request);

@@ -1,5 +1,6 @@
 package io.stoker.agent.store.disk;
 
+import io.stoker.agent.account.UserFiles;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.LinkOption;
@@ -14,6 +15,11 @@ public sealed interface Opening permits Opening.ByPath, OwnedFiles {
 
     /// @throws IOException when what this user owns is not the job's to save
     void requireOwner(Path at, int uid) throws IOException;
+
+    /// {@return the rights with which they are listed}
+    default UserFiles files() {
+        return UserFiles.AGENT;
+    }
 
     /// For jobs that may read all that their agent may.
     record ByPath() implements Opening {

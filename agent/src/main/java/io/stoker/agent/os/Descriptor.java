@@ -1,0 +1,96 @@
+package io.stoker.agent.os;
+
+import java.io.IOException;
+import java.lang.foreign.Arena;
+import java.lang.foreign.FunctionDescriptor;
+import java.lang.foreign.Linker;
+import java.lang.foreign.ValueLayout;
+import java.lang.invoke.MethodHandle;
+import java.nio.file.Path;
+
+/// A file descriptor from `open(2)`, with the flags that Java's file API lacks.
+public record Descriptor(int number) implements AutoCloseable {
+    // Flags of fcntl.h.
+    private static final int READ_WRITE = 0x2;
+    private static final int NO_TERMINAL = 0x100;
+    private static final int NON_BLOCKING = 0x800;
+    private static final int CLOSE_ON_EXEC = 0x80000;
+    private static final int PATH_ONLY = 0x200000;
+
+    private static final MethodHandle OPEN =
+            function(
+                    "open",
+                    FunctionDescriptor.of(
+                            ValueLayout.JAVA_INT, ValueLayout.ADDRESS, ValueLayout.JAVA_INT),
+                    Linker.Option.firstVariadicArg(2));
+    private static final MethodHandle WRITE =
+            function(
+                    "write",
+                    FunctionDescriptor.of(
+                            ValueLayout.JAVA_LONG,
+                            ValueLayout.JAVA_INT,
+                            ValueLayout.ADDRESS,
+                            ValueLayout.JAVA_LONG));
+    private static final MethodHandle CLOSE =
+            function("close", FunctionDescriptor.of(ValueLayout.JAVA_INT, ValueLayout.JAVA_INT));
+
+    private static MethodHandle function(
+            String name, FunctionDescriptor type, Linker.Option... options) {
+        Linker linker = Linker.nativeLinker();
+        return linker.downcallHandle(linker.defaultLookup().findOrThrow(name), type, options);
+    }
+
+    /// Holds a file without opening it, so that it can be inspected and then opened by [#path].
+    public static Descriptor hold(Path file) throws IOException {
+        return open(file, PATH_ONLY);
+    }
+
+    /// Opens a named pipe so that neither this nor [#write] waits for its other end.
+    public static Descriptor nonBlocking(Path pipe) throws IOException {
+        return open(pipe, READ_WRITE | NON_BLOCKING | NO_TERMINAL);
+    }
+
+    private static Descriptor open(Path file, int flags) throws IOException {
+        int number;
+        try (Arena arena = Arena.ofConfined()) {
+            number =
+                    (int)
+                            OPEN.invokeExact(
+                                    arena.allocateFrom(file.toString()), flags | CLOSE_ON_EXEC);
+        } catch (Throwable unexpected) {
+            throw new IllegalStateException("open(2) threw", unexpected);
+        }
+        if (number < 0) {
+            throw new IOException(file + " is gone, or cannot be reached");
+        }
+        return new Descriptor(number);
+    }
+
+    /// {@return a name that leads to this file, whatever has taken its place}
+    public Path path() {
+        return Path.of("/proc/self/fd/" + number);
+    }
+
+    /// {@return whether all bytes were written}
+    public boolean write(byte[] bytes) {
+        try (Arena arena = Arena.ofConfined()) {
+            return (long)
+                            WRITE.invokeExact(
+                                    number,
+                                    arena.allocateFrom(ValueLayout.JAVA_BYTE, bytes),
+                                    (long) bytes.length)
+                    == bytes.length;
+        } catch (Throwable unexpected) {
+            throw new IllegalStateException("write(2) threw", unexpected);
+        }
+    }
+
+    @Override
+    public void close() {
+        try {
+            int _ = (int) CLOSE.invokeExact(number);
+        } catch (Throwable unexpected) {
+            throw new IllegalStateException("close(2) threw", unexpected);
+        }
+    }
+}
