@@ -130,7 +130,7 @@ example=$installed/examples/custom-executor/src/main
 
 new_cluster archive
 next_port && proxy=$port
-grep -v '^dataDir' "$installed/config/controller.yaml" >"$cluster/controller.yaml"
+grep -Ev '^(dataDir|signInSocket)' "$installed/config/controller.yaml" >"$cluster/controller.yaml"
 controller_flags=(--config "$cluster/controller.yaml" --certificate-names head.example.org
   --public-url "http://stoker.example.org:$proxy")
 start_cluster

@@ -17,8 +17,12 @@ dataDir: /var/lib/stoker-agent
 # Placement keeps a gang within a rack where it can.
 #nodeRack: r1
 
-# Jobs run as root unless this names another user. With another user, Slurm batch scripts are refused.
-#jobUser: stoker-jobs
+# Jobs run as the Unix account of who submitted them, which every node must know. A name instead runs all jobs as
+# that user. Without this line, every submitter is root on this node.
+jobUser: submitter
+
+# System accounts that may run jobs. By default none, not even root.
+#systemUsers: ci-runner
 
 # Virtual GPU slots of a machine without real GPUs. By default: one for each core.
 #gpus: 0

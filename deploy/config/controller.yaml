@@ -17,6 +17,9 @@ dataDir: /var/lib/stoker
 # The address of a reverse proxy before the API and the dashboard.
 #publicUrl: https://stoker.example.org
 
+# Users of this machine sign in here as submitters, without a token. Every agent should have `jobUser: submitter`.
+signInSocket: /run/stoker/sign-in.sock
+
 # A new cluster starts with these policies; `stoker policy` changes them later.
 policy:
   order: priority

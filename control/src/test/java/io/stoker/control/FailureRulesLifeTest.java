@@ -12,6 +12,7 @@ import io.stoker.model.FailureRules.Action;
 import io.stoker.model.FailureRules.Rule;
 import io.stoker.model.FaultKind;
 import io.stoker.model.FaultReport;
+import io.stoker.model.FeatureLevel;
 import io.stoker.model.JobSpec;
 import io.stoker.model.JobState;
 import io.stoker.model.RetryRules;
@@ -123,6 +124,24 @@ class FailureRulesLifeTest {
 
         assertThat(t.job(id).pausedUntil()).as("it ran for long").isZero();
         assertThat(t.job(id).retries()).isZero();
+    }
+
+    @Test
+    void failsWithoutUsingRetriesWhenItsOnlyNodeLacksItsAccount() {
+        t.ask(new Command.RaiseFeatureLevel(t.now, FeatureLevel.SIXTH));
+        WorkerExit unknown = new WorkerExit(WorkerExit.NO_ACCOUNT, Cause.NODE, "no account");
+        long id = running(FailureRules.USUAL, 0);
+        for (int refusals = 0; refusals < 2; refusals++) {
+            t.exit(id, 0, unknown);
+            assertThat(t.job(id).retries()).isZero();
+            t.pass(1_000);
+            t.startAll(id);
+        }
+        t.exit(id, 0, unknown);
+
+        assertThat(t.stateOf(id)).isEqualTo(JobState.FAILED);
+        assertThat(t.job(id).cause()).contains(Cause.NODE);
+        assertThat(t.stateOf(running(FailureRules.USUAL, 0))).isEqualTo(JobState.RUNNING);
     }
 
     @Test

@@ -17,7 +17,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param home its home folder, which may be missing
 /// @param groups all of its groups
-/// @param limits options of `prlimit` that give a process the account's limits
+/// @param limits the account's limits where they differ from the agent's, such as
+///   `nofile=1024:unlimited`
 public record Account(
         String name, int uid, int gid, Path home, List<Integer> groups, List<String> limits) {
     private static final int MAX_FILE_BYTES = 1 << 20;
@@ -39,7 +40,7 @@ public record Account(
         List<String> words = new ArrayList<>();
         if (!limits.isEmpty()) {
             words.add("/usr/bin/prlimit");
-            words.addAll(limits);
+            limits.forEach(limit -> words.add("--" + limit));
             words.add("--");
         }
         words.addAll(

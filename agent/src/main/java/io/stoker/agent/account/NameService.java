@@ -129,7 +129,7 @@ public final class NameService {
                     .filter(row -> !own.contains(row))
                     .map(row -> row.split(" {2,}"))
                     .filter(cells -> LIMITS.containsKey(cells[0]))
-                    .map(cells -> "--%s=%s:%s".formatted(LIMITS.get(cells[0]), cells[1], cells[2]))
+                    .map(cells -> "%s=%s:%s".formatted(LIMITS.get(cells[0]), cells[1], cells[2]))
                     .toList();
         } catch (IOException refused) {
             throw new IOException(

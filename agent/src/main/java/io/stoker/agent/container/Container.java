@@ -52,6 +52,8 @@ public record Container(Path folder, String name) {
     ///   starts it
     /// @param uid the user it runs as, by number
     /// @param gid the group it runs as, by number
+    /// @param groups all of its groups
+    /// @param limits its resource limits, such as `nofile=1024:unlimited`; others are the agent's
     public record Inside(
             List<String> argv,
             SortedMap<String, String> environment,
@@ -60,7 +62,9 @@ public record Container(Path folder, String name) {
             ContainerEdits edits,
             String group,
             int uid,
-            int gid) {}
+            int gid,
+            List<Integer> groups,
+            List<String> limits) {}
 
     /// Lays a layer over the image that takes what the container writes. A disk that cannot hold
     /// such a layer, because it is one itself, is replaced by memory.

@@ -4,9 +4,11 @@ import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.math.BigInteger;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Locale;
 import java.util.stream.Stream;
 
 /// Writes `config.json` of the OCI runtime specification, version 1.0.2.
@@ -63,7 +65,13 @@ final class Description {
         json.writeObjectFieldStart("user");
         json.writeNumberField("uid", inside.uid());
         json.writeNumberField("gid", inside.gid());
+        json.writeArrayFieldStart("additionalGids");
+        for (int group : inside.groups()) {
+            json.writeNumber(group);
+        }
+        json.writeEndArray();
         json.writeEndObject();
+        limits(json, inside.limits());
         texts(json, "args", inside.argv());
         texts(
                 json,
@@ -79,6 +87,19 @@ final class Description {
         json.writeEndObject();
         json.writeBooleanField("noNewPrivileges", true);
         json.writeEndObject();
+    }
+
+    private static void limits(JsonGenerator json, List<String> limits) throws IOException {
+        json.writeArrayFieldStart("rlimits");
+        for (String limit : limits) {
+            String[] parts = limit.replace("unlimited", Long.toUnsignedString(-1)).split("[=:]");
+            json.writeStartObject();
+            json.writeStringField("type", "RLIMIT_" + parts[0].toUpperCase(Locale.ROOT));
+            json.writeNumberField("soft", new BigInteger(parts[1]));
+            json.writeNumberField("hard", new BigInteger(parts[2]));
+            json.writeEndObject();
+        }
+        json.writeEndArray();
     }
 
     private static void mounts(JsonGenerator json, Container.Inside inside) throws IOException {

@@ -177,9 +177,9 @@ public final class StepProcesses {
         Files.createDirectories(directory.path());
         Files.write(directory.path().resolve(DEVICES), part.devices());
         Files.write(directory.path().resolve(INPUT), part.input().toByteArray());
-        Path ranks = directory.path().resolve("ranks");
+        Path ranks = Files.createDirectory(directory.path().resolve("ranks"));
         if (user.isPresent()) {
-            user.get().own(Files.createDirectory(ranks));
+            user.get().own(ranks);
             user.get().own(directory.path().resolve(INPUT));
             user.get().own(Files.createFile(directory.path().resolve(OUTPUT)));
             user.get().own(Files.createFile(directory.path().resolve(ERRORS)));
@@ -187,7 +187,7 @@ public final class StepProcesses {
         List<String> command =
                 RankStarter.command(
                         new RankStarter.Manner(
-                                ranks,
+                                ranks.resolve("pipe"),
                                 worker.directory().stopFile(),
                                 part.graceMillis(),
                                 List.of(),

@@ -134,7 +134,9 @@ public record ContainerLaunch(
                                 edits,
                                 cell.containerGroup(),
                                 user.map(JobUser::uid).orElse(0),
-                                user.map(JobUser::gid).orElse(0)));
+                                user.map(JobUser::gid).orElse(0),
+                                user.map(one -> one.account().groups()).orElse(List.of()),
+                                user.map(one -> one.account().limits()).orElse(List.of())));
     }
 
     private void adapt(

@@ -8,6 +8,7 @@ import io.stoker.agent.workdir.WorkerDirectory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFileAttributes;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -139,6 +140,9 @@ public record JobUser(Account account, boolean personal) {
     /// Changes the variables that name the user, unless its job has some of its own.
     public void name(
             SortedMap<String, String> variables, SortedMap<String, String> asked, Path work) {
+        if (personal && !asked.containsKey("SHELL")) {
+            variables.remove("SHELL");
+        }
         put("USER", name(), variables, asked);
         put("LOGNAME", name(), variables, asked);
         put(

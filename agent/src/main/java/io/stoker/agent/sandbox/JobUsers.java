@@ -56,9 +56,8 @@ public final class JobUsers {
     /// {@return the user that a worker was started as, also by an earlier agent}
     public Optional<JobUser> of(WorkerDirectory directory) throws IOException {
         Optional<Account> recorded = directory.account();
-        int owner = (int) Files.getAttribute(directory.work(), "unix:uid");
-        if (recorded.isEmpty() && root && owner != 0) {
-            // Earlier versions recorded none.
+        if (root && directory.ofUnrecordedUser()) {
+            int owner = (int) Files.getAttribute(directory.work(), "unix:uid");
             recorded =
                     Optional.of(
                             names.lookUp(String.valueOf(owner))

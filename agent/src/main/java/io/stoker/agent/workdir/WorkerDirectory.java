@@ -15,6 +15,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileTime;
+import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Optional;
@@ -150,13 +151,15 @@ public record WorkerDirectory(Path path) {
 
     /// {@return access to the files that the worker controls}
     public UserFiles files() throws IOException {
-        Optional<Account> account = account();
-        // Earlier versions recorded no account.
-        return account.isEmpty()
-                        && Files.exists(work())
-                        && !Files.getOwner(work()).equals(Files.getOwner(path))
-                ? UserFiles.ofOwner(work())
-                : new UserFiles(account);
+        return ofUnrecordedUser() ? UserFiles.ofOwner(work()) : new UserFiles(account());
+    }
+
+    /// {@return whether an earlier version, which recorded no account, opened this folder to the
+    /// owner of [#work]}
+    public boolean ofUnrecordedUser() throws IOException {
+        return Files.notExists(path.resolve("account"))
+                && Files.exists(work())
+                && Files.getPosixFilePermissions(path).contains(PosixFilePermission.OTHERS_EXECUTE);
     }
 
     public void account(Account account) throws IOException {

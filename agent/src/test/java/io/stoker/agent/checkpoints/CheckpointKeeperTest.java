@@ -18,6 +18,7 @@ import io.stoker.protocol.proto.ToAgent;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -94,6 +95,7 @@ class CheckpointKeeperTest {
     @Test
     void keepsNoFileOfAnotherUserThatLiesInAPlaceOfTheJobs() throws Exception {
         assumeTrue(Engine.root(), "only root gives files away");
+        Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwx--x--x"));
         Files.setAttribute(own, "unix:uid", 65_534);
         Path honest = Files.writeString(own.resolve("honest"), "weights");
 

@@ -91,6 +91,6 @@ class ControllerAsksTest {
         next.pass(0);
 
         assertThat(asked.getLast().getSubmitted()).isEqualTo(12);
-        assertThat(Ask.ended(waits.folder())).isFalse();
+        assertThat(Ask.ended(waits.folder(), waits.files())).isFalse();
     }
 }

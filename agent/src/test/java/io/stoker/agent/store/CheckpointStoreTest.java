@@ -3,6 +3,7 @@ package io.stoker.agent.store;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.stoker.agent.account.UserFiles;
 import io.stoker.agent.store.chunk.ChunkSizes;
 import io.stoker.agent.store.disk.ChangedMeanwhileException;
 import io.stoker.agent.store.disk.Opening;

@@ -189,7 +189,12 @@ public enum Setting {
             "jobUser",
             "",
             Kind.TEXT,
-            "user that jobs run as on this node; default the agent's own"),
+            "user that jobs run as on this node, or submitter for the account of who submitted each; default the agent's own"),
+    SYSTEM_USERS(
+            "systemUsers",
+            "",
+            Kind.TEXT,
+            "system accounts, with commas, that may run jobs under jobUser: submitter; default none, not even root"),
     PRIVATE_TMP(
             "privateTmp",
             "false",
@@ -251,6 +256,11 @@ public enum Setting {
             "100",
             Kind.COUNT,
             "requests a second that one user may make on average; ten times as many at once, and administrators of the whole cluster any"),
+    SIGN_IN_SOCKET(
+            "signInSocket",
+            "",
+            Kind.TEXT,
+            "Unix socket by which users of the controller's machine sign in as submitters; by default controllers open none, and commands try /run/stoker/sign-in.sock"),
     OIDC_ISSUER(
             "oidc.issuer",
             "",

@@ -103,6 +103,7 @@ public final class SettingsLoader {
                                 Setting.HTTP,
                                 Setting.DATA_DIR,
                                 Setting.CA,
+                                Setting.SIGN_IN_SOCKET,
                                 Setting.PUBLIC_URL,
                                 Setting.TLS));
         // Inside a job, whose worker is told where its controller is.

@@ -1,6 +1,7 @@
 package io.stoker.cli.verb;
 
 import io.stoker.cli.config.AuthorityFiles;
+import io.stoker.cli.config.LocalSignIn;
 import io.stoker.cli.config.Setting;
 import io.stoker.cli.config.Settings;
 import io.stoker.cli.config.SettingsLoader;
@@ -26,8 +27,47 @@ public final class Servers {
 
     /// {@return a client of the controllers named by `--server`, `STOKER_SERVER` or the settings}
     public static StokerClient client(Arguments arguments, Session session) {
+        Target target = target(arguments, session);
+        Settings settings = target.settings();
+        return client(uris(origin(settings), settings.text(Setting.SERVER)), target, session);
+    }
+
+    /// @param signedIn the token of a local sign-in, for the one server of these settings
+    private record Target(Settings settings, Optional<String> signedIn) {
+        Optional<TokenFiles.Found> token(Session session, URI server) {
+            return signedIn.map(token -> new TokenFiles.Found(token, Optional.empty()))
+                    .or(() -> TokenFiles.find(settings, session, server));
+        }
+    }
+
+    /// A user without a token signs in at the controller on this machine, unless the settings name
+    /// only others.
+    private static Target target(Arguments arguments, Session session) {
         Settings settings = SettingsLoader.loadForClient(arguments, session);
-        return client(origin(settings), settings.text(Setting.SERVER), settings, session);
+        List<URI> named = uris(origin(settings), settings.text(Setting.SERVER));
+        Optional<LocalSignIn> local =
+                LocalSignIn.socket(settings, session)
+                        .filter(_ ->
+                                named.stream()
+                                        .allMatch(server ->
+                                                TokenFiles.find(settings, session, server)
+                                                        .isEmpty()))
+                        .flatMap(LocalSignIn::ask)
+                        .filter(answer ->
+                                settings.builtIn(Setting.SERVER)
+                                        || named.contains(uri("signInSocket", answer.url())));
+        if (local.isEmpty()) {
+            return new Target(settings, Optional.empty());
+        }
+        LocalSignIn answer = local.get();
+        if (answer.token().isEmpty()) {
+            session.say("local sign-in " + answer.refusal());
+            return new Target(settings, Optional.empty());
+        }
+        return new Target(
+                settings.with(Setting.SERVER, answer.url(), "signInSocket")
+                        .with(Setting.CA, answer.authority().toString(), "signInSocket"),
+                answer.token());
     }
 
     /// {@return a client of these controllers}
@@ -36,27 +76,32 @@ public final class Servers {
     /// @param urls one or several, with commas between them
     public static StokerClient client(
             String origin, String urls, Settings settings, Session session) {
+        return client(uris(origin, urls), new Target(settings, Optional.empty()), session);
+    }
+
+    private static StokerClient client(List<URI> uris, Target target, Session session) {
         Map<URI, Optional<String>> servers = new LinkedHashMap<>();
-        for (URI server : uris(origin, urls)) {
-            servers.put(
-                    server,
-                    TokenFiles.find(settings, session, server).map(TokenFiles.Found::token));
+        for (URI server : uris) {
+            servers.put(server, target.token(session, server).map(TokenFiles.Found::token));
         }
         boolean secure = servers.keySet().stream().anyMatch(one -> one.getScheme().equals("https"));
         Transport transport =
-                new HttpWire(secure ? AuthorityFiles.sockets(settings, session) : Optional.empty());
+                new HttpWire(
+                        secure
+                                ? AuthorityFiles.sockets(target.settings(), session)
+                                : Optional.empty());
         return new StokerClient(new ServerClient(servers, transport, session::say));
     }
 
     /// {@return the token for a controller}
     public static Optional<TokenFiles.Found> token(
             Arguments arguments, Session session, URI server) {
-        return TokenFiles.find(SettingsLoader.loadForClient(arguments, session), session, server);
+        return target(arguments, session).token(session, server);
     }
 
     /// {@return the first controller's address}
     public static URI uri(Arguments arguments, Session session) {
-        Settings settings = SettingsLoader.loadForClient(arguments, session);
+        Settings settings = target(arguments, session).settings();
         return uris(origin(settings), settings.text(Setting.SERVER)).getFirst();
     }
 

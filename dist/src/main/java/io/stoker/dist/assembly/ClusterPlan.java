@@ -1,6 +1,9 @@
 package io.stoker.dist.assembly;
 
+import io.stoker.agent.sandbox.Confinement;
+import io.stoker.cli.config.Setting;
 import io.stoker.cli.config.Settings;
+import io.stoker.cli.core.CliFailure;
 import java.nio.file.Path;
 import java.util.Optional;
 
@@ -59,5 +62,10 @@ public record ClusterPlan(
     /// Refuses settings that would let other machines in unguarded.
     public void requireGuarded() {
         PortGuard.require(settings);
+        if (settings.truth(Setting.INSECURE_LOOPBACK)
+                && settings.text(Setting.JOB_USER).equals(Confinement.SUBMITTER)) {
+            throw CliFailure.usage(
+                    "jobUser: submitter needs tokens, because with insecureLoopback anybody can submit under any name; leave one of them out");
+        }
     }
 }

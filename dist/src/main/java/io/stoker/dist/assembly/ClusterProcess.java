@@ -20,6 +20,7 @@ import io.stoker.raft.api.JournalMember;
 import io.stoker.scheduler.state.Policies;
 import io.stoker.server.ControllerProcess;
 import io.stoker.server.access.AccessConfig;
+import io.stoker.server.access.LocalTokens;
 import io.stoker.server.api.HttpFaces;
 import io.stoker.server.api.node.FaultInjector;
 import io.stoker.server.http.pipeline.HttpConfig;
@@ -108,6 +109,18 @@ public final class ClusterProcess implements AutoCloseable {
                         HttpFaces.start(config, shell, injector, metrics, new SimulatedWhatIf()));
         this.http = PortGuard.advertised(settings, new Address(wanted.host(), faces.port()));
         guard.tell(agentsPort, http.port());
+        if (!open && !settings.text(Setting.SIGN_IN_SOCKET).isEmpty()) {
+            parts.keep(
+                    SignInSocket.open(
+                            Path.of(settings.text(Setting.SIGN_IN_SOCKET)).toAbsolutePath(),
+                            url(),
+                            plan.data().resolve("ca/ca.pem"),
+                            user ->
+                                    LocalTokens.issue(
+                                            controller.shell().views().access(),
+                                            user,
+                                            controller.shell().now())));
+        }
         this.gateway =
                 GatewayProcess.builtIn(
                                 settings,

@@ -1,6 +1,7 @@
 package io.stoker.dist.assembly;
 
 import io.stoker.agent.HostSetup;
+import io.stoker.agent.container.Engine;
 import io.stoker.agent.logs.LogSpace;
 import io.stoker.agent.sandbox.Confinement;
 import io.stoker.agent.workdir.OutputSpace;
@@ -14,9 +15,10 @@ import java.net.URI;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /// Settings in the types of the agent and the server, which the module `cli` does not know.
-final class DaemonSettings {
+public final class DaemonSettings {
     private DaemonSettings() {}
 
     /// {@return where jobs leave outputs on this node, and what is kept of them}
@@ -48,7 +50,26 @@ final class DaemonSettings {
                 settings.text(Setting.JOB_USER),
                 settings.truth(Setting.PRIVATE_TMP),
                 Quantities.memoryMib(settings.text(Setting.NODE_DISK_RATE)).orElse(0),
-                List.of());
+                Stream.of(settings.text(Setting.SYSTEM_USERS).split(","))
+                        .map(String::strip)
+                        .filter(name -> !name.isEmpty())
+                        .toList());
+    }
+
+    /// {@return a warning when an agent started by this user would run jobs as root}
+    public static Optional<String> rootWarning(Settings settings) {
+        Confinement confinement = confinement(settings);
+        if (!Engine.root()) {
+            return Optional.empty();
+        }
+        if (List.of("", "root", "0").contains(confinement.user())) {
+            return Optional.of(
+                    "every submitter's jobs run as root on this node; set --job-user submitter");
+        }
+        return confinement.asSubmitter() && confinement.systemUsers().contains("root")
+                ? Optional.of(
+                        "jobs submitted under the name root run as root on this node; remove root from --system-users")
+                : Optional.empty();
     }
 
     static HostSetup host(Settings settings) {

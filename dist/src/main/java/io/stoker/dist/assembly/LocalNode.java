@@ -2,7 +2,9 @@ package io.stoker.dist.assembly;
 
 import io.stoker.agent.Agent;
 import io.stoker.agent.AgentConfig;
+import io.stoker.agent.container.Engine;
 import io.stoker.agent.health.HealthConfig;
+import io.stoker.agent.sandbox.Confinement;
 import io.stoker.cli.config.Setting;
 import io.stoker.cli.config.Settings;
 import io.stoker.cli.core.CliFailure;
@@ -55,6 +57,10 @@ final class LocalNode implements AutoCloseable {
             Place place,
             boolean stopsWorkers) {
         Optional<MetricsPort> port = MetricsPort.of(settings, place.credentials());
+        if (settings.text(Setting.JOB_USER).equals(Confinement.SUBMITTER) && !Engine.root()) {
+            throw CliFailure.usage(
+                    "jobUser: submitter needs an agent that runs as root; start it so, or leave the setting out");
+        }
         String address = settings.text(Setting.NODE_ADDRESS);
         AgentConfig config =
                 withExecutors(name(settings), data)

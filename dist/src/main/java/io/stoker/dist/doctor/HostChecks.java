@@ -45,7 +45,7 @@ public final class HostChecks {
         checks.add(port(Setting.RAFT));
         checks.add(port(Setting.AGENTS));
         checks.add(gpus());
-        checks.addAll(new IsolationChecks(session).all());
+        checks.addAll(new IsolationChecks(session, settings).all());
         checks.add(clock());
         checks.add(program("maven", "mvn", "builds Stoker", "apt-get install maven"));
         checks.add(

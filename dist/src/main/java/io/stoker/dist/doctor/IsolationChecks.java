@@ -4,7 +4,11 @@ import io.stoker.agent.cgroup.Isolation;
 import io.stoker.agent.cgroup.Isolation.Held;
 import io.stoker.agent.container.Engine;
 import io.stoker.agent.os.LockedMemory;
+import io.stoker.agent.sandbox.Confinement;
+import io.stoker.cli.config.Setting;
+import io.stoker.cli.config.Settings;
 import io.stoker.cli.core.Session;
+import io.stoker.dist.assembly.DaemonSettings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -15,8 +19,10 @@ import java.util.Optional;
 /// Says what this machine keeps jobs from doing to it and to each other, and what it cannot.
 final class IsolationChecks {
     private final Session session;
+    private final Settings settings;
 
-    IsolationChecks(Session session) {
+    IsolationChecks(Session session, Settings settings) {
+        this.settings = settings;
         this.session = session;
     }
 
@@ -41,17 +47,36 @@ final class IsolationChecks {
                 }
             }
         }
-        if (System.getProperty("user.name", "").equals("root")) {
-            checks.add(
-                    Check.note(
-                            "jobs' user",
-                            "jobs run as root when the agent does, and can change everything here",
-                            "name another user with --job-user, or run the agent as one"));
-        }
+        jobUser().ifPresent(checks::add);
         checks.add(containers());
         LockedMemory.raise(); // As an agent does.
         lockedMemory(Path.of("/proc/self/limits")).ifPresent(checks::add);
         return checks;
+    }
+
+    private Optional<Check> jobUser() {
+        String subject = "jobs' user";
+        String user = settings.text(Setting.JOB_USER);
+        Optional<String[]> warning =
+                DaemonSettings.rootWarning(settings).map(text -> text.split("; ", 2));
+        if (warning.isPresent()) {
+            return warning.map(parts -> Check.note(subject, parts[0], parts[1]));
+        }
+        if (user.isEmpty()) {
+            return Optional.empty();
+        }
+        return Optional.of(
+                Engine.root()
+                        ? Check.ok(
+                                subject,
+                                "jobs run as "
+                                        + (user.equals(Confinement.SUBMITTER)
+                                                ? "the account of their submitter"
+                                                : user))
+                        : Check.note(
+                                subject,
+                                "jobUser needs an agent that runs as root",
+                                "start it as root, or leave the setting out"));
     }
 
     /// Workers inherit the agent's limit, and RDMA registers its buffers as locked memory.

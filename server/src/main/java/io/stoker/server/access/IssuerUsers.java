@@ -58,8 +58,9 @@ record IssuerUsers(Controller controller) {
         return controller.views().resources(IssuerUser.KIND, IssuerUser.class);
     }
 
+    /// Nobody gets the name `root` from an issuer: a node may run the jobs of that name as root.
     private static boolean isTaken(List<IssuerUser> users, String name) {
-        return users.stream().anyMatch(user -> user.name().equals(name));
+        return name.equals("root") || users.stream().anyMatch(user -> user.name().equals(name));
     }
 
     private static String suffixed(IssuerUser person) {

@@ -69,6 +69,9 @@ public final class Tokens {
         if (issuer.isPresent() && IssuerTokens.looksLike(text)) {
             return issuer.get().identify(text);
         }
+        if (text.startsWith(LocalTokens.PREFIX)) {
+            return LocalTokens.identify(controller.views().access(), text, controller.now());
+        }
         return text.startsWith(AccessBook.JOB_PREFIX) ? worker(text) : holder(text);
     }
 

@@ -132,6 +132,9 @@ class IssuerAccessTest {
                                     .resources(IssuerUser.class))
                     .hasSize(3);
 
+            assertThat(user.apply("5", "root")).matches("root\\.[0-9a-f]{10}");
+            assertThat(user.apply(null, "root")).isEmpty();
+
             cluster.ask(at -> new IssuerUserCommand.UnlinkIssuerUser(at, "ada", "root"));
             assertThat(user.apply("4", "ada")).isEqualTo("ada");
         } finally {

@@ -10,6 +10,7 @@ import io.stoker.cli.core.NamedVerb;
 import io.stoker.cli.core.Options;
 import io.stoker.cli.core.Session;
 import io.stoker.dist.assembly.AgentProcess;
+import io.stoker.dist.assembly.DaemonSettings;
 import io.stoker.dist.assembly.Lifetime;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -64,6 +65,7 @@ public final class AgentVerb extends NamedVerb {
                 Setting.NODE_DISK_RATE,
                 Setting.NEW_PRIVILEGES,
                 Setting.JOB_USER,
+                Setting.SYSTEM_USERS,
                 Setting.PRIVATE_TMP,
                 Setting.GPU_SHARING,
                 Setting.NODE_LABELS,
@@ -110,6 +112,8 @@ public final class AgentVerb extends NamedVerb {
         session.out().println(agent.offers());
         session.out().println("  controller  " + agent.controller());
         session.out().println("  data        " + settings.dataDirectory().resolve("agent"));
+        DaemonSettings.rootWarning(settings)
+                .ifPresent(warning -> session.out().println("  warning     " + warning));
         session.out()
                 .println(
                         "  stop        Ctrl-C; workers go on for 15 minutes, and the next agent adopts them");

@@ -14,6 +14,7 @@ import io.stoker.cli.verb.Servers;
 import io.stoker.dist.assembly.ClusterPlan;
 import io.stoker.dist.assembly.ClusterProcess;
 import io.stoker.dist.assembly.ControllerKeys;
+import io.stoker.dist.assembly.DaemonSettings;
 import io.stoker.dist.assembly.Demo;
 import io.stoker.dist.assembly.Lifetime;
 import io.stoker.dist.assembly.Newcomer;
@@ -120,6 +121,7 @@ public record UpVerb(Kind kind) implements Verb {
                 Setting.NODE_DISK_RATE,
                 Setting.NEW_PRIVILEGES,
                 Setting.JOB_USER,
+                Setting.SYSTEM_USERS,
                 Setting.PRIVATE_TMP,
                 Setting.GPU_SHARING,
                 Setting.NODE_LABELS,
@@ -137,6 +139,7 @@ public record UpVerb(Kind kind) implements Verb {
                 Setting.HEALTH_TIMEOUT,
                 Setting.INSECURE_LOOPBACK,
                 Setting.REQUEST_RATE,
+                Setting.SIGN_IN_SOCKET,
                 Setting.OIDC_ISSUER,
                 Setting.OIDC_AUDIENCE,
                 Setting.OIDC_USER_CLAIM,
@@ -289,6 +292,10 @@ public record UpVerb(Kind kind) implements Verb {
                                                 demo.milliJobsPerMinute() / 1_000.0)));
         if (plan.demo().filter(ClusterPlan.DemoPlan::real).isPresent()) {
             out.println("  real       " + RealWork.description());
+        }
+        if (plan.localAgent()) {
+            DaemonSettings.rootWarning(plan.settings())
+                    .ifPresent(warning -> out.println("  warning    " + warning));
         }
         if (kind == Kind.CONTROLLER) {
             out.println("  agents     " + process.agentsLine());

@@ -35,7 +35,14 @@ public final class DoctorVerb extends NamedVerb {
     @Override
     public void declare(CommandSpec spec) {
         Options.output(spec);
-        SettingsLoader.declare(spec, Setting.HTTP, Setting.RAFT, Setting.AGENTS, Setting.DATA_DIR);
+        SettingsLoader.declare(
+                spec,
+                Setting.HTTP,
+                Setting.RAFT,
+                Setting.AGENTS,
+                Setting.DATA_DIR,
+                Setting.JOB_USER,
+                Setting.SYSTEM_USERS);
     }
 
     @Override
