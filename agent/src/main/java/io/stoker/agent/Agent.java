@@ -185,6 +185,7 @@ public final class Agent implements AutoCloseable {
                         this::say);
         this.lease = new LeaseShell(directory.path(), config.address(), this::tell);
         this.pulls = host.pulls(config, directories);
+        this.link = new Link(config, callable, new StreamEars());
         this.launches =
                 new Launches(
                         spec.gpus(),
@@ -193,8 +194,8 @@ public final class Agent implements AutoCloseable {
                         processes,
                         inside,
                         pulls,
+                        link.uploads(),
                         lease::endsAt);
-        this.link = new Link(config, callable, new StreamEars());
         this.requests =
                 new SideRequests(
                         link,

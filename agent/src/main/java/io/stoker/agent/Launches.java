@@ -3,6 +3,7 @@ package io.stoker.agent;
 import io.stoker.agent.checkpoints.CheckpointKeeper;
 import io.stoker.agent.container.ImagePulls;
 import io.stoker.agent.core.WorkerKey;
+import io.stoker.agent.files.NodeUploads;
 import io.stoker.agent.health.SiteChecks;
 import io.stoker.agent.process.LeaseGuard;
 import io.stoker.agent.process.ProcessWorkers;
@@ -26,6 +27,7 @@ final class Launches {
     private final ProcessWorkers processes;
     private final InsideWorkers inside;
     private final ImagePulls pulls;
+    private final NodeUploads.Source uploads;
     private final LongSupplier leaseEndsAt;
     private final Map<WorkerKey, List<String>> uuids = new ConcurrentHashMap<>();
 
@@ -36,7 +38,9 @@ final class Launches {
             ProcessWorkers processes,
             InsideWorkers inside,
             ImagePulls pulls,
+            NodeUploads.Source uploads,
             LongSupplier leaseEndsAt) {
+        this.uploads = uploads;
         this.gpus = gpus;
         this.checks = checks;
         this.checkpoints = checkpoints;
@@ -62,7 +66,7 @@ final class Launches {
                     } else if (order.spec().workload() instanceof Workload.Builtin builtin) {
                         inside.start(key, order, builtin);
                     } else {
-                        pullAndStart(key, order);
+                        fetchAndStart(key, order);
                     }
                 })
                 .exceptionally(failed -> {
@@ -80,6 +84,20 @@ final class Launches {
                                 () -> restoreAndStart(key, order)))
                 .exceptionally(failed -> {
                     processes.refuse(key, "this node could not start it", failed);
+return null;
+});
+}
+
+    private void fetchAndStart(WorkerKey key, Order.StartWorker order) {
+        processes
+                .uploads()
+                .fetch(key.jobId(), order.spec(), uploads)
+                .thenRun(() -> pullAndStart(key, order))
+                .exceptionally(failed -> {
+                    processes.refuse(
+                            key,
+                            "this node could not fetch its files",
+                            Objects.requireNonNullElse(failed.getCause(), failed));
                     return null;
                 });
     }

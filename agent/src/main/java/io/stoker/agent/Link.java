@@ -5,11 +5,15 @@ import io.grpc.ManagedChannel;
 import io.grpc.Status;
 import io.grpc.stub.ClientCallStreamObserver;
 import io.grpc.stub.ClientResponseObserver;
+import io.stoker.agent.files.NodeUploads;
 import io.stoker.agent.rack.HeartbeatWay;
+import io.stoker.agent.tunnel.TunnelDesk;
+import io.stoker.model.edge.Frames;
 import io.stoker.protocol.proto.AgentsGrpc;
 import io.stoker.protocol.proto.FromAgent;
 import io.stoker.protocol.proto.Registered;
 import io.stoker.protocol.proto.ToAgent;
+import java.io.IOException;
 import java.util.Optional;
 import java.util.concurrent.locks.ReentrantLock;
 
@@ -166,5 +170,21 @@ final class Link {
             over();
             hearer.ended(number, "the controller closed the stream");
         }
+    }
+
+    /// {@return how uploads are asked for}
+    NodeUploads.Source uploads() {
+        return new NodeUploads.Source() {
+            @Override
+            public Frames leader() throws IOException {
+                return TunnelDesk.upload(
+                        leader.orElseThrow(() -> new IOException("no controller is connected")));
+            }
+
+            @Override
+            public Frames other(String address) {
+                return TunnelDesk.upload(controllers.to(address));
+            }
+        };
     }
 }

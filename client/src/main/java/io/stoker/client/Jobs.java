@@ -8,6 +8,7 @@ import io.stoker.api.job.DependenciesRequest;
 import io.stoker.api.job.Efficiency;
 import io.stoker.api.job.Job;
 import io.stoker.api.job.JobDryRun;
+import io.stoker.api.job.JobOutputs;
 import io.stoker.api.job.JobProfile;
 import io.stoker.api.job.LogLines;
 import io.stoker.api.job.ScaleRequest;
@@ -107,9 +108,14 @@ public final class Jobs extends Resources<Job> {
         return collection().at(id).at("lines").with(query).get(LogLines.class);
     }
 
+    /// {@return where a worker's outputs lie}
+    public Reply<JobOutputs> outputs(String id, Query query) {
+        return collection().at(id).at("outputs").with(query).get(JobOutputs.class);
+    }
+
     /// {@return a tunnel to one of a job's workers}
     ///
-    /// @param kind `exec`, `stdin` or `port`
+    /// @param kind `exec`, `stdin`, `port` or `files`
     public Frames tunnel(String id, String kind, Query query) {
         Endpoint target = collection().at(id).at(kind).with(query);
         return target.server().tunnel(target.path());

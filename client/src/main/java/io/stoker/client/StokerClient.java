@@ -24,6 +24,7 @@ import io.stoker.client.wire.EventStream;
 import io.stoker.client.wire.JdkTransport;
 import io.stoker.client.wire.ServerClient;
 import io.stoker.client.wire.Transport;
+import io.stoker.model.edge.Frames;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -51,6 +52,11 @@ public record StokerClient(ServerClient connection) {
 
     public Jobs jobs() {
         return new Jobs(api("jobs"));
+    }
+
+    /// {@return a tunnel that receives a folder for jobs of this user}
+    public Frames upload(String user) {
+        return connection.tunnel(api("uploads").with(Query.NONE.with("user", user)).path());
     }
 
     public Schedules schedules() {

@@ -19,6 +19,7 @@ import io.stoker.cli.verb.cluster.QueueVerb;
 import io.stoker.cli.verb.cluster.ReservationVerb;
 import io.stoker.cli.verb.cluster.SimVerb;
 import io.stoker.cli.verb.cluster.StatusVerb;
+import io.stoker.cli.verb.files.CpVerb;
 import io.stoker.cli.verb.job.CheckpointVerb;
 import io.stoker.cli.verb.job.DecisionVerb;
 import io.stoker.cli.verb.job.DependVerb;
@@ -85,6 +86,7 @@ public final class Verbs {
                 new RunVerb(),
                 new ExecVerb(),
                 new PortForwardVerb(),
+                new CpVerb(),
                 new ImportVerb(),
                 new JobsVerb(),
                 new JobVerb(),

@@ -2,6 +2,7 @@ package io.stoker.agent.process;
 
 import io.stoker.agent.cgroup.Cell;
 import io.stoker.agent.os.Signals;
+import io.stoker.agent.sandbox.Program;
 import io.stoker.agent.workdir.DiskNote;
 import io.stoker.agent.workdir.OutputPromise;
 import io.stoker.agent.workdir.WorkerDirectory;
@@ -9,6 +10,7 @@ import io.stoker.model.Cause;
 import io.stoker.model.WorkerExit;
 import java.nio.file.Files;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -16,6 +18,11 @@ import org.slf4j.LoggerFactory;
 final class Ends {
     private static final Logger LOG = LoggerFactory.getLogger(Ends.class);
     private static final int LAST_SIGNAL = 64;
+
+    /// How Python, the shells and coreutils say that a file with a relative name is missing.
+    private static final Pattern MISSING_FILE =
+            Pattern.compile(
+                    "can't open file|No module named \\w|No such file or directory: '[^/]|(?m:(^|: |open )[^/\\s:][^\\s:]{0,255}: No such file)|: \\./\\S{1,255}: not found");
 
     private Ends() {}
 
@@ -82,7 +89,7 @@ final class Ends {
                                             Cause.OUT_OF_MEMORY,
                                             "it got no more memory: %s (exit code %d)"
                                                     .formatted(error, exit.code())))
-                            .orElse(exit)
+                            .orElseGet(() -> withHint(exit, directory, spec))
                     : exit;
         }
         if (cell.oomKilled()) {
@@ -96,6 +103,17 @@ final class Ends {
                                 128 + Signals.KILL,
                                 Cause.NODE,
                                 "killed with the agent or machine"));
+    }
+
+    private static WorkerExit withHint(
+            WorkerExit exit, WorkerDirectory directory, WorkerDirectory.Spec spec) {
+        return spec.workingDirectory().startsWith("/")
+                        || !MISSING_FILE.matcher(MemoryWords.tail(directory.log())).find()
+                ? exit
+                : new WorkerExit(
+                        exit.code(),
+                        exit.cause(),
+                        exit.message() + "; a file is missing: " + Program.FILES_HINT);
     }
 
     /// {@return the end that a code means}

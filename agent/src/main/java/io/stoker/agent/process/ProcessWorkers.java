@@ -7,6 +7,8 @@ import io.stoker.agent.core.Predecessor;
 import io.stoker.agent.core.WorkerKey;
 import io.stoker.agent.core.WorkerListener;
 import io.stoker.agent.device.ContainerDevices;
+import io.stoker.agent.files.NodeUploads;
+import io.stoker.agent.files.WorkerOutputs;
 import io.stoker.agent.launch.MasterPort;
 import io.stoker.agent.os.ProcessStat;
 import io.stoker.agent.os.Signals;
@@ -84,6 +86,7 @@ public final class ProcessWorkers implements AutoCloseable {
     private final ReplicaProbes probes;
     private final Attachments attachments = new Attachments();
     private final WorkerAccess access;
+    private final NodeUploads uploads;
     private final WorkerListener listener;
     private final Map<WorkerKey, LiveWorker> live = new ConcurrentHashMap<>();
     private final Map<WorkerKey, LiveWorker> adopted = new ConcurrentHashMap<>();
@@ -115,6 +118,7 @@ public final class ProcessWorkers implements AutoCloseable {
         Engine engine = Engine.find(searchPath);
         this.leftovers = new Leftovers(signals, engine, timer);
         Enclosure enclosure = new Enclosure(confinement, cgroups.isolation(), environment.gpus());
+        this.uploads = new NodeUploads(directories, timer);
         this.probes = new ReplicaProbes(environment.address());
         this.launch =
                 new WorkerLaunch(
@@ -131,6 +135,7 @@ public final class ProcessWorkers implements AutoCloseable {
                         leftovers,
                         probes,
                         attachments,
+                        uploads,
                         bootId);
         this.adoption = new Adoption(directories.workers(), cgroups, leftovers, bootId);
         this.stops = new StopSignals(signals);
@@ -138,7 +143,11 @@ public final class ProcessWorkers implements AutoCloseable {
         this.steps = new StepProcesses(key -> Optional.ofNullable(live.get(key)), stops, enclosure);
         this.access =
                 new WorkerAccess(
-                        key -> Optional.ofNullable(live.get(key)), enclosure, engine, attachments);
+                        key -> Optional.ofNullable(live.get(key)),
+                        enclosure,
+                        engine,
+                        attachments,
+                        new WorkerOutputs(directories, enclosure));
         this.listener = listener;
         this.launchers = pool("stoker-launch-");
         this.finishers = pool("stoker-finish-");
@@ -259,6 +268,10 @@ public final class ProcessWorkers implements AutoCloseable {
         if (Files.isDirectory(worker.directory().asks())) {
             asking.put(key, worker.directory().asks());
         }
+    }
+
+    public NodeUploads uploads() {
+        return uploads;
     }
 
     public WorkerAccess access() {

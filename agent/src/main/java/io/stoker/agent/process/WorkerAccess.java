@@ -2,6 +2,7 @@ package io.stoker.agent.process;
 
 import io.stoker.agent.container.Engine;
 import io.stoker.agent.core.WorkerKey;
+import io.stoker.agent.files.WorkerOutputs;
 import io.stoker.agent.os.ProcessStat;
 import io.stoker.agent.os.Pty;
 import io.stoker.agent.os.Spawn;
@@ -45,12 +46,15 @@ public final class WorkerAccess {
     private final Enclosure enclosure;
     private final Engine engine;
     private final Attachments attachments;
+    private final WorkerOutputs outputs;
 
     WorkerAccess(
             Function<WorkerKey, Optional<LiveWorker>> workers,
             Enclosure enclosure,
             Engine engine,
-            Attachments attachments) {
+            Attachments attachments,
+            WorkerOutputs outputs) {
+        this.outputs = outputs;
         this.workers = workers;
         this.enclosure = enclosure;
         this.engine = engine;
@@ -59,6 +63,10 @@ public final class WorkerAccess {
 
     /// A command that is ready to start in a session of its own.
     private record Command(List<String> words, Map<String, String> environment, Path directory) {}
+
+    public WorkerOutputs outputs() {
+        return outputs;
+    }
 
     public Attachments attachments() {
         return attachments;

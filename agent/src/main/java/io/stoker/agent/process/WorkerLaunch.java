@@ -4,6 +4,7 @@ import io.stoker.agent.cgroup.Cell;
 import io.stoker.agent.cgroup.Cgroups;
 import io.stoker.agent.container.Image;
 import io.stoker.agent.core.WorkerKey;
+import io.stoker.agent.files.NodeUploads;
 import io.stoker.agent.launch.BatchScript;
 import io.stoker.agent.launch.MasterPort;
 import io.stoker.agent.launch.OutputFile;
@@ -64,6 +65,7 @@ record WorkerLaunch(
         Leftovers leftovers,
         ReplicaProbes probes,
         Attachments attachments,
+        NodeUploads uploads,
         String bootId) {
 
     /// Starts a worker.
@@ -73,8 +75,8 @@ record WorkerLaunch(
     /// @throws MasterPort.Taken when its gang cannot meet where it was told to
     LiveWorker start(WorkerKey key, Order.StartWorker ordered, Optional<Restored> restored)
             throws IOException, Program.NotRunnable, MasterPort.Taken {
-        Order.StartWorker order = MasterPort.settle(ordered);
-        if (order != ordered) {
+        Order.StartWorker order = NodeUploads.settleWorkdir(MasterPort.settle(ordered));
+        if (order.gang() != ordered.gang()) {
             gangs.set(key, order.gang());
         }
         WorkerDirectory directory = WorkerDirectory.of(directories.workers(), key);
@@ -109,6 +111,7 @@ record WorkerLaunch(
                 contained
                         ? Optional.of(containers.image(order, user.isPresent()))
                         : Optional.empty();
+        uploads.unpack(order.spec(), directory, user);
         Path work = workingDirectory(order, directory, image, chosen);
         SortedMap<String, String> variables =
                 environment.of(
@@ -322,14 +325,12 @@ record WorkerLaunch(
         if (!Files.isDirectory(path)) {
             throw new Program.NotRunnable(
                     126,
-                    "workingDirectory: there is no directory '%s' on this node; create it or leave the field out"
+                    "workdir: there is no directory '%s' on this node; create it, or send yours with `upload`"
                             .formatted(asked.get()));
         }
         if (!Files.isExecutable(path)) {
             throw new Program.NotRunnable(
-                    126,
-                    "workingDirectory: this node's agent may not enter '%s'"
-                            .formatted(asked.get()));
+                    126, "workdir: this node's agent may not enter '%s'".formatted(asked.get()));
         }
         return path;
     }

@@ -29,7 +29,7 @@ public record ChosenFolders(JobUser user, Enclosure enclosure) {
     /// For clear words only: what holds is that the worker enters it by itself, see [Handover].
     public void requireOpen(Path work) throws IOException, Program.NotRunnable {
         if (!succeeds("cd -P -- \"$1\"", work)) {
-            throw refused("workingDirectory", "enter", work);
+            throw refused("workdir", "enter", work);
         }
     }
 

@@ -67,6 +67,11 @@ public final class Enclosure {
         return user;
     }
 
+    /// {@return the user that a submitter's jobs run as; empty for the agent's own}
+    public Optional<JobUser> userOf(String submitter) throws IOException, Program.NotRunnable {
+        return users.of(submitter);
+    }
+
     /// {@return the user of a worker, live, adopted or ended; empty for the agent's own}
     public Optional<JobUser> user(WorkerDirectory directory) throws IOException {
         return users.of(directory);

@@ -16,6 +16,10 @@ public final class Program {
     /// As much of a script's first line as Linux reads.
     private static final int FIRST_LINE_BYTES = 256;
 
+    /// The remedy for a job that does not find its files.
+    public static final String FILES_HINT =
+            "`workdir: .` starts a job in your directory, `upload: .` sends it without what .gitignore lists";
+
     /// A program that cannot be run.
     public static final class NotRunnable extends Exception {
         private static final long serialVersionUID = 1;
@@ -95,7 +99,8 @@ public final class Program {
         if (!Files.exists(file)) {
             throw new NotRunnable(
                     127,
-                    "run: there is no file '%s' on this node (looked at %s)".formatted(name, file));
+                    "run: there is no file '%s' on this node (looked at %s)%s"
+                            .formatted(name, file, name.startsWith("/") ? "" : "; " + FILES_HINT));
         }
         if (!Files.isRegularFile(file) || !Files.isExecutable(file)) {
             throw new NotRunnable(

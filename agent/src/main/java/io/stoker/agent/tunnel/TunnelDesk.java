@@ -49,9 +49,7 @@ public final class TunnelDesk implements AutoCloseable {
                         open.add(frames);
                         frames.onClose(() -> open.remove(frames));
                         serve(request, frames);
-                        while (true) {
-                            frames.read();
-                        }
+                        frames.drain();
                     } catch (IOException closed) {
                         // The client closes once it has the last frame, so that none is lost.
                     }
@@ -65,6 +63,11 @@ public final class TunnelDesk implements AutoCloseable {
             switch (request.getKind()) {
                 case "exec" -> new ExecSession(workers, key, frames, used).run();
                 case "stdin" -> input(key, frames, used);
+                case "files" -> workers.outputs().send(key, request.getArgument(), frames);
+                case "outputs" ->
+                        frames.write(
+                                Frames.Type.EXIT,
+                                workers.outputs().folder(request.getArgument()).toString());
                 case "port" ->
                         new PortForward(workers, key, frames, used).run(request.getArgument());
                 default ->
@@ -91,6 +94,13 @@ public final class TunnelDesk implements AutoCloseable {
             }
         }
         frames.write(Frames.Type.EXIT, "0");
+    }
+
+    /// {@return a call for the upload of a job}
+    public static Frames upload(Channel controller) {
+        Call call = new Call();
+        AgentsGrpc.newStub(controller).upload(call);
+        return Frames.over(call.stream().duplex());
     }
 
     private static Frames connect(Channel controller, ByteString secret) {

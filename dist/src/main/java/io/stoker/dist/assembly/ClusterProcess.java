@@ -29,6 +29,7 @@ import io.stoker.server.notify.Notifier;
 import io.stoker.server.pool.PoolRunner;
 import io.stoker.server.shell.LiveShell;
 import io.stoker.server.shell.ShellConfig;
+import io.stoker.server.upload.Uploads;
 import io.stoker.server.view.NotifyRules;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -66,6 +67,8 @@ public final class ClusterProcess implements AutoCloseable {
                 parts.keep(controller(guard, member(raft, wanted, agents), agents));
         this.shell = controller.shell();
         this.agentsPort = controller.agentsPort();
+        Uploads uploads = parts.keep(new Uploads(plan.data().resolve("uploads"), shell));
+        controller.endpoint().serve(uploads);
         Optional<DemoFleet> fleet =
                 plan.demo().map(demo -> parts.keep(DemoFleet.attach(shell, demo)));
         choosePolicies(settings);
@@ -106,7 +109,13 @@ public final class ClusterProcess implements AutoCloseable {
                         .withPublicUrl(settings.publicUrl());
         this.faces =
                 parts.keep(
-                        HttpFaces.start(config, shell, injector, metrics, new SimulatedWhatIf()));
+                        HttpFaces.start(
+                                config,
+                                shell,
+                                injector,
+                                metrics,
+                                new SimulatedWhatIf(),
+                                Optional.of(uploads.store())));
         this.http = PortGuard.advertised(settings, new Address(wanted.host(), faces.port()));
         guard.tell(agentsPort, http.port());
         if (!open && !settings.text(Setting.SIGN_IN_SOCKET).isEmpty()) {

@@ -140,6 +140,17 @@ public final class Frames implements AutoCloseable {
         }
     }
 
+    /// Discards frames until the other end closes, so that it loses none that are on their way.
+    public void drain() {
+        try {
+            while (true) {
+                read();
+            }
+        } catch (IOException ended) {
+            // The failed read has closed the tunnel.
+        }
+    }
+
     /// Runs something once the tunnel is closed or found broken.
     public void onClose(Runnable action) {
         closed.thenRun(action);

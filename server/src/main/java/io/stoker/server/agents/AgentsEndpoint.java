@@ -13,6 +13,7 @@ import io.stoker.model.NodeImage;
 import io.stoker.model.NodeState;
 import io.stoker.model.Order;
 import io.stoker.model.edge.Duplex;
+import io.stoker.protocol.net.TunnelStream;
 import io.stoker.protocol.proto.AgentsGrpc;
 import io.stoker.protocol.proto.Bundle;
 import io.stoker.protocol.proto.FromAgent;
@@ -39,7 +40,9 @@ import io.stoker.server.port.ScriptCommands;
 import io.stoker.server.port.TunnelRequest;
 import io.stoker.server.port.WorkerLines;
 import io.stoker.server.shell.LiveShell;
+import io.stoker.server.trust.Peer;
 import io.stoker.server.trust.Refusals;
+import io.stoker.server.upload.Uploads;
 import io.stoker.server.view.CheckpointCopies;
 import io.stoker.trust.Refusal;
 import io.stoker.trust.UntrustedException;
@@ -76,6 +79,7 @@ public final class AgentsEndpoint extends AgentsGrpc.AgentsImplBase
     private final LeadProof proof;
     private final RackGroups racks;
     private final Refusals refusals;
+    private volatile Optional<Uploads> uploads = Optional.empty();
     private final LongAdder directHeartbeats = new LongAdder();
     private final LongAdder carriedHeartbeats = new LongAdder();
     private volatile List<String> controllers = List.of();
@@ -154,6 +158,22 @@ public final class AgentsEndpoint extends AgentsGrpc.AgentsImplBase
     @Override
     public StreamObserver<TunnelBytes> tunnel(StreamObserver<TunnelBytes> toAgent) {
         return tunnels.accept(toAgent);
+    }
+
+    /// Sets where nodes get the uploads of their jobs.
+    public void serve(Uploads kept) {
+        uploads = Optional.of(kept);
+    }
+
+    @Override
+    public StreamObserver<TunnelBytes> upload(StreamObserver<TunnelBytes> toAgent) {
+        TunnelStream stream = Tunnels.stream(toAgent);
+        Optional<String> node = Peer.current().map(peer -> peer.holder().name());
+        Thread.startVirtualThread(() ->
+                uploads.ifPresentOrElse(
+                        kept -> kept.serve(stream.duplex(), node, controllers()),
+                        stream.duplex()::close));
+        return stream;
     }
 
     @Override

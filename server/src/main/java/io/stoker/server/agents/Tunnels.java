@@ -56,7 +56,7 @@ final class Tunnels {
                 .whenComplete((_, _) -> waiting.remove(secret));
     }
 
-    StreamObserver<TunnelBytes> accept(StreamObserver<TunnelBytes> toAgent) {
+    static TunnelStream stream(StreamObserver<TunnelBytes> toAgent) {
         ServerCallStreamObserver<TunnelBytes> call =
                 (ServerCallStreamObserver<TunnelBytes>) toAgent;
         call.disableAutoRequest();
@@ -64,6 +64,11 @@ final class Tunnels {
         call.setOnCancelHandler(() -> {});
         TunnelStream stream = new TunnelStream(call, call::onCompleted);
         call.request(TunnelStream.WINDOW);
+        return stream;
+    }
+
+    StreamObserver<TunnelBytes> accept(StreamObserver<TunnelBytes> toAgent) {
+        TunnelStream stream = stream(toAgent);
         return new StreamObserver<>() {
             private boolean first = true;
 

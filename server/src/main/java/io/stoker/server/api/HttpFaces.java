@@ -1,6 +1,7 @@
 package io.stoker.server.api;
 
 import io.stoker.model.AccessRole;
+import io.stoker.protocol.files.UploadStore;
 import io.stoker.server.access.AuditLog;
 import io.stoker.server.access.Caller;
 import io.stoker.server.access.GuardedController;
@@ -49,12 +50,14 @@ import io.stoker.server.api.resource.EventShape;
 import io.stoker.server.api.resource.ResourceApi;
 import io.stoker.server.api.stream.Stream;
 import io.stoker.server.api.tunnel.TunnelRoutes;
+import io.stoker.server.api.tunnel.UploadRoutes;
 import io.stoker.server.http.Asking;
 import io.stoker.server.http.Route;
 import io.stoker.server.http.RouteTable;
 import io.stoker.server.http.pipeline.Front;
 import io.stoker.server.http.pipeline.HttpConfig;
 import io.stoker.server.http.pipeline.HttpEdge;
+import io.stoker.server.http.pipeline.OtherControllers;
 import io.stoker.server.listener.HttpListener;
 import io.stoker.server.metrics.Metrics;
 import io.stoker.server.port.Controller;
@@ -71,6 +74,7 @@ public final class HttpFaces implements AutoCloseable {
     private final SignInCodes codes = new SignInCodes();
     private final Pulse pulse = new Pulse();
     private final Tokens tokens;
+    private final UploadRoutes uploads;
     private final GatewayHub gateways;
     private final Optional<AuditLog> audit;
     private final Stream stream;
@@ -88,18 +92,19 @@ public final class HttpFaces implements AutoCloseable {
     public static HttpFaces start(
             HttpConfig config, Controller whole, Optional<FaultInjector> injector, Metrics metrics)
             throws IOException {
-        return start(config, whole, injector, metrics, WhatIfRunner.NONE);
+        return start(config, whole, injector, metrics, WhatIfRunner.NONE, Optional.empty());
     }
 
-    /// Opens the port, with a simulator behind `/api/v1/what-if`.
+    /// Opens the port, with a simulator behind `/api/v1/what-if` and a store for uploads.
     public static HttpFaces start(
             HttpConfig config,
             Controller whole,
             Optional<FaultInjector> injector,
             Metrics metrics,
-            WhatIfRunner whatIf)
+            WhatIfRunner whatIf,
+            Optional<UploadStore> uploads)
             throws IOException {
-        return new HttpFaces(config, whole, injector, metrics, whatIf);
+        return new HttpFaces(config, whole, injector, metrics, whatIf, uploads);
     }
 
     private HttpFaces(
@@ -107,9 +112,11 @@ public final class HttpFaces implements AutoCloseable {
             Controller whole,
             Optional<FaultInjector> injector,
             Metrics metrics,
-            WhatIfRunner whatIf)
+            WhatIfRunner whatIf,
+            Optional<UploadStore> uploads)
             throws IOException {
         this.whole = whole;
+        this.uploads = new UploadRoutes(uploads, whole, new OtherControllers(config.others()));
         this.tokens = new Tokens(whole, config.access().issuer());
         this.gateways = new GatewayHub(whole, tokens, config.access().open());
         Optional<Path> folder = config.access().audit();
@@ -165,6 +172,7 @@ public final class HttpFaces implements AutoCloseable {
                         jobs,
                         new LogRoutes(guarded),
                         new TunnelRoutes(guarded, tokens::stillLetsIn),
+                        uploads,
                         new EstimateRoutes(guarded),
                         new WhatIfRoutes(guarded, whatIf),
                         new DecisionRoutes(guarded.views()),

@@ -10,6 +10,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /// What a handler answers.
 public sealed interface Reply {
@@ -102,6 +103,21 @@ public sealed interface Reply {
     ///
     /// @param other what the client is connected to from now on
     record Tunnel(Duplex other) implements Reply {
+        @Override
+        public int status() {
+            return 101;
+        }
+
+        @Override
+        public Map<String, String> headers() {
+            return Map.of("Upgrade", Frames.PROTOCOL, "Connection", "Upgrade");
+        }
+    }
+
+    /// Switches the connection to a tunnel that ends at this controller.
+    ///
+    /// @param serve talks to the client until the end
+    record Served(Consumer<Duplex> serve) implements Reply {
         @Override
         public int status() {
             return 101;

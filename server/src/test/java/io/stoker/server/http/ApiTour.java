@@ -80,6 +80,9 @@ final class ApiTour {
                 GET /api/v1/jobs/1/attempts
                 GET /api/v1/jobs/1/exec
                 GET /api/v1/jobs/1/stdin
+                GET /api/v1/jobs/1/files
+                GET /api/v1/jobs/1/outputs
+                GET /api/v1/uploads
                 GET /api/v1/jobs/1/port?port=web
                 """);
     }

@@ -43,7 +43,12 @@ public final class TestServer implements AutoCloseable {
         try {
             faces =
                     HttpFaces.start(
-                            config, cluster.controller(), injector, metrics, TestServer::whatIf);
+                            config,
+                            cluster.controller(),
+                            injector,
+                            metrics,
+                            TestServer::whatIf,
+                            Optional.empty());
         } catch (IOException failed) {
             throw new AssertionError(failed);
         }

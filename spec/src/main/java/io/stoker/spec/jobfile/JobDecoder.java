@@ -334,7 +334,7 @@ final class JobDecoder {
                                     before.withWorkingDirectory(
                                             JobSpec.requireText("workdir", workdir.get(), 4096)));
         }
-        return job;
+        return UploadKey.read(fields, job);
     }
 
     private static OutputRules output(Fields fields) {

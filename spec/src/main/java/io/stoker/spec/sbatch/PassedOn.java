@@ -19,7 +19,8 @@ import java.util.stream.Stream;
 /// @param secrets names of those that were held back
 /// @param functions names of exported functions of the shell, which no job can get; none where
 ///   `BASH_ENV` names the file that defines them
-record PassedOn(SortedMap<String, String> variables, List<String> secrets, List<String> functions) {
+public record PassedOn(
+        SortedMap<String, String> variables, List<String> secrets, List<String> functions) {
 
     private static final Pattern FUNCTION = Pattern.compile("BASH_FUNC_(.+)(%%|\\(\\))");
     private static final Pattern NAME = Pattern.compile("[A-Za-z_][A-Za-z0-9_]*");
@@ -53,7 +54,7 @@ record PassedOn(SortedMap<String, String> variables, List<String> secrets, List<
     ///
     /// @param export its value, such as `ALL`, `NONE` or `ALL,LR=0.1,HF_HOME`
     /// @param environment of the submitter
-    static PassedOn of(String export, Map<String, String> environment) {
+    public static PassedOn of(String export, Map<String, String> environment) {
         SortedMap<String, String> variables = new TreeMap<>();
         ExportList asked = ExportList.of(export, environment);
         List<String> secrets = new ArrayList<>();

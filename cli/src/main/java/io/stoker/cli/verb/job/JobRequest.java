@@ -7,6 +7,7 @@ import io.stoker.cli.core.CliFailure;
 import io.stoker.cli.core.Options;
 import io.stoker.cli.core.Session;
 import io.stoker.cli.output.Spans;
+import io.stoker.cli.verb.files.LocalFiles;
 import io.stoker.client.Reply;
 import io.stoker.client.StokerClient;
 import io.stoker.client.Submission;
@@ -17,6 +18,7 @@ import io.stoker.spec.document.Suggestions;
 import io.stoker.spec.json.Json;
 import io.stoker.spec.json.JsonWriter;
 import io.stoker.spec.json.TreeJson;
+import io.stoker.spec.sbatch.PassedOn;
 import io.stoker.spec.sbatch.SlurmScript;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -27,6 +29,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import picocli.CommandLine.Model.CommandSpec;
 
 /// What `submit` and `run` send: a job file as it is, or one made from the command line. Flags win
@@ -98,6 +101,12 @@ public record JobRequest(
         Options.text(spec, "REALM", "real or simulated.", "--realm");
         Options.text(spec, "NAME", "Run in a container of this image.", "--image");
         Options.text(spec, "DIR", "Where workers start.", "--workdir");
+        Options.text(spec, "DIR", "Send this folder to every worker, and start there.", "--upload");
+        Options.text(
+                spec,
+                "NAMES",
+                "Pass your environment on: ALL, or names with commas between.",
+                "--export");
     }
 
     /// A job that was put together here, and came from no batch script.
@@ -129,7 +138,10 @@ public record JobRequest(
     /// {@return the job of a batch script, with the flags applied}
     static JobRequest ofScript(
             SlurmScript.Job script, String name, Arguments arguments, Session session) {
-        Map<String, Json> file = TreeJson.of(script.file()).fields();
+        Map<String, Json> file = new LinkedHashMap<>(TreeJson.of(script.file()).fields());
+        if (arguments.has("--upload") || file.containsKey("upload")) {
+            file.remove("workdir", Json.of(session.workingDirectory().toString()));
+        }
         Map<String, Json> flags = flags(arguments, session);
         // The flag is a number, and must leave what the script's exit codes mean.
         flags.computeIfPresent(
@@ -151,15 +163,21 @@ public record JobRequest(
         job.put("name", Json.of(nameOf(command)));
         job.put("gpus", Json.of(0));
         job.put("run", new Json.Arr(command.stream().map(Json::of).toList()));
-        job.put("workdir", Json.of(session.workingDirectory().toString()));
+        if (!arguments.has("--upload")) {
+            job.put("workdir", Json.of(session.workingDirectory().toString()));
+        }
         return new JobRequest(JsonWriter.line(merged(job, flags(arguments, session))), "");
     }
 
     /// Submits the job; see [Jobs#submit] for the reply.
     Reply<? extends Record> submit(
             StokerClient client, boolean dryRun, String key, Session session) {
+        String sent =
+                new LocalFiles(session, dryRun ? Optional.empty() : Optional.of(client))
+                        .resolve(body);
         return naming(
-                () -> client.jobs().submit(new Submission(body, session.user(), dryRun, key)));
+                sent,
+                () -> client.jobs().submit(new Submission(sent, session.user(), dryRun, key)));
     }
 
     /// {@return the id of the job, which is submitted once; empty for a schedule or workflow}
@@ -170,13 +188,17 @@ public record JobRequest(
     }
 
     Reply<Estimate> estimate(StokerClient client, Session session) {
-        return naming(() ->
-                client.estimate(
-                        new Submission(body, session.user(), false, ServerClient.newKey())));
+        String sent = new LocalFiles(session, Optional.empty()).resolve(body);
+        return naming(
+                sent,
+                () ->
+                        client.estimate(
+                                new Submission(
+                                        sent, session.user(), false, ServerClient.newKey())));
     }
 
     /// Puts the file's name before what the server finds wrong with it.
-    private <T> T naming(Supplier<T> call) {
+    private <T> T naming(String sent, Supplier<T> call) {
         try {
             return call.get();
         } catch (ClientException failed) {
@@ -184,7 +206,7 @@ public record JobRequest(
                 String message = String.valueOf(failed.getMessage());
                 throw CliFailure.usage(
                         (origin.isEmpty() ? "" : origin + ": ")
-                                + (asWritten
+                                + (asWritten && sent.equals(body)
                                         ? message
                                         : message.replaceAll("line 1, column \\d+: ", "")));
             }
@@ -272,13 +294,41 @@ public record JobRequest(
         arguments
                 .text("--workdir")
                 .ifPresent(dir ->
-                        flags.put("workdir", Json.of(session.path(dir).normalize().toString())));
+                        flags.put(
+                                "workdir",
+                                Json.of(
+                                        arguments.has("--upload")
+                                                ? dir
+                                                : session.path(dir).normalize().toString())));
+        text(arguments, "--upload", flags, "upload");
         time(arguments, flags);
+        arguments.text("--export").ifPresent(names -> flags.put("env", exported(names, session)));
         pairs(arguments.texts("-e"), "-e", session.environment())
-                .ifPresent(environment -> flags.put("env", environment));
+                .ifPresent(environment -> put(flags, "env", environment));
         pairs(arguments.texts("-l"), "-l", Map.of())
                 .ifPresent(labels -> flags.put("labels", labels));
         return flags;
+    }
+
+    private static Json exported(String names, Session session) {
+        PassedOn passed = PassedOn.of(names, session.environment());
+        if (!passed.secrets().isEmpty()) {
+            session.say(
+                    "Not passed on, because they look like secrets: %1$s. Use `secrets`, or --export ALL,%1$s."
+                            .formatted(String.join(",", passed.secrets())));
+        }
+        if (names.matches("\\w+(,\\w+)*")) {
+            // Refuses a name that is not set.
+            pairs(
+                    Stream.of(names.split(","))
+                            .filter(name -> !name.matches("(?i)ALL|NONE|NIL"))
+                            .toList(),
+                    "--export",
+                    session.environment());
+        }
+        Map<String, Json> variables = new LinkedHashMap<>();
+        passed.variables().forEach((name, value) -> variables.put(name, Json.of(value)));
+        return new Json.Obj(variables);
     }
 
     private static void time(Arguments arguments, Map<String, Json> flags) {

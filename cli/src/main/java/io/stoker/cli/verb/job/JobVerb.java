@@ -4,6 +4,7 @@ import io.stoker.api.cluster.ClusterEvent;
 import io.stoker.api.cost.JobCost;
 import io.stoker.api.job.GpuSeconds;
 import io.stoker.api.job.Job;
+import io.stoker.api.job.JobOutputs;
 import io.stoker.api.job.JobSpecification;
 import io.stoker.api.job.JobStatus;
 import io.stoker.cli.core.Arguments;
@@ -20,6 +21,7 @@ import io.stoker.client.Jobs;
 import io.stoker.client.Query;
 import io.stoker.client.RecordJson;
 import io.stoker.client.Reply;
+import io.stoker.client.wire.ClientException;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -61,6 +63,10 @@ public final class JobVerb extends NamedVerb {
                     JobStatus status = reply.value().status();
                     Printer printer = new Printer(session);
                     printer.summary(reply.value());
+                    if (!Cells.items(status.workers()).isEmpty()
+                            && "real".equals(reply.value().spec().realm())) {
+                        printer.line("outputs", outputs(jobs, id));
+                    }
                     if (status.reason() != null) {
                         printer.section("Why");
                         WhyVerb.print(jobs.why(id).value(), session);
@@ -71,6 +77,16 @@ public final class JobVerb extends NamedVerb {
                     printer.events(jobs.events(id, Query.NONE.with("limit", 1_000)).values());
                 });
         return ExitCode.OK;
+    }
+
+    /// Empty when the node does not answer, or the job is another user's.
+    private static String outputs(Jobs jobs, String id) {
+        try {
+            JobOutputs outputs = jobs.outputs(id, Query.NONE).value();
+            return "%s:%s  (stoker cp %s: DIR)".formatted(outputs.node(), outputs.path(), id);
+        } catch (ClientException unknown) {
+            return "";
+        }
     }
 
     /// Prints the sections.

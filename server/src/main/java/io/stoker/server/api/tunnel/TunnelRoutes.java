@@ -1,5 +1,6 @@
 package io.stoker.server.api.tunnel;
 
+import io.stoker.api.job.JobOutputs;
 import io.stoker.model.AccessRole;
 import io.stoker.model.Allocation;
 import io.stoker.model.AttemptImage;
@@ -9,8 +10,11 @@ import io.stoker.model.WorkerImage;
 import io.stoker.model.WorkerState;
 import io.stoker.model.edge.Duplex;
 import io.stoker.model.edge.Frames;
+import io.stoker.protocol.files.ChunkSender;
 import io.stoker.server.access.Identity;
 import io.stoker.server.api.job.JobNumbers;
+import io.stoker.server.api.job.JobShape;
+import io.stoker.server.api.resource.Names;
 import io.stoker.server.api.resource.ResourceApi;
 import io.stoker.server.http.Problem;
 import io.stoker.server.http.ProblemCode;
@@ -25,12 +29,19 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /// Upgrades a request to a tunnel to a worker's agent. The agent does the rest.
 public final class TunnelRoutes implements ResourceApi {
 
+    private static final String FILES = "files";
+    private static final long OUTPUTS_SECONDS = 2;
     private static final int MAX_TUNNELS = 2_000;
     private static final int MAX_TUNNELS_OF_USER = 250;
     private static final long RECHECK_MILLIS = 2_000;
@@ -51,7 +62,21 @@ public final class TunnelRoutes implements ResourceApi {
                 route("exec", "runs a command in a worker"),
                 route("stdin", "writes the standard input of a job that waits for it"),
                 route("port", "connects to a port that a worker listens on")
-                        .query("port", "string", "a number, or a name from the job's `ports`"));
+                        .query("port", "string", "a number, or a name from the job's `ports`"),
+                route(FILES, "sends a file or folder that a running or ended job has made")
+                        .query(
+                                "path",
+                                "string",
+                                "relative to its outputs, or to its own working folder"),
+                Route.get(
+                                "/api/v1/jobs/{id}/outputs",
+                                "jobs",
+                                "Where a worker's outputs lie on its node",
+                                this::outputs)
+                        .needs(AccessRole.SUBMITTER)
+                        .from(Route.Source.LEADER)
+                        .query("rank", "integer", "the worker; default the first")
+                        .replies(JobOutputs.class));
     }
 
     private Route route(String kind, String what) {
@@ -59,14 +84,14 @@ public final class TunnelRoutes implements ResourceApi {
                         "/api/v1/jobs/{id}/" + kind,
                         "jobs",
                         "With `Upgrade: stoker-tunnel`: " + what,
-                        request -> open(request, kind, request.query().value(kind).orElse("")))
+                        request -> open(request, kind))
                 .needs(AccessRole.SUBMITTER)
                 .from(Route.Source.LEADER)
                 .audited()
                 .query("rank", "integer", "the worker; default the first");
     }
 
-    private Reply open(Request request, String kind, String argument) {
+    static void requireUpgrade(Request request) {
         if (request.header("upgrade").filter(Frames.PROTOCOL::equals).isEmpty()) {
             throw new ProblemException(
                     Problem.of(
@@ -76,9 +101,14 @@ public final class TunnelRoutes implements ResourceApi {
                                             Frames.PROTOCOL,
                                             request.header("upgrade").orElse("none"))));
         }
+    }
+
+    /// Files stay when an attempt has ended, so they are read from the newest one.
+    private TunnelRequest target(Request request, String kind) {
         JobImage job = JobNumbers.job(request, controller.views());
+        boolean files = kind.equals(FILES) || kind.equals("outputs");
         AttemptImage attempt =
-                job.liveAttempt()
+                (files ? JobShape.newest(job) : job.liveAttempt())
                         .orElseThrow(() ->
                                 new ProblemException(
                                         Problem.of(
@@ -87,34 +117,65 @@ public final class TunnelRoutes implements ResourceApi {
                                                         job.state(),
                                                         job.tasks().isPresent()
                                                                 ? "it is an array; name one of its tasks"
-                                                                : "only a running job can be entered"))));
+                                                                : files
+                                                                        ? "it has not run, so it has no files"
+                                                                        : "only a running job can be entered"))));
         Allocation worker = worker(request, attempt);
+        String argument =
+                files
+                        ? String.join(
+                                "\0",
+                                job.spec().user(),
+                                job.spec()
+                                        .task()
+                                        .map(task -> task.arrayId() + "/" + task.index())
+                                        .orElse(Long.toString(job.id())),
+                                request.query().value("path").orElse(""))
+                        : request.query().value(kind).orElse("");
+        return new TunnelRequest(
+                worker.nodeId(), job.id(), attempt.epoch(), worker.rank(), kind, argument);
+    }
+
+    private Reply outputs(Request request) {
+        TunnelRequest target = target(request, "outputs");
+        CompletableFuture<Duplex> opened = controller.tunnel(target);
+        try (Frames frames = Frames.over(opened.get(OUTPUTS_SECONDS, TimeUnit.SECONDS))) {
+            String path = ChunkSender.expect(frames, Frames.Type.EXIT).text();
+            return Reply.json(
+                    new JobOutputs(
+                            target.rank(), Names.node(controller.views(), target.nodeId()), path));
+        } catch (IOException
+                | ExecutionException
+                | TimeoutException
+                | InterruptedException failed) {
+            opened.thenAccept(Duplex::close);
+            throw unreachable(target, failed instanceof IOException ? failed : failed.getCause());
+        }
+    }
+
+    private static ProblemException unreachable(TunnelRequest target, @Nullable Throwable cause) {
+        String why =
+                cause instanceof IOException known
+                        ? known.getMessage()
+                        : "its agent did not answer";
+        return new ProblemException(
+                Problem.of(
+                        ProblemCode.WORKER_UNREACHABLE,
+                        "job %d, rank %d: %s".formatted(target.jobId(), target.rank(), why)));
+    }
+
+    private Reply open(Request request, String kind) {
+        requireUpgrade(request);
+        TunnelRequest target = target(request, kind);
         Identity who = request.caller();
         count(who.user(), 1);
         try {
-            Duplex agent =
-                    controller
-                            .tunnel(
-                                    new TunnelRequest(
-                                            worker.nodeId(),
-                                            job.id(),
-                                            attempt.epoch(),
-                                            worker.rank(),
-                                            kind,
-                                            argument))
-                            .join();
+            Duplex agent = controller.tunnel(target).join();
             Thread watch = Thread.startVirtualThread(() -> closeWhenRevoked(who, agent));
             return new Reply.Tunnel(new Duplex(agent.in(), agent.out(), watch::interrupt));
         } catch (CompletionException failed) {
             count(who.user(), -1);
-            String why =
-                    failed.getCause() instanceof IOException known
-                            ? known.getMessage()
-                            : "its agent did not answer";
-            throw new ProblemException(
-                    Problem.of(
-                            ProblemCode.WORKER_UNREACHABLE,
-                            "job %d, rank %d: %s".formatted(job.id(), worker.rank(), why)));
+            throw unreachable(target, failed.getCause());
         } catch (RuntimeException refused) {
             count(who.user(), -1);
             throw refused;

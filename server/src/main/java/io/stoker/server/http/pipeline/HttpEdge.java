@@ -119,6 +119,11 @@ public final class HttpEdge implements HttpListener.Handler {
                     exchange.upgrade(headers).join(other);
                 }
             }
+            case Reply.Served served -> {
+                try (Duplex client = exchange.upgrade(headers)) {
+                    served.serve().accept(client);
+                }
+            }
             case Reply.Live live -> {
                 headers.put("Content-Type", live.contentType());
                 try (OutputStream out = exchange.stream(live.status(), headers)) {

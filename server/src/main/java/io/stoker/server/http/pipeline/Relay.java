@@ -52,7 +52,7 @@ final class Relay implements Filter, AutoCloseable {
     private static final Duration CONNECT = Duration.ofSeconds(1);
 
     /// Says that a request was passed on once: nobody passes it on again.
-    private static final String RELAYED = "stoker-relayed";
+    static final String RELAYED = "stoker-relayed";
 
     private static final String CONSISTENT = "stoker-consistent";
     private static final String EVENTS = "text/event-stream";
@@ -307,6 +307,10 @@ final class Relay implements Filter, AutoCloseable {
     }
 
     private HttpRequest outgoing(Request request, JournalMember leader) {
+        return outgoing(scheme, request, leader);
+    }
+
+    static HttpRequest outgoing(String scheme, Request request, JournalMember leader) {
         HttpRequest.Builder out =
                 HttpRequest.newBuilder(URI.create(scheme + leader.http() + request.pathAndQuery()))
                         .method(

@@ -1,0 +1,113 @@
+package io.stoker.agent.files;
+
+import io.stoker.agent.core.WorkerKey;
+import io.stoker.agent.sandbox.Enclosure;
+import io.stoker.agent.sandbox.JobUser;
+import io.stoker.agent.sandbox.Program;
+import io.stoker.agent.workdir.Directories;
+import io.stoker.agent.workdir.WorkerDirectory;
+import io.stoker.model.edge.Duplex;
+import io.stoker.model.edge.Frames;
+import io.stoker.protocol.files.ArchiveReader;
+import io.stoker.protocol.files.ArchiveWriter;
+import io.stoker.protocol.files.FileRights;
+import java.io.BufferedOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+
+/// Sends what a running or ended worker has made, read with its user's rights.
+///
+/// Only folders that the agent has made are read, and no link is followed. A `workdir` of the job's
+/// choice could lead to `/proc/self`, which opens the agent's own files to any of its threads.
+public record WorkerOutputs(Directories directories, Enclosure enclosure) {
+    private static final int MAX_NOTES = 20;
+
+    /// The argument of the tunnel.
+    private record Asked(String user, String outputs, String path) {
+        static Asked of(String argument) {
+            String[] words = argument.split("\0", 3);
+            return new Asked(words[0], words[1], words[2]);
+        }
+    }
+
+    /// {@return the job's `STOKER_OUTPUT_DIR`}
+    public Path folder(String argument) {
+        return directories.outputs().resolve(Asked.of(argument).outputs());
+    }
+
+    /// Sends an archive as `DATA`, and then `EXIT` with the paths that it has left out.
+    public void send(WorkerKey key, String argument, Frames frames) throws IOException {
+        Asked asked = Asked.of(argument);
+        WorkerDirectory directory = WorkerDirectory.of(directories.workers(), key);
+        FileRights rights = new UserRights(user(directory, asked.user()));
+        Path path = Path.of(asked.path()).normalize();
+        Path outputs = folder(argument);
+        List<Path> roots =
+                asked.path().isEmpty() ? List.of(outputs) : List.of(outputs, directory.work());
+        List<String> skipped = new ArrayList<>();
+        for (Path root : roots) {
+            if (path.isAbsolute() && !path.startsWith(root)) {
+                continue;
+            }
+            try {
+                new ArchiveWriter(
+                                data(frames),
+                                rights,
+                                (_, _) -> true,
+                                one -> {
+                                    if (skipped.size() < MAX_NOTES) {
+                                        skipped.add(one);
+                                    }
+                                })
+                        .write(root, (path.isAbsolute() ? root.relativize(path) : path).toString());
+            } catch (NoSuchFileException notHere) {
+                continue;
+            } catch (IOException failed) {
+                throw new IOException(ArchiveReader.describe(failed), failed);
+            }
+            frames.write(Frames.Type.EXIT, skipped.toArray(String[]::new));
+            return;
+        }
+        throw new IOException(
+                "there is no '%s' in its outputs (%s) or its own working folder; a job keeps results by writing them to $STOKER_OUTPUT_DIR"
+                        .formatted(asked.path(), outputs));
+    }
+
+    /// Outputs may be kept for longer than the worker's directory.
+    private Optional<JobUser> user(WorkerDirectory directory, String submitter) throws IOException {
+        try {
+            return directory.account().isPresent()
+                    ? enclosure.user(directory)
+                    : enclosure.userOf(submitter);
+        } catch (Program.NotRunnable refused) {
+            throw new IOException(refused.message(), refused);
+        }
+    }
+
+    private static OutputStream data(Frames frames) {
+        return new BufferedOutputStream(
+                new OutputStream() {
+                    @Override
+                    public void write(int one) throws IOException {
+                        write(new byte[] {(byte) one});
+                    }
+
+                    @Override
+                    public void write(byte[] bytes, int offset, int length) throws IOException {
+                        frames.write(
+                                Frames.Type.DATA,
+                                offset == 0
+                                        ? bytes
+                                        : Arrays.copyOfRange(bytes, offset, offset + length),
+                                length);
+                    }
+                },
+                Duplex.BUFFER_BYTES);
+    }
+}

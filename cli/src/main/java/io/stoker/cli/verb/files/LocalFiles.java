@@ -1,0 +1,165 @@
+package io.stoker.cli.verb.files;
+
+import io.stoker.cli.core.CliFailure;
+import io.stoker.cli.core.ExitCode;
+import io.stoker.cli.core.Session;
+import io.stoker.client.StokerClient;
+import io.stoker.model.edge.Frames;
+import io.stoker.model.files.JobFiles;
+import io.stoker.protocol.files.ArchiveReader;
+import io.stoker.protocol.files.ArchiveWriter;
+import io.stoker.protocol.files.ChunkOutput;
+import io.stoker.protocol.files.ChunkSender;
+import io.stoker.protocol.files.FileRights;
+import io.stoker.spec.document.MalformedException;
+import io.stoker.spec.document.Trees;
+import io.stoker.spec.json.Json;
+import io.stoker.spec.json.JsonWriter;
+import io.stoker.spec.json.TreeJson;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/// The keys of a job file that mean something on the submitter's machine: `upload`, and a relative
+/// `workdir`. Both begin at the directory of the submission.
+public final class LocalFiles {
+    private final Session session;
+    private final Optional<StokerClient> client;
+    private final Map<List<String>, String> sent = new HashMap<>();
+
+    /// @param client empty when nothing will be submitted, so that nothing is sent
+    public LocalFiles(Session session, Optional<StokerClient> client) {
+        this.session = session;
+        this.client = client;
+    }
+
+    /// {@return a job, schedule, service or workflow as the server takes it} Malformed files are
+    /// left to the server, whose messages name their lines.
+    public String resolve(String file) {
+        if (!file.contains("upload") && !file.contains("workdir")) {
+            return file;
+        }
+        try {
+            Json written = Trees.yaml("job", file).map(TreeJson::of).orElse(Json.NULL);
+            Json resolved = document(written);
+            return resolved.equals(written) ? file : JsonWriter.line(resolved);
+        } catch (MalformedException malformed) {
+            return file;
+        }
+    }
+
+    private Json document(Json file) {
+        if (!(file instanceof Json.Obj(var members))) {
+            return file;
+        }
+        Map<String, Json> top = new LinkedHashMap<>(members);
+        if (top.get("jobs") instanceof Json.Arr(var jobs)) {
+            top.put("jobs", new Json.Arr(jobs.stream().map(this::document).toList()));
+        } else if (top.get("jobs") instanceof Json.Obj(var named)) {
+            Map<String, Json> jobs = new LinkedHashMap<>(named);
+            jobs.replaceAll((_, job) -> document(job));
+            top.put("jobs", new Json.Obj(jobs));
+        } else if (top.get("spec") instanceof Json.Obj(var spec)) {
+            Map<String, Json> job = new LinkedHashMap<>(spec);
+            job(job).ifPresent(label ->
+                    top.put(
+                            "metadata",
+                            with(
+                                    file.at("metadata"),
+                                    "labels",
+                                    with(
+                                            file.at("metadata.labels"),
+                                            JobFiles.RELATIVE_WORKDIR,
+                                            label))));
+            top.put("spec", new Json.Obj(job));
+        } else {
+            job(top).ifPresent(label ->
+                    top.put("labels", with(file.at("labels"), JobFiles.RELATIVE_WORKDIR, label)));
+        }
+        return new Json.Obj(top);
+    }
+
+    /// {@return the `workdir` as written, where it also names a folder of a new worker}
+    private Optional<Json> job(Map<String, Json> job) {
+        Optional<String> upload = text(job, "upload");
+        if (upload.isPresent()) {
+            if (JobFiles.id(upload.get()).isEmpty()) {
+                List<String> what = List.of(upload.get(), text(job, "user").orElse(session.user()));
+                job.put(
+                        "upload",
+                        Json.of(
+                                sent.computeIfAbsent(
+                                        what,
+                                        _ -> "sha256:" + send(what.getFirst(), what.getLast()))));
+            }
+            return Optional.empty();
+        }
+        Optional<String> relative = text(job, "workdir").filter(path -> !path.startsWith("/"));
+        relative.ifPresent(
+                path -> job.put("workdir", Json.of(session.path(path).normalize().toString())));
+        return relative.filter(
+                        path -> Path.of(path).normalize().toString().matches("|\\.\\.(/.*)?"))
+                .map(Json::of);
+    }
+
+    private static Optional<String> text(Map<String, Json> job, String key) {
+        return Optional.ofNullable(job.get(key))
+                .filter(value -> value instanceof Json.Str || value instanceof Json.Num)
+                .map(Json::text)
+                .filter(text -> !text.isEmpty() && text.indexOf(0) < 0);
+    }
+
+    private static Json with(Json map, String key, Json value) {
+        if (!map.absent() && !(map instanceof Json.Obj)) {
+            return map;
+        }
+        Map<String, Json> members = new LinkedHashMap<>(map.fields());
+        members.put(key, value);
+        return new Json.Obj(members);
+    }
+
+    private String send(String name, String user) {
+        if (!Files.isDirectory(session.path(name))) {
+            throw CliFailure.usage(
+                    "upload: expected a folder, found none at " + session.path(name).normalize());
+        }
+        if (client.isEmpty()) {
+            return "0".repeat(64);
+        }
+        try (Frames frames = client.get().upload(user)) {
+            Path folder = session.path(name).toRealPath();
+            ChunkSender sender = new ChunkSender(frames);
+            ChunkOutput chunks = new ChunkOutput(sender);
+            new ArchiveWriter(
+                            chunks,
+                            FileRights.OWN,
+                            new GitIgnore(folder),
+                            path -> session.say(CpVerb.skipped(path)))
+                    .write(folder, "");
+            String id = chunks.finish();
+            session.say(
+                    session.errInk()
+                            .dim(
+                                    "upload %s: sent %s of %s"
+                                            .formatted(
+                                                    name,
+                                                    CpVerb.size(sender.sentBytes()),
+                                                    CpVerb.size(chunks.bytes()))));
+            return id;
+        } catch (IOException failed) {
+            throw new CliFailure(
+                    ExitCode.FAILURE,
+                    "upload: %s: %s".formatted(name, ArchiveReader.describe(failed)));
+        } catch (InvalidPathException unmappable) {
+            throw new CliFailure(
+                    ExitCode.FAILURE,
+                    "upload: a file's name cannot be read in this locale; set LC_ALL=C.UTF-8");
+        }
+    }
+}

@@ -1,0 +1,102 @@
+package io.stoker.cli.verb.files;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import io.stoker.protocol.files.ArchiveWriter;
+import io.stoker.protocol.files.FileRights;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class GitIgnoreTest {
+    private static final List<String> NAMES = List.of("a", "b", "a.log", "b1", "#c", "d e");
+    private static final List<String> PARTS =
+            List.of(
+                    "a",
+                    "b",
+                    "*",
+                    "**",
+                    "*.log",
+                    "?",
+                    "b[0-9]",
+                    "[!a]",
+                    "b[[:digit:]]",
+                    "\\#c",
+                    "#c",
+                    "d e",
+                    "a ",
+                    "[");
+
+    @TempDir private Path folder;
+
+    private String git(Path in, String... words) throws IOException {
+        List<String> command = new ArrayList<>(List.of("git", "-c", "core.excludesFile=/dev/null"));
+        command.addAll(List.of(words));
+        Process git = new ProcessBuilder(command).directory(in.toFile()).start();
+        try (InputStream out = git.getInputStream()) {
+            return new String(out.readAllBytes(), StandardCharsets.UTF_8);
+        }
+    }
+
+    @Test
+    void agreesWithGit() throws IOException {
+        assumeTrue(Files.exists(Path.of("/usr/bin/git")), "there is no git");
+        git(folder, "init", "-q");
+        Path root = folder.resolve("a");
+        for (String outer : List.of("", "a/", "b/", "a/b/")) {
+            Path inner = Files.createDirectories(root.resolve(outer));
+            for (String name :
+                    NAMES.subList(outer.isEmpty() || outer.equals("a/") ? 2 : 0, NAMES.size())) {
+                Files.writeString(inner.resolve(name), "");
+            }
+        }
+        for (int seed = 0; seed < 150; seed++) {
+            Random random = new Random(seed);
+            List<String> all = new ArrayList<>();
+            for (String file :
+                    List.of(".git/info/exclude", ".gitignore", "a/.gitignore", "a/a/.gitignore")) {
+                all.add(rule(random) + rule(random));
+                // A folder that is named is sent, also when a rule above it ignores it.
+                Files.writeString(
+                        folder.resolve(file),
+                        all.getLast() + (file.equals(".gitignore") ? "!/a\n" : ""));
+            }
+            GitIgnore ignore = new GitIgnore(root);
+            List<String> files = new ArrayList<>();
+            new ArchiveWriter(
+                            OutputStream.nullOutputStream(),
+                            FileRights.OWN,
+                            (path, isFolder) ->
+                                    ignore.includes(path, isFolder)
+                                            && (isFolder || files.add(path)),
+                            _ -> {})
+                    .write(root, "");
+            assertThat(files)
+                    .as("%s", all)
+                    .containsExactlyInAnyOrderElementsOf(
+                            git(root, "ls-files", "-o", "--exclude-standard").lines().toList());
+        }
+    }
+
+    private static String rule(Random random) {
+        String path =
+                random.ints(1 + random.nextInt(3), 0, PARTS.size())
+                        .mapToObj(PARTS::get)
+                        .collect(Collectors.joining("/"));
+        return (random.nextInt(3) == 0 ? "!" : "")
+                + (random.nextInt(4) == 0 ? "/" : "")
+                + path
+                + (random.nextInt(4) == 0 ? "/" : "")
+                + "\n";
+    }
+}

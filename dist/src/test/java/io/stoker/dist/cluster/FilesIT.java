@@ -1,0 +1,188 @@
+package io.stoker.dist.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.stoker.dist.Shell;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
+import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// Uploads, `workdir`, `--export` and `cp` from the command line, with real workers on two nodes.
+@Timeout(120)
+class FilesIT {
+    @TempDir private static Path data;
+    private static TwoNodes cluster;
+    @TempDir private Path folder;
+
+    @BeforeAll
+    static void start() {
+        cluster = TwoNodes.start(data);
+    }
+
+    @AfterAll
+    static void stop() {
+        cluster.close();
+    }
+
+    private Shell shell() {
+        return new Shell(folder).set("STOKER_SERVER", cluster.url());
+    }
+
+    private void write(String name, String text) throws IOException {
+        Path file = folder.resolve(name);
+        Files.createDirectories(file.resolveSibling(""));
+        Files.writeString(file, text);
+    }
+
+    private Shell.Ran submit(String file, String... flags) throws IOException {
+        write("job.yaml", file);
+        return shell().run(
+                        Stream.concat(
+                                        Stream.of("submit", "job.yaml", "--parsable"),
+                                        Stream.of(flags))
+                                .toArray(String[]::new));
+    }
+
+    private String completed(String file) throws IOException {
+        Shell.Ran ran = submit(file, "--wait");
+        assertThat(ran.code()).as(ran.err()).isZero();
+        return ran.out().strip();
+    }
+
+    @Test
+    void anUploadReachesEveryWorkerAndEachRetry() throws IOException {
+        write("code/.gitignore", "*.bin\n");
+        write("code/big.bin", "ignored");
+        write(
+                "code/src/main.sh",
+                "test ! -e ../big.bin && echo $RANK > rank && rm main.sh && test $STOKER_ATTEMPT = 1");
+        String job =
+                completed(
+                        "{upload: code, workdir: src, workers: 2, gpus: 2, retries: 1, run: sh main.sh}");
+        for (String rank : List.of("0", "1")) {
+            assertThat(shell().run("cp", job + ":src/rank", "r" + rank, "--rank", rank).code())
+                    .isZero();
+            assertThat(folder.resolve("r" + rank)).hasContent(rank);
+        }
+        Shell.Ran again = shell().run("run", "--upload", "code", "--", "ls", "src");
+        assertThat(again.out()).isEqualTo("main.sh\n");
+        assertThat(again.err()).contains("upload code: sent 32 B");
+    }
+
+    @Test
+    void theIdOfAnotherUsersUploadGivesNothing() throws IOException {
+        write("code/secret", "hidden");
+        String id =
+                shell().run("run", "--upload", "code", "--", "printenv", "STOKER_UPLOAD")
+                        .out()
+                        .strip();
+        assertThat(submit("{upload: '%s', run: cat secret}".formatted(id), "-f").out())
+                .contains("hidden");
+        Shell.Ran other =
+                submit(
+                        "{user: bob, retries: 0, upload: '%s', run: cat secret}".formatted(id),
+                        "-f");
+        assertThat(other.out()).doesNotContain("hidden");
+        assertThat(other.err()).contains("no controller has this folder for user 'bob'");
+    }
+
+    @Test
+    void workflowsAndScriptsTakeUploads() throws IOException {
+        write("code/name", "ada");
+        write("job.sh", "#!/bin/sh\ncat name\n");
+        assertThat(shell().run("submit", "job.sh", "--upload", "code", "-f").out()).contains("ada");
+        String job =
+                submit("{name: flow, jobs: {one: {upload: code, run: cat name}}}").out().strip();
+        assertThat(shell().run("logs", job, "-f").out()).contains("ada");
+    }
+
+    @Test
+    void aRelativeWorkdirIsTheSubmittersWhereTheNodeHasIt() throws IOException {
+        assertThat(submit("{workdir: ., run: pwd}", "-f").out()).contains(folder.toString());
+        assertThat(submit("{spec: {workdir: ., run: pwd}}", "-f").out())
+                .contains(folder.toString());
+        write("job.yaml", "{workdir: ., run: pwd}");
+        Shell elsewhere =
+                new Shell(folder.resolve("not-on-nodes")).set("STOKER_SERVER", cluster.url());
+        assertThat(elsewhere.run("submit", folder.resolve("job.yaml").toString(), "-f").out())
+                .endsWith("/work\n");
+    }
+
+    @Test
+    void exportPassesTheEnvironmentWithoutSecrets() throws IOException {
+        write("venv/bin/python", "#!/bin/sh\necho $VIRTUAL_ENV $OWN $HF_TOKEN.");
+        Files.setPosixFilePermissions(
+                folder.resolve("venv/bin/python"), PosixFilePermissions.fromString("rwx------"));
+        Shell active =
+                shell().set("PATH", folder + "/venv/bin:/usr/bin:/bin")
+                        .set("VIRTUAL_ENV", "venv")
+                        .set("OWN", "1")
+                        .set("HF_TOKEN", "hf_x");
+        Shell.Ran all = active.run("run", "--export", "ALL", "-e", "OWN=2", "--", "python");
+        assertThat(all.out()).isEqualTo("venv 2 .\n");
+        assertThat(all.err()).contains("look like secrets: HF_TOKEN");
+        assertThat(active.run("run", "--export", "PATH,OWN", "--", "python").out())
+                .isEqualTo("1 .\n");
+        assertThat(active.run("run", "--export", "OWM", "--", "true").err()).contains("found OWM");
+    }
+
+    @Test
+    void cpFetchesOutputsAndFollowsNothing() throws IOException {
+        write("secret", "hidden");
+        String job =
+                completed(
+                        "{run: 'cd $STOKER_OUTPUT_DIR; mkdir d; echo 1 > d/f; mkfifo pipe; ln -s %s up'}"
+                                .formatted(folder));
+        assertThat(shell().run("job", job).out())
+                .containsPattern("outputs +n[12]:/.*/outputs/" + job);
+        assertThat(shell().run("cp", job + ":", "all").err())
+                .contains("Left out pipe", "Copied 1 file");
+        assertThat(folder.resolve("all/d/f")).hasContent("1");
+        shell().run("cp", job + ":d", "into/");
+        assertThat(folder.resolve("into/d/f")).hasContent("1");
+        for (String path :
+                List.of("pipe", "up/secret", "../" + job, folder + "/secret", "missing")) {
+            assertThat(shell().run("cp", job + ":" + path, "got").err())
+                    .containsAnyOf("expected", "there is no");
+            assertThat(folder.resolve("got")).doesNotExist();
+        }
+    }
+
+    @Test
+    void cpReadsARunningJob() throws IOException {
+        String job = submit("{run: 'echo 1 > now; sleep 100'}").out().strip();
+        while (shell().run("cp", job + ":now", ".").code() != 0) {
+            LockSupport.parkNanos(50_000_000);
+        }
+        assertThat(folder.resolve("now")).exists();
+        assertThat(shell().run("cancel", job).code()).isZero();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"[sh, train.sh]", "[./train.sh]", "./train.sh", "cat data.csv"})
+    void aMissingFileGetsAHint(String run) throws IOException {
+        assertThat(submit("{retries: 0, run: " + run + "}", "-W").err())
+                .contains("`workdir: .`", "`upload: .`");
+    }
+
+    @Test
+    void badKeysAreNamed() throws IOException {
+        assertThat(submit("{upload: nowhere, run: 'true'}").err())
+                .contains("upload: expected a folder");
+        assertThat(submit("{upload: ., workdir: /tmp, run: 'true'}", "--dry-run").err())
+                .contains("expected a folder within the upload");
+        assertThat(submit("{retries: 0, workdir: /nowhere, run: 'true'}", "-W").err())
+                .contains("workdir: there is no directory");
+    }
+}

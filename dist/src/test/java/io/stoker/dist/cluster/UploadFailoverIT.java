@@ -1,0 +1,98 @@
+package io.stoker.dist.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.stoker.cli.config.Setting;
+import io.stoker.cli.config.SettingsLoader;
+import io.stoker.dist.Shell;
+import io.stoker.dist.assembly.AgentProcess;
+import io.stoker.spec.json.JsonReader;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/// An upload among three controllers as processes, when the leader has missed it.
+@Timeout(240)
+@Tag("system")
+class UploadFailoverIT {
+    @TempDir private Path folder;
+    private final List<LiveProcess> controllers = new ArrayList<>();
+
+    @AfterEach
+    void stop() {
+        controllers.forEach(LiveProcess::close);
+    }
+
+    private Shell shell(LiveProcess asked) throws IOException {
+        return asked.shell()
+                .set("STOKER_TOKEN", Files.readString(folder.resolve("c0/token")).strip());
+    }
+
+    private List<Path> uploads(int controller) throws IOException {
+        try (Stream<Path> all = Files.walk(folder.resolve("c" + controller))) {
+            return all.filter(file -> file.toString().endsWith(".upload")).toList();
+        }
+    }
+
+    @Test
+    void aJobStartsWithItsFilesAndAnUploadNeedsAMajority() throws Exception {
+        for (int i = 0; i < 3; i++) {
+            List<String> words =
+                    new ArrayList<>(List.of("--name", "c" + i, "--data-dir", folder + "/c" + i));
+            words.addAll(i == 0 ? List.of() : List.of("--join", controllers.getFirst().url()));
+            controllers.add(LiveProcess.start("controller", folder, words.toArray(String[]::new)));
+        }
+        Files.writeString(Files.createDirectory(folder.resolve("code")).resolve("name"), "ada\n");
+        controllers.getLast().kill();
+        Shell.Ran submitted =
+                shell(controllers.get(1))
+                        .run("submit", "--parsable", "--upload", "code", "--", "cat", "name");
+        assertThat(submitted.code()).as(submitted.err()).isZero();
+        assertThat(List.of(uploads(0).size(), uploads(1).size())).containsOnly(1);
+
+        controllers.get(1).kill();
+        assertThat(
+                        shell(controllers.getFirst())
+                                .run("submit", "--upload", "code", "--", "true")
+                                .err())
+                .contains("expected a majority");
+
+        // Only c1 has it now, and comes back once another one leads.
+        Files.delete(uploads(0).getFirst());
+        controllers.getLast().restart();
+        Shell shell = shell(controllers.getFirst());
+        while (shell.run("hold", submitted.out().strip()).code() != 0) {
+            LockSupport.parkNanos(100_000_000);
+        }
+        controllers.get(1).restart();
+        shell.run("release", submitted.out().strip());
+        String agents =
+                JsonReader.read(shell.run("controllers", "-o", "json").out())
+                        .at("items")
+                        .items()
+                        .getFirst()
+                        .at("spec.agents")
+                        .text();
+        try (var _ =
+                AgentProcess.start(
+                        SettingsLoader.builtIn(TwoNodes.session(folder))
+                                .with(Setting.AGENTS, agents, "test")
+                                .with(Setting.SERVER, controllers.getFirst().url(), "test")
+                                .with(Setting.DATA_DIR, folder + "/n1", "test")
+                                .with(Setting.LEASE, "60s", "test")
+                                .with(Setting.NODE_NAME, "n1", "test"),
+                        Optional.empty())) {
+            assertThat(shell.run("logs", submitted.out().strip(), "-f").out()).contains("ada");
+        }
+    }
+}

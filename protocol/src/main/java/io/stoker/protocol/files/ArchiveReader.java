@@ -1,0 +1,206 @@
+package io.stoker.protocol.files;
+
+import java.io.DataInputStream;
+import java.io.EOFException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.channels.Channels;
+import java.nio.channels.SeekableByteChannel;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
+import java.nio.file.LinkOption;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.FileAttribute;
+import java.nio.file.attribute.PosixFilePermission;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/// Unpacks what an [ArchiveWriter] wrote, and does not trust it: an entry is made only in a folder
+/// that the same stream has named, and links are made last, so nothing is written through one.
+public final class ArchiveReader {
+    private static final int MAX_PATH_CHARS = 4_096;
+
+    /// Bounds the memory for the names of folders and links.
+    private static final int MAX_KEPT_CHARS = 32 << 20;
+
+    private final DataInputStream in;
+    private final FileRights rights;
+    private final Set<String> folders = new HashSet<>();
+    private final Map<String, String> links = new LinkedHashMap<>();
+    private final byte[] buffer = new byte[256 << 10];
+    private long keptChars;
+    private int files;
+    private long bytes;
+
+    /// The regular files that were unpacked.
+    public record Totals(int files, long bytes) {}
+
+    public ArchiveReader(InputStream in, FileRights rights) {
+        this.in = new DataInputStream(in);
+        this.rights = rights;
+    }
+
+    /// Makes `target` the stream's file or folder. Files that are there already are replaced.
+    public Totals unpack(Path target) throws IOException {
+        try {
+            int entries = 0;
+            for (int kind = in.readUnsignedByte();
+                    kind != ArchiveWriter.END;
+                    kind = in.readUnsignedByte()) {
+                if (++entries > ArchiveWriter.MAX_ENTRIES) {
+                    throw tooMany();
+                }
+                entry(kind, in.readUTF(), entries == 1, target);
+            }
+            for (Map.Entry<String, String> link : links.entrySet()) {
+                link(target.resolve(link.getKey()), Path.of(link.getValue()));
+            }
+            return new Totals(files, bytes);
+        } catch (EOFException early) {
+            throw new IOException("the files end too early; try again", early);
+        } catch (InvalidPathException unmappable) {
+            throw new IOException(
+                    "a file's name cannot be written in this locale; set LC_ALL=C.UTF-8",
+                    unmappable);
+        }
+    }
+
+    private void entry(int kind, String path, boolean first, Path target) throws IOException {
+        boolean placed =
+                first
+                        ? path.isEmpty() && kind != ArchiveWriter.LINK
+                        : folders.contains(
+                                String.join("/", names(path).subList(0, names(path).size() - 1)));
+        if (!placed) {
+            throw new IOException(
+                    "'%s': expected a path in a folder that came before it".formatted(path));
+        }
+        Path place = target.resolve(path);
+        int mode = in.readUnsignedShort();
+        switch (kind) {
+            case ArchiveWriter.FOLDER -> {
+                keep(path);
+                rights.run(() ->
+                        Files.isDirectory(place, LinkOption.NOFOLLOW_LINKS)
+                                ? place
+                                : Files.createDirectory(place, permissions(mode | 0700)));
+                folders.add(path);
+            }
+            case ArchiveWriter.FILE -> file(place, mode);
+            case ArchiveWriter.LINK -> {
+                String to = in.readUTF();
+                keep(path + to);
+                links.put(path, to);
+            }
+            default ->
+                    throw new IOException(
+                            "'%s': expected a file, folder or link, found kind %d"
+                                    .formatted(path, kind));
+        }
+    }
+
+    private void keep(String text) throws IOException {
+        keptChars += text.length();
+        if (keptChars > MAX_KEPT_CHARS) {
+            throw new IOException("expected at most 32 MiB of names of folders and links");
+        }
+    }
+
+    /// The file gets its name once it is whole, so a broken transfer leaves the old one.
+    private void file(Path place, int mode) throws IOException {
+        long size = in.readLong();
+        Path part =
+                place.resolveSibling(
+                        ".stoker-" + Long.toHexString(ThreadLocalRandom.current().nextLong()));
+        requireNoFolder(place);
+        try (SeekableByteChannel file =
+                rights.run(() ->
+                        Files.newByteChannel(
+                                part,
+                                Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE),
+                                permissions(mode)))) {
+            OutputStream out = Channels.newOutputStream(file);
+            for (long left = size; left > 0; left -= buffer.length) {
+                int count = (int) Math.min(left, buffer.length);
+                in.readFully(buffer, 0, count);
+                out.write(buffer, 0, count);
+            }
+            rights.run(() -> Files.move(part, place, StandardCopyOption.ATOMIC_MOVE));
+        } catch (IOException failed) {
+            rights.run(() -> Files.deleteIfExists(part));
+            throw failed;
+        }
+        files++;
+        bytes += size;
+    }
+
+    private void link(Path place, Path to) throws IOException {
+        requireNoFolder(place);
+        rights.run(() -> {
+            Files.deleteIfExists(place);
+            return Files.createSymbolicLink(place, to);
+        });
+    }
+
+    private void requireNoFolder(Path place) throws IOException {
+        if (rights.run(() -> Files.isDirectory(place, LinkOption.NOFOLLOW_LINKS))) {
+            throw new IOException(
+                    "%s is a folder, and is not replaced by a file or link".formatted(place));
+        }
+    }
+
+    /// The umask applies, and there are no setuid bits.
+    private static FileAttribute<Set<PosixFilePermission>> permissions(int mode) {
+        return PosixFilePermissions.asFileAttribute(
+                Stream.of(PosixFilePermission.values())
+                        .filter(one -> (mode & 0400 >> one.ordinal()) != 0)
+                        .collect(Collectors.toSet()));
+    }
+
+    /// {@return the parts of a relative path that stays below where it begins}
+    static List<String> names(String path) throws IOException {
+        List<String> names = List.of(path.split("/", -1));
+        if (path.length() > MAX_PATH_CHARS
+                || names.size() > ArchiveWriter.MAX_DEPTH
+                || path.indexOf(0) >= 0
+                || names.contains("")
+                || names.contains(".")
+                || names.contains("..")) {
+            throw new IOException(
+                    "'%.200s': expected a relative path without '..', of at most %d characters and %d parts"
+                            .formatted(path, MAX_PATH_CHARS, ArchiveWriter.MAX_DEPTH));
+        }
+        return names;
+    }
+
+    static IOException tooMany() {
+        return new IOException(
+                "expected at most %d files and folders, found more; name a smaller folder"
+                        .formatted(ArchiveWriter.MAX_ENTRIES));
+    }
+
+    /// {@return a failure in words; the JDK's file exceptions have only a path as their message}
+    public static String describe(IOException failed) {
+        return switch (failed) {
+            case AccessDeniedException denied -> denied.getFile() + ": permission denied";
+            case NoSuchFileException missing -> missing.getFile() + ": no such file or folder";
+            case FileAlreadyExistsException taken ->
+                    taken.getFile() + ": expected a folder, found a file or link; move it away";
+            case EOFException _ -> "the connection was closed";
+            default -> String.valueOf(failed.getMessage());
+        };
+    }
+}

@@ -1,0 +1,197 @@
+package io.stoker.protocol.files;
+
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.ByteBuffer;
+import java.nio.channels.SeekableByteChannel;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.SecureDirectoryStream;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFileAttributeView;
+import java.nio.file.attribute.PosixFileAttributes;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.stream.StreamSupport;
+
+/// Writes a file or folder as a stream of entries, `kind:1 | path | mode:2`, each folder before
+/// what is in it. A file adds `size:8 | bytes`, a link its target. The first entry has the empty
+/// path.
+///
+/// Entries are sorted and have no times, so that equal folders give equal bytes. No link is
+/// followed, also when it replaces a folder meanwhile: each name is opened relative to its open
+/// parent.
+public final class ArchiveWriter {
+    public static final int MAX_ENTRIES = 500_000;
+    static final int MAX_DEPTH = 100;
+    static final int END = 0;
+    static final int FOLDER = 1;
+    static final int FILE = 2;
+    static final int LINK = 3;
+
+    private final DataOutputStream out;
+    private final FileRights rights;
+    private final Filter filter;
+    private final Consumer<String> skipped;
+    private final byte[] buffer = new byte[256 << 10];
+    private int entries;
+
+    /// Chooses what is written. It is asked about a folder before what is in it.
+    @FunctionalInterface
+    public interface Filter {
+        boolean includes(String path, boolean folder) throws IOException;
+    }
+
+    /// @param skipped hears the paths of pipes, sockets and devices
+    public ArchiveWriter(
+            OutputStream out, FileRights rights, Filter filter, Consumer<String> skipped) {
+        this.out = new DataOutputStream(out);
+        this.rights = rights;
+        this.filter = filter;
+        this.skipped = skipped;
+    }
+
+    /// Writes what lies at `path` below `root`; the empty path is `root` itself.
+    ///
+    /// @throws NoSuchFileException when nothing lies there; nothing has been written then
+    public void write(Path root, String path) throws IOException {
+        descend(root, open(root), path.isEmpty() ? List.of(".") : ArchiveReader.names(path));
+        out.write(END);
+        out.flush();
+    }
+
+    private SecureDirectoryStream<Path> open(Path root) throws IOException {
+        DirectoryStream<Path> opened = rights.run(() -> Files.newDirectoryStream(root));
+        if (opened instanceof SecureDirectoryStream<Path> secure) {
+            return secure;
+        }
+        opened.close();
+        throw new IOException("this operating system cannot read folders without following links");
+    }
+
+    private void descend(Path place, SecureDirectoryStream<Path> folder, List<String> names)
+            throws IOException {
+        try (folder) {
+            Path name = Path.of(names.getFirst());
+            PosixFileAttributes found = attributes(folder, name);
+            if (names.size() > 1 && found.isDirectory()) {
+                descend(place.resolve(name), inside(folder, name), names.subList(1, names.size()));
+            } else if (names.size() == 1 && (found.isDirectory() || found.isRegularFile())) {
+                entry(place, folder, name, found, "", 0);
+            } else {
+                throw new IOException(
+                        "'%s': expected a file or folder, found %s"
+                                .formatted(
+                                        name,
+                                        found.isSymbolicLink()
+                                                ? "a link; name its target"
+                                                : found.isOther()
+                                                        ? "a pipe, socket or device"
+                                                        : "a path below a file"));
+            }
+        }
+    }
+
+    private PosixFileAttributes attributes(SecureDirectoryStream<Path> folder, Path name)
+            throws IOException {
+        return rights.run(() ->
+                folder.getFileAttributeView(
+                                name, PosixFileAttributeView.class, LinkOption.NOFOLLOW_LINKS)
+                        .readAttributes());
+    }
+
+    private SecureDirectoryStream<Path> inside(SecureDirectoryStream<Path> folder, Path name)
+            throws IOException {
+        return rights.run(() -> folder.newDirectoryStream(name, LinkOption.NOFOLLOW_LINKS));
+    }
+
+    private void entry(
+            Path place,
+            SecureDirectoryStream<Path> folder,
+            Path name,
+            PosixFileAttributes found,
+            String path,
+            int depth)
+            throws IOException {
+        if (depth > MAX_DEPTH) {
+            throw new IOException(
+                    "'%s': expected at most %d nested folders".formatted(path, MAX_DEPTH));
+        }
+        if (found.isDirectory()) {
+            try (SecureDirectoryStream<Path> inner = inside(folder, name)) {
+                head(FOLDER, path, found);
+                children(place.resolve(name), inner, path, depth);
+            }
+        } else if (found.isSymbolicLink()) {
+            String target =
+                    rights.run(() -> Files.readSymbolicLink(place.resolve(name))).toString();
+            head(LINK, path, found);
+            out.writeUTF(target);
+        } else if (found.isRegularFile()) {
+            try (SeekableByteChannel file =
+                    rights.run(() ->
+                            folder.newByteChannel(
+                                    name,
+                                    Set.of(StandardOpenOption.READ, LinkOption.NOFOLLOW_LINKS)))) {
+                head(FILE, path, found);
+                content(file, path.isEmpty() ? name.toString() : path);
+            }
+        } else {
+            skipped.accept(path);
+        }
+    }
+
+    private void children(Path place, SecureDirectoryStream<Path> folder, String path, int depth)
+            throws IOException {
+        List<Path> names =
+                rights.run(() ->
+                        StreamSupport.stream(folder.spliterator(), false)
+                                .limit(MAX_ENTRIES + 1L)
+                                .map(Path::getFileName)
+                                .sorted()
+                                .toList());
+        if (names.size() > MAX_ENTRIES) {
+            throw ArchiveReader.tooMany();
+        }
+        for (Path name : names) {
+            String inner = path.isEmpty() ? name.toString() : path + "/" + name;
+            try {
+                PosixFileAttributes found = attributes(folder, name);
+                if (filter.includes(inner, found.isDirectory())) {
+                    entry(place, folder, name, found, inner, depth + 1);
+                }
+            } catch (NoSuchFileException deletedMeanwhile) {
+                // An entry is opened before its first byte is written, so the stream stays whole.
+            }
+        }
+    }
+
+    private void head(int kind, String path, PosixFileAttributes found) throws IOException {
+        if (++entries > MAX_ENTRIES) {
+            throw ArchiveReader.tooMany();
+        }
+        out.write(kind);
+        out.writeUTF(path);
+        out.writeShort(found.permissions().stream().mapToInt(one -> 0400 >> one.ordinal()).sum());
+    }
+
+    /// A file that grows is cut at the size that it had when it was opened.
+    private void content(SeekableByteChannel file, String path) throws IOException {
+        long left = file.size();
+        out.writeLong(left);
+        while (left > 0) {
+            int count = file.read(ByteBuffer.wrap(buffer, 0, (int) Math.min(left, buffer.length)));
+            if (count < 0) {
+                throw new IOException(
+                        "'%s' became shorter while it was read; try again".formatted(path));
+            }
+            out.write(buffer, 0, count);
+            left -= count;
+        }
+    }
+}

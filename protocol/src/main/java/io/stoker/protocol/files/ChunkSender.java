@@ -1,0 +1,104 @@
+package io.stoker.protocol.files;
+
+import io.stoker.model.edge.Frames;
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
+import java.util.stream.Collectors;
+
+/// Sends the chunks of an upload that the receiver lacks.
+///
+/// | sender | receiver |
+/// | --- | --- |
+/// | `START`: the hashes of the next chunks | `READY`: a byte for each, 1 when it wants the chunk |
+/// | `DATA`: each wanted chunk | |
+/// | `END` | `EXIT`: the upload's id |
+///
+/// The receiver may say `FAILED` instead.
+public final class ChunkSender {
+    static final int BATCH = 16;
+
+    private final Frames frames;
+    private final List<Chunk> batch = new ArrayList<>();
+    private Future<Long> sentBytes = CompletableFuture.completedFuture(0L);
+
+    private record Chunk(String hash, FileRights.Call<byte[]> bytes) {}
+
+    public ChunkSender(Frames frames) {
+        this.frames = frames;
+    }
+
+    void add(String hash, FileRights.Call<byte[]> bytes) throws IOException {
+        batch.add(new Chunk(hash, bytes));
+        if (batch.size() == BATCH) {
+            flush();
+        }
+    }
+
+    /// One batch is sent while the caller reads and hashes the next.
+    private void flush() throws IOException {
+        long before = sentBytes();
+        List<Chunk> chunks = List.copyOf(batch);
+        batch.clear();
+        FutureTask<Long> task = new FutureTask<>(() -> before + send(chunks));
+        sentBytes = task;
+        Thread.startVirtualThread(task);
+    }
+
+    private long send(List<Chunk> chunks) throws IOException {
+        byte[] hashes =
+                HexFormat.of()
+                        .parseHex(chunks.stream().map(Chunk::hash).collect(Collectors.joining()));
+        frames.write(Frames.Type.START, hashes, hashes.length);
+        byte[] wanted = expect(frames, Frames.Type.READY).bytes();
+        long sent = hashes.length;
+        for (int i = 0; i < Math.min(wanted.length, chunks.size()); i++) {
+            if (wanted[i] != 0) {
+                byte[] bytes = chunks.get(i).bytes().run();
+                frames.write(Frames.Type.DATA, bytes, bytes.length);
+                sent += bytes.length;
+            }
+        }
+        return sent;
+    }
+
+    String finish() throws IOException {
+        flush();
+        sentBytes();
+        frames.write(Frames.Type.END);
+        return expect(frames, Frames.Type.EXIT).text();
+    }
+
+    /// {@return the bytes of hashes and chunks that were sent} Waits for the batch under way.
+    public long sentBytes() throws IOException {
+        try {
+            return sentBytes.get();
+        } catch (ExecutionException failed) {
+            throw failed.getCause() instanceof IOException known ? known : new IOException(failed);
+        } catch (InterruptedException stopped) {
+            Thread.currentThread().interrupt();
+            throw new InterruptedIOException("interrupted");
+        }
+    }
+
+    /// {@return the next frame} A `FAILED` one becomes an exception with its text.
+    public static Frames.Frame expect(Frames frames, Frames.Type type) throws IOException {
+        return require(frames.read(), type);
+    }
+
+    public static Frames.Frame require(Frames.Frame frame, Frames.Type type) throws IOException {
+        if (frame.type() != type) {
+            throw new IOException(
+                    frame.type() == Frames.Type.FAILED
+                            ? frame.text()
+                            : "expected a frame %s, found %s".formatted(type, frame.type()));
+        }
+        return frame;
+    }
+}

@@ -1,0 +1,276 @@
+package io.stoker.protocol.files;
+
+import io.stoker.model.edge.Frames;
+import io.stoker.model.edge.SmallFile;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.FileTime;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.HexFormat;
+import java.util.IdentityHashMap;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/// Keeps uploads on disk: a file for each chunk, named by its SHA-256, and for each upload a list
+/// of chunks, whose SHA-256 is its id. Each user has a folder, and nothing is shared between them,
+/// so a hash tells nothing about another user's files. Safe for any thread.
+public final class UploadStore {
+    /// How long an upload that nothing needs is kept, so that the next one sends only its changes.
+    public static final long KEEP_MILLIS = TimeUnit.HOURS.toMillis(24);
+
+    /// The same in a full store: its job may be about to be submitted or started.
+    static final long MIN_KEEP_MILLIS = TimeUnit.MINUTES.toMillis(10);
+
+    private static final String LIST = ".upload";
+    private static final int BLOCK_BYTES = 4_096;
+    private static final long MIN_FREE_BYTES = 1L << 30;
+
+    private final Path root;
+    private final Limits limits;
+    private final Supplier<Optional<Set<Key>>> needed;
+    private final Set<Set<Path>> pins = Collections.newSetFromMap(new IdentityHashMap<>());
+    private final Map<Path, Long> usedBytes = new HashMap<>();
+    private boolean counted;
+
+    public record Key(String user, String id) {}
+
+    /// Maximum sizes of one upload, of all of one user, and of the store.
+    public record Limits(long uploadBytes, long userBytes, long storeBytes) {
+        public static final Limits DEFAULT = new Limits(4L << 30, 16L << 30, 64L << 30);
+    }
+
+    /// @param root made with the first upload
+    /// @param needed the uploads that must stay; empty while that is not known
+    public UploadStore(Path root, Limits limits, Supplier<Optional<Set<Key>>> needed) {
+        this.root = root;
+        this.limits = limits;
+        this.needed = needed;
+    }
+
+    Limits limits() {
+        return limits;
+    }
+
+    /// Receives an upload up to its `END`. The caller answers that.
+    public Key receive(String user, Frames frames) throws IOException {
+        Path folder =
+                Files.createDirectories(
+                        folder(user),
+                        PosixFilePermissions.asFileAttribute(
+                                PosixFilePermissions.fromString("rwx------")));
+        Set<Path> pinned = new HashSet<>();
+        synchronized (this) {
+            pins.add(pinned);
+        }
+        try {
+            byte[] list = new ChunkReceiver(this, folder, frames, pinned).receive();
+            Key key = new Key(user, hash(list));
+            if (!touch(key)) {
+                reserve(folder, list.length);
+                sync(folder);
+                write(list(key), list);
+                sync(folder);
+                sync(root);
+            }
+            return key;
+        } finally {
+            synchronized (this) {
+                pins.remove(pinned);
+            }
+        }
+    }
+
+    /// {@return whether the upload is here} If so, it counts as used now.
+    public synchronized boolean touch(Key key) throws IOException {
+        try {
+            Files.setLastModifiedTime(list(key), FileTime.fromMillis(System.currentTimeMillis()));
+            return true;
+        } catch (NoSuchFileException absent) {
+            return false;
+        }
+    }
+
+    /// Sends an upload to another store.
+    public void send(Key key, Frames frames) throws IOException {
+        ChunkSender sender = new ChunkSender(frames);
+        for (Path chunk : chunks(list(key))) {
+            sender.add(String.valueOf(chunk.getFileName()), () -> read(key, chunk));
+        }
+        sender.finish();
+    }
+
+    /// {@return the archive of an upload}
+    public InputStream open(Key key) throws IOException {
+        Iterator<Path> chunks = chunks(list(key)).iterator();
+        return new PieceInput(
+                () -> chunks.hasNext() ? Optional.of(read(key, chunks.next())) : Optional.empty());
+    }
+
+    /// A damaged upload is deleted, so that it is received again.
+    private byte[] read(Key key, Path chunk) throws IOException {
+        byte[] bytes = Files.exists(chunk) ? SmallFile.bytes(chunk, Frames.MAX_BYTES) : new byte[0];
+        if (!chunk.endsWith(hash(bytes))) {
+            Files.deleteIfExists(list(key));
+            Files.deleteIfExists(chunk);
+            throw new IOException("a stored chunk of the upload is damaged");
+        }
+        return bytes;
+    }
+
+    /// {@return the size of a chunk, 0 when it is not here}
+    synchronized long pin(Path chunk, Set<Path> pinned) throws IOException {
+        pinned.add(chunk);
+        return Files.exists(chunk) ? Files.size(chunk) : 0;
+    }
+
+    synchronized void reserve(Path folder, long size) throws IOException {
+        long bytes = Math.max(BLOCK_BYTES, size);
+        if (!counted) {
+            sweep(KEEP_MILLIS);
+        }
+        if (shortage(folder, bytes).isPresent()) {
+            sweep(MIN_KEEP_MILLIS);
+            Optional<String> shortage = shortage(folder, bytes);
+            if (shortage.isPresent()) {
+                throw new IOException(
+                        shortage.get()
+                                + "; room is made 10 minutes after the jobs of older uploads have ended");
+            }
+        }
+        usedBytes.merge(folder, bytes, Long::sum);
+    }
+
+    private Optional<String> shortage(Path folder, long bytes) {
+        if (usedBytes.getOrDefault(folder, 0L) + bytes > limits.userBytes()) {
+            return Optional.of(
+                    "the uploads of one user may take %d MiB".formatted(limits.userBytes() >> 20));
+        }
+        if (usedBytes.values().stream().mapToLong(Long::longValue).sum() + bytes
+                > limits.storeBytes()) {
+            return Optional.of(
+                    "all uploads together may take %d MiB".formatted(limits.storeBytes() >> 20));
+        }
+        // The journal is on the same disk.
+        return root.toFile().getUsableSpace() < MIN_FREE_BYTES
+                ? Optional.of("the disk for uploads has less than 1 GiB free")
+                : Optional.empty();
+    }
+
+    /// Deletes the uploads that nothing has needed for `keepMillis`, and chunks that belong to
+    /// none.
+    public synchronized void sweep(long keepMillis) throws IOException {
+        List<Path> folders = files(root);
+        if (folders.isEmpty()) {
+            return;
+        }
+        Optional<Set<Key>> known = needed.get();
+        Set<Path> stay = new HashSet<>();
+        pins.forEach(stay::addAll);
+        for (Key key : known.orElse(Set.of())) {
+            touch(key);
+            stay.add(list(key));
+        }
+        long before = known.isPresent() ? System.currentTimeMillis() - keepMillis : 0;
+        for (Path folder : folders) {
+            usedBytes.put(folder, sweep(files(folder), stay, before));
+        }
+        counted = true;
+    }
+
+    private static long sweep(List<Path> files, Set<Path> stay, long before) throws IOException {
+        for (Path file : files) {
+            if (file.toString().endsWith(LIST)
+                    && (stay.contains(file) || file.toFile().lastModified() > before)) {
+                stay.add(file);
+                stay.addAll(chunks(file));
+            }
+        }
+        long bytes = 0;
+        // Lists go first: after a crash, none may name a chunk that is gone.
+        for (Path file :
+                files.stream()
+                        .sorted(Comparator.comparing(one -> !one.toString().endsWith(LIST)))
+                        .toList()) {
+            // A recent chunk of no upload lets a broken transfer resume.
+            if (stay.contains(file) || file.toFile().lastModified() > before) {
+                bytes += Math.max(BLOCK_BYTES, file.toFile().length());
+            } else {
+                Files.deleteIfExists(file);
+            }
+        }
+        return bytes;
+    }
+
+    private static List<Path> files(Path folder) throws IOException {
+        try (Stream<Path> files = Files.list(folder)) {
+            return files.toList();
+        } catch (NoSuchFileException none) {
+            return List.of();
+        }
+    }
+
+    private Path folder(String user) {
+        return root.resolve(hash(user.getBytes(StandardCharsets.UTF_8)));
+    }
+
+    private Path list(Key key) {
+        return folder(key.user())
+                .resolve(HexFormat.of().formatHex(HexFormat.of().parseHex(key.id())) + LIST);
+    }
+
+    private static List<Path> chunks(Path list) throws IOException {
+        return chunks(list.resolveSibling(""), SmallFile.bytes(list, Frames.MAX_BYTES));
+    }
+
+    static List<Path> chunks(Path folder, byte[] hashes) {
+        return IntStream.range(0, hashes.length / 32)
+                .mapToObj(
+                        i -> folder.resolve(HexFormat.of().formatHex(hashes, 32 * i, 32 * i + 32)))
+                .toList();
+    }
+
+    /// A file has its name only once it is on disk.
+    static void write(Path file, byte[] bytes) throws IOException {
+        Path part = Files.createTempFile(file.resolveSibling(""), "", ".part");
+        try (FileChannel channel = FileChannel.open(part, StandardOpenOption.WRITE)) {
+            Channels.newOutputStream(channel).write(bytes);
+            channel.force(false);
+        }
+        Files.move(part, file, StandardCopyOption.ATOMIC_MOVE);
+    }
+
+    private static void sync(Path folder) throws IOException {
+        try (FileChannel channel = FileChannel.open(folder)) {
+            channel.force(true);
+        }
+    }
+
+    static String hash(byte[] bytes) {
+        try {
+            return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(bytes));
+        } catch (NoSuchAlgorithmException absent) {
+            throw new IllegalStateException("every JDK has SHA-256", absent);
+        }
+    }
+}

@@ -1,0 +1,167 @@
+package io.stoker.protocol.files;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.stoker.model.edge.Duplex;
+import io.stoker.model.edge.Frames;
+import java.io.IOException;
+import java.nio.channels.Channels;
+import java.nio.channels.Pipe;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.util.List;
+import java.util.Optional;
+import java.util.Random;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+@Timeout(60)
+class UploadStoreTest {
+    private static final int MIB = 1 << 20;
+
+    /// As if every upload were old.
+    private static final long EXPIRED = -60_000;
+
+    @TempDir private Path folder;
+    private Optional<Set<UploadStore.Key>> needed = Optional.of(Set.of());
+
+    private record Sent(UploadStore.Key key, long bytes) {}
+
+    private UploadStore store() {
+        return new UploadStore(
+                folder, new UploadStore.Limits(12L * MIB, 16L * MIB, 24L * MIB), () -> needed);
+    }
+
+    private static byte[] random(int seed, int mib) {
+        byte[] bytes = new byte[mib * MIB];
+        new Random(seed).nextBytes(bytes);
+        return bytes;
+    }
+
+    private static Frames connect(UploadStore store, String user) throws IOException {
+        Pipe up = Pipe.open();
+        Pipe down = Pipe.open();
+        Thread.startVirtualThread(() -> {
+            try (Frames frames = frames(up, down)) {
+                try {
+                    frames.write(Frames.Type.EXIT, store.receive(user, frames).id());
+                } catch (IOException failed) {
+                    frames.write(Frames.Type.FAILED, ArchiveReader.describe(failed));
+                }
+                frames.drain();
+            } catch (IOException closed) {
+                // The sender fails the test.
+            }
+        });
+        return frames(down, up);
+    }
+
+    private static Frames frames(Pipe in, Pipe out) {
+        return Frames.over(
+                new Duplex(
+                        Channels.newInputStream(in.source()),
+                        Channels.newOutputStream(out.sink()),
+                        out.sink()));
+    }
+
+    private static Sent send(UploadStore store, String user, byte[]... parts) throws IOException {
+        try (Frames frames = connect(store, user)) {
+            ChunkSender sender = new ChunkSender(frames);
+            ChunkOutput out = new ChunkOutput(sender);
+            for (byte[] part : parts) {
+                out.write(part);
+            }
+            return new Sent(new UploadStore.Key(user, out.finish()), sender.sentBytes());
+        }
+    }
+
+    private List<Path> files() throws IOException {
+        try (Stream<Path> all = Files.walk(folder)) {
+            return all.filter(Files::isRegularFile).toList();
+        }
+    }
+
+    @Test
+    void onlyChangedChunksAreSentAgainAlsoAfterARestart() throws IOException {
+        byte[] bytes = random(1, 10);
+        Sent first = send(store(), "ada", bytes);
+        assertThat(first.bytes()).isGreaterThan(bytes.length);
+        assertThat(send(store(), "ada", bytes).bytes()).isLessThan(bytes.length / 1_000);
+        assertThat(send(store(), "ada", new byte[77], bytes).bytes()).isLessThan(2L * MIB);
+        assertThat(store().open(first.key())).hasBinaryContent(bytes);
+    }
+
+    @Test
+    void aHashOpensNothingOfAnotherUser() throws IOException {
+        UploadStore store = store();
+        Sent ada = send(store, "ada", random(1, 2));
+        assertThat(store.touch(new UploadStore.Key("bob", ada.key().id()))).isFalse();
+        assertThat(send(store, "bob", random(1, 2)).bytes()).isEqualTo(ada.bytes());
+    }
+
+    @Test
+    void aChunkMustMatchItsHash() throws IOException {
+        try (Frames frames = connect(store(), "ada")) {
+            ChunkSender sender = new ChunkSender(frames);
+            sender.add("0".repeat(64), () -> new byte[9]);
+            assertThatThrownBy(sender::finish).hasMessageContaining("does not match");
+        }
+        assertThat(files()).isEmpty();
+    }
+
+    @Test
+    void anUploadStaysWhileItIsNeededOrThatIsUnknown() throws IOException {
+        UploadStore store = store();
+        Sent kept = send(store, "ada", random(1, 3));
+        Sent other = send(store, "ada", random(1, 3), random(2, 1));
+        needed = Optional.empty();
+        store.sweep(EXPIRED);
+        assertThat(store.touch(other.key())).isTrue();
+        needed = Optional.of(Set.of(kept.key()));
+        store.sweep(EXPIRED);
+        assertThat(store.touch(other.key())).isFalse();
+        assertThat(store.open(kept.key())).hasBinaryContent(random(1, 3));
+        needed = Optional.of(Set.of());
+        store.sweep(EXPIRED);
+        assertThat(files()).isEmpty();
+    }
+
+    @Test
+    void limitsHoldAndOldUploadsMakeRoom() throws IOException {
+        UploadStore store = store();
+        assertThatThrownBy(() -> send(store, "ada", new byte[13 * MIB]))
+                .hasMessageContaining("at most 12 MiB");
+        send(store, "ada", random(1, 10));
+        assertThatThrownBy(() -> send(store, "ada", random(2, 10)))
+                .hasMessageContaining("one user may take 16 MiB");
+        assertThatThrownBy(() -> send(store, "bob", random(3, 10)))
+                .hasMessageContaining("together may take 24 MiB");
+        for (Path file : files()) {
+            Files.setLastModifiedTime(
+                    file,
+                    FileTime.fromMillis(
+                            System.currentTimeMillis() - 2 * UploadStore.MIN_KEEP_MILLIS));
+        }
+        assertThat(store.touch(send(store, "bob", random(3, 10)).key())).isTrue();
+    }
+
+    @Test
+    void aDamagedUploadIsReceivedAgain() throws IOException {
+        UploadStore store = store();
+        byte[] bytes = {1, 2, 3};
+        Sent sent = send(store, "ada", bytes);
+        for (Path file : files()) {
+            if (file.endsWith(UploadStore.hash(bytes))) {
+                Files.writeString(file, "odd");
+            }
+        }
+        assertThatThrownBy(() -> store.open(sent.key()).readAllBytes())
+                .hasMessageContaining("damaged");
+        assertThat(store.open(send(store, "ada", bytes).key())).hasBinaryContent(bytes);
+    }
+}

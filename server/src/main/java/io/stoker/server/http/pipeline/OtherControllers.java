@@ -1,0 +1,34 @@
+package io.stoker.server.http.pipeline;
+
+import io.stoker.model.edge.Duplex;
+import io.stoker.raft.api.JournalMember;
+import io.stoker.server.http.Reply;
+import io.stoker.server.http.Request;
+import java.io.IOException;
+import java.net.http.HttpRequest;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import javax.net.ssl.SSLContext;
+
+/// Repeats a caller's request for a tunnel at another controller, with the caller's credentials.
+///
+/// @param tls absent where controllers speak plainly
+public record OtherControllers(Optional<SSLContext> tls) {
+
+    /// {@return whether a request came from another controller}
+    public static boolean sent(Request request) {
+        return request.header(Relay.RELAYED).isPresent();
+    }
+
+    /// {@return what opens the tunnel, on any thread}
+    public Callable<Duplex> tunnel(Request request, JournalMember other) {
+        HttpRequest out = Relay.outgoing(tls.isPresent() ? "https://" : "http://", request, other);
+        return () -> {
+            Reply reply = new TunnelRelay(tls).passOn(out);
+            if (reply instanceof Reply.Tunnel(Duplex duplex)) {
+                return duplex;
+            }
+            throw new IOException("it answered with status " + reply.status());
+        };
+    }
+}
