@@ -84,9 +84,9 @@ final class Launches {
                                 () -> restoreAndStart(key, order)))
                 .exceptionally(failed -> {
                     processes.refuse(key, "this node could not start it", failed);
-return null;
-});
-}
+                    return null;
+                });
+    }
 
     private void fetchAndStart(WorkerKey key, Order.StartWorker order) {
         processes
