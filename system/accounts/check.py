@@ -192,6 +192,7 @@ def exec_after_adoption(job: str) -> None:
     words = ("exec", job, "--", "sh", "-c", "echo $(id -un) $(id -G) $(ulimit -n) $KEY $(cat own)")
     until("the new agent serves exec", lambda: stoker("ada", *words).returncode == 0)
     assert output("ada", *words) == f"ada 42000 42010 777 {SECRET} {SECRET}"
+    assert output("ada", "exec", job, "--pty", "--", "sh", "-c", "stat -c %U $(tty)") == "ada"
 
 
 def checkpoint_moves(job: str) -> None:
