@@ -193,8 +193,7 @@ public final class Agent implements AutoCloseable {
                         checkpoints,
                         processes,
                         inside,
-                        pulls,
-                        link.uploads(),
+                        new Launches.Sources(pulls, link.uploads()),
                         lease::endsAt);
         this.requests =
                 new SideRequests(

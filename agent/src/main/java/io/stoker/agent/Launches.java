@@ -31,22 +31,24 @@ final class Launches {
     private final LongSupplier leaseEndsAt;
     private final Map<WorkerKey, List<String>> uuids = new ConcurrentHashMap<>();
 
+    /// Where the files come from that a worker starts with.
+    record Sources(ImagePulls images, NodeUploads.Source uploads) {}
+
     Launches(
             List<GpuSpec> gpus,
             SiteChecks checks,
             CheckpointKeeper checkpoints,
             ProcessWorkers processes,
             InsideWorkers inside,
-            ImagePulls pulls,
-            NodeUploads.Source uploads,
+            Sources sources,
             LongSupplier leaseEndsAt) {
-        this.uploads = uploads;
         this.gpus = gpus;
         this.checks = checks;
         this.checkpoints = checkpoints;
         this.processes = processes;
         this.inside = inside;
-        this.pulls = pulls;
+        this.pulls = sources.images();
+        this.uploads = sources.uploads();
         this.leaseEndsAt = leaseEndsAt;
     }
 
