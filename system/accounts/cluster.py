@@ -1,7 +1,10 @@
 """A controller and two agents on loopback, with accounts that exist only in the caller's mount namespace."""
 
+import contextlib
 import json
+import os
 import shutil
+import signal
 import socket
 import subprocess
 import sys
@@ -128,7 +131,12 @@ def until(what: str, condition: Callable[[], object]) -> None:
 
 
 def clean_up() -> None:
-    """Every job that waits does so for as long as the folder exists."""
+    """Workers outlive their agents, so those of a failed check are killed here."""
     for name in list(daemons):
         stop(name)
+    for note in TOP.glob("n?/agent/workers/**/pid"):
+        with contextlib.suppress(OSError, ValueError, IndexError):
+            shim = int(note.read_text().split()[0])
+            if bytes(TOP) in Path(f"/proc/{shim}/cmdline").read_bytes():
+                os.killpg(shim, signal.SIGKILL)
     shutil.rmtree(TOP, ignore_errors=True)
