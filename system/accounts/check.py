@@ -223,6 +223,32 @@ def together(*checks: Callable[[], None]) -> None:
     print(f"ok ({time.monotonic() - started:.0f} s):", ", ".join(getattr(one, "func", one).__name__ for one in checks))
 
 
+def uploads_and_outputs() -> None:
+    cluster.shell("mkdir ada/code bob/code; chown -R ada ada/code")
+    write("ada", "code/secret", SECRET)
+    run = "stat -c %U secret; printenv STOKER_UPLOAD STOKER_JOB_ID STOKER_OUTPUT_DIR; cp secret $STOKER_OUTPUT_DIR"
+    owner, upload, job, outputs = output("ada", "run", "--upload", "code", "--", "sh", "-c", run).splitlines()[-4:]
+    assert owner == "ada", owner
+    output("ada", "cp", f"{job}:secret", "fetched")
+    assert (TOP / "ada/fetched").read_text() == SECRET
+    refused("only ada", "bob", "cp", f"{job}:secret", ".")
+    assert upload not in output("bob", "job", job, "-o", "json")
+    guessed = job_file("bob", "guessed", upload=upload, retries=0, run="cat secret")
+    refused("no controller has this folder", "bob", "submit", "--follow", guessed)
+
+    (TOP / "bob/code/link").symlink_to(outputs)
+    run = "cat link/secret; mkfifo pipe; touch closed; chmod 0 closed; echo $STOKER_JOB_ID"
+    text = output("bob", "run", "--upload", "code", "--", "sh", "-c", run)
+    assert SECRET not in text, text
+    own = text.splitlines()[-1]
+    refused("found a link", "bob", "cp", f"{own}:link/secret", ".")
+    refused("found a pipe", "bob", "cp", f"{own}:pipe", ".")
+    refused("without '..'", "bob", "cp", f"{own}:../{job}/secret", ".")
+    refused("there is no", "bob", "cp", f"{own}:{outputs}/secret", ".")
+    # Root could read this file.
+    refused("permission denied", "bob", "cp", f"{own}:closed", ".")
+
+
 def main() -> None:
     cluster.make_accounts()
     output("root", "version", "--client")
@@ -242,6 +268,7 @@ def main() -> None:
         identity,
         container,
         folders_of_others_are_refused,
+        uploads_and_outputs,
     )
     job, port = start_private_job()
     together(
