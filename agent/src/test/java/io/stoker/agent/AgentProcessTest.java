@@ -185,7 +185,7 @@ class AgentProcessTest {
         WorkerExited exited = controller.awaitExited(1, 1, 0);
 
         assertThat(exited.getCode()).isEqualTo(126);
-        assertThat(exited.getMessage()).contains("workingDirectory", "/no/such/place");
+        assertThat(exited.getMessage()).contains("workdir", "/no/such/place");
     }
 
     @Test

@@ -98,6 +98,14 @@ class FilesIT {
     }
 
     @Test
+    void aWorkerThatIsCancelledWithItsUploadEnds() throws IOException {
+        write("code/big", "x".repeat(30_000_000));
+        String job = submit("{upload: code, workers: 2, gpus: 2, run: sleep 100}").out().strip();
+        assertThat(shell().run("cancel", job).code()).isZero();
+        completed("{workers: 2, gpus: 2, run: 'true'}");
+    }
+
+    @Test
     void workflowsAndScriptsTakeUploads() throws IOException {
         write("code/name", "ada");
         write("job.sh", "#!/bin/sh\ncat name\n");

@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -149,6 +150,16 @@ public final class Frames implements AutoCloseable {
         } catch (IOException ended) {
             // The failed read has closed the tunnel.
         }
+    }
+
+    /// Closes the tunnel after this time, unless it is closed by then.
+    public void closeAfter(Duration timeout) {
+        closed.copy()
+                .orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS)
+                .exceptionally(_ -> {
+                    Thread.startVirtualThread(this::close);
+                    return null;
+                });
     }
 
     /// Runs something once the tunnel is closed or found broken.

@@ -16,6 +16,7 @@ import java.nio.file.attribute.FileTime;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
+import java.time.Duration;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -41,6 +42,9 @@ public final class UploadStore {
 
     /// The same in a full store: its job may be about to be submitted or started.
     static final long MIN_KEEP_MILLIS = TimeUnit.MINUTES.toMillis(10);
+
+    /// A stalled transfer must not keep others waiting for ever. A repeated one resumes.
+    public static final Duration MAX_TRANSFER = Duration.ofMinutes(30);
 
     private static final String LIST = ".upload";
     private static final int BLOCK_BYTES = 4_096;

@@ -11,6 +11,7 @@ import java.nio.channels.Pipe;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
@@ -102,6 +103,14 @@ class UploadStoreTest {
         Sent ada = send(store, "ada", random(1, 2));
         assertThat(store.touch(new UploadStore.Key("bob", ada.key().id()))).isFalse();
         assertThat(send(store, "bob", random(1, 2)).bytes()).isEqualTo(ada.bytes());
+    }
+
+    @Test
+    void aStalledTransferIsClosed() throws IOException {
+        try (Frames frames = connect(store(), "ada")) {
+            frames.closeAfter(Duration.ofMillis(20));
+            assertThatThrownBy(frames::read).isInstanceOf(IOException.class);
+        }
     }
 
     @Test

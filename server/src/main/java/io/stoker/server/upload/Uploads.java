@@ -18,6 +18,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -31,9 +32,13 @@ public final class Uploads implements AutoCloseable {
     private static final long SWEEP_MINUTES = 5;
     private static final long MAX_VIEW_AGE_MILLIS = 10_000;
 
+    /// Each holds about 3 MiB of heap; further nodes wait.
+    private static final int MAX_SENDING = 16;
+
     private final Controller controller;
     private final UploadStore store;
     private final Thread sweeper;
+    private final Semaphore sending = new Semaphore(MAX_SENDING, true);
 
     public Uploads(Path folder, Controller controller) {
         this.controller = controller;
@@ -97,7 +102,7 @@ public final class Uploads implements AutoCloseable {
                         key(job(ChunkSender.expect(frames, Frames.Type.START).text(), node));
                 if (key.isPresent() && store.touch(key.get())) {
                     frames.write(Frames.Type.READY);
-                    store.send(key.get(), frames);
+                    send(key.get(), frames);
                 } else {
                     frames.write(Frames.Type.END, controllers.toArray(String[]::new));
                 }
@@ -107,6 +112,16 @@ public final class Uploads implements AutoCloseable {
             frames.drain();
         } catch (IOException closed) {
             // The node reports it as the failure of its worker.
+        }
+    }
+
+    private void send(UploadStore.Key key, Frames frames) throws IOException {
+        sending.acquireUninterruptibly();
+        try {
+            frames.closeAfter(UploadStore.MAX_TRANSFER);
+            store.send(key, frames);
+        } finally {
+            sending.release();
         }
     }
 

@@ -115,6 +115,7 @@ public final class UploadRoutes implements ResourceApi {
         own.acquireUninterruptibly();
         receiving.acquireUninterruptibly();
         try {
+            frames.closeAfter(UploadStore.MAX_TRANSFER);
             return kept.receive(user, frames);
         } finally {
             receiving.release();
