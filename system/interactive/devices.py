@@ -6,6 +6,7 @@ No driver is behind the device files: opening one that is allowed fails with ENX
 import contextlib
 import json
 import os
+import resource
 import shutil
 import socket
 import stat
@@ -21,6 +22,7 @@ PROBE = """
 for file in /dev/nvidia0 /dev/nvidia1 /dev/nvidia-uvm /dev/infiniband/uverbs0 /dev/nvidia-caps-imex-channels/channel0; do
   case $(cat $file 2>&1) in *"device or address"*) printf '%s ' "${file##*/}";; esac
 done
+[ "$(ulimit -l)" = "$(ulimit -Hl)" ] || echo locked memory is not raised
 echo "cuda=$CUDA_VISIBLE_DEVICES hca=$NCCL_IB_HCA"
 """
 SHARED = "nvidia-uvm uverbs0 channel0 cuda=0 hca=mlx5_0,mlx5_1"
@@ -69,7 +71,7 @@ def cluster(name: str, *words: str) -> Iterator[None]:
         yield
         print("passed:", name, flush=True)
     except AssertionError:
-        print((HOST / f"{name}.log").read_text()[-3000:])
+        print((HOST / f"{name}.log").read_text()[-3000:], stoker("logs", "1"))
         raise
     finally:
         process.terminate()
@@ -95,11 +97,17 @@ def check_gpus_and_terminals() -> None:
     assert seen == {f"nvidia0 {SHARED}", f"nvidia1 {SHARED}"}, seen
     terminal = Terminal("run", "--gpus", "1", "--image", "small", "--pty", "--", "sh")
     terminal.shell()
-    terminal.expect(r"size=30 100 busybox", "echo size=$(stty size) $(ls /bin | grep busybox)\n")
+    terminal.expect(r"size=30 100 busybox mlx5", "echo size=$(stty size) $(ls /bin | grep busybox) $NCCL_IB_HCA\n")
     terminal.expect(r"asleep\r", "sh -c 'echo asl''eep; exec sleep 1000'\n")
     terminal.expect(r"\^C", "\x03")
     terminal.expect(r"code=130", "echo code=$?\n")
     assert terminal.code("exit 7\n") == 7
+    terminal = Terminal("exec", first, "--pty")
+    terminal.expect(r"[$#] ")
+    if shutil.which("runc"):  # crun 1.8.1 does not pass a new size on.
+        terminal.resize(40, 120)
+        terminal.expect(r"size=40 120", 'until [ "$(stty size)" != "30 100" ]; do sleep 0.1; done; echo size=$(stty size)\n')
+    assert terminal.code("exit 5\n") == 5
     done = stoker("exec", first, "--", "sh", "-c", "cat; exit 3", stdin=b"typed")
     assert (done.returncode, done.stdout) == (3, b"typed"), done
     cancel(first)
@@ -172,6 +180,7 @@ def check_pulls(registry: str, silent: str) -> None:
 
 def main() -> None:
     make_node()
+    resource.setrlimit(resource.RLIMIT_MEMLOCK, (65536, resource.getrlimit(resource.RLIMIT_MEMLOCK)[1]))
     with socket.create_server(("127.0.0.1", 0)) as never_answers:
         registry, silent = f"127.0.0.1:{free_port()}", f"127.0.0.1:{never_answers.getsockname()[1]}"
         start_registry(registry, silent)
@@ -180,14 +189,23 @@ def main() -> None:
             check_cdi()
             check_cores()
             check_pulls(registry, silent)
+    runc = shutil.which("runc")
     if os.path.isdir("/sys/fs/cgroup/unified"):
-        shell("mount --bind /sys/fs/cgroup/unified /sys/fs/cgroup")
+        # A hybrid host gives both pure layouts.
+        shell("mkdir /run/v2 && mount --bind /sys/fs/cgroup/unified /run/v2 && umount /sys/fs/cgroup/unified")
+        shell(f"mount --bind /dev/null {runc}")
+        with cluster("crun-cgroup-v1"):
+            check_gpus_and_terminals()
+            check_cdi()
+        shell(f"umount {runc} && mount --bind /run/v2 /sys/fs/cgroup")
         with cluster("runc-cgroup-v2"):
             check_gpus_and_terminals()
-    shell(f"mount --bind /dev/null {shutil.which('runc')}")
-    with cluster("crun-cgroup-v2"):
+    if subprocess.run(["sh", "-c", "ulimit -l unlimited"], capture_output=True, check=False).returncode != 0:
+        print("skipped: crun under cgroup v2, where it needs the right to lift the limit of locked memory")
+        return
+    shell(f"mount --bind /dev/null {runc}")
+    with cluster("crun"):
         check_gpus_and_terminals()
-        check_cdi()
 
 
 main()

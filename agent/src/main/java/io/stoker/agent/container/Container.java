@@ -122,7 +122,11 @@ public record Container(Path folder, String name) {
     ///
     /// @param enginePid the engine's process, whose namespaces its state refers to
     public List<String> exec(
-            Engine engine, long enginePid, Optional<String> terminal, List<String> argv) {
+            Engine engine, long enginePid, Optional<String> terminal, List<String> argv)
+            throws IOException {
+        // A whole description, because crun's --env drops all other variables.
+        Path process = Files.createTempFile(folder, "exec", ".json");
+        Files.write(process, Description.exec(folder.resolve("config.json"), terminal, argv));
         List<String> command =
                 new ArrayList<>(
                         List.of(
@@ -133,10 +137,9 @@ public record Container(Path folder, String name) {
                                 "--pid",
                                 "--"));
         command.addAll(engine(engine));
-        command.add("exec");
-        terminal.ifPresent(type -> command.addAll(List.of("--tty", "--env", "TERM=" + type)));
+        command.addAll(List.of("exec", "--process", process.toString()));
+        terminal.ifPresent(_ -> command.add("--tty"));
         command.add(name);
-        command.addAll(argv);
         return command;
     }
 

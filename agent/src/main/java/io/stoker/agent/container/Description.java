@@ -2,13 +2,17 @@ package io.stoker.agent.container;
 
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonToken;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /// Writes `config.json` of the OCI runtime specification, version 1.0.2.
@@ -57,6 +61,57 @@ final class Description {
             json.writeEndObject();
         }
         return bytes.toByteArray();
+    }
+
+    /// {@return the `process` of a `config.json` with another program}
+    ///
+    /// @param terminal the value of `TERM`, if it gets a terminal
+    static byte[] exec(Path config, Optional<String> terminal, List<String> argv)
+            throws IOException {
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        JsonFactory factory = new JsonFactory();
+        try (JsonParser from = factory.createParser(config.toFile());
+                JsonGenerator json = factory.createGenerator(bytes)) {
+            from.nextToken();
+            while (!"process".equals(from.nextFieldName())) {
+                if (from.nextToken() == null) {
+                    throw new IOException("its container is not running yet; try again");
+                }
+                from.skipChildren();
+            }
+            from.nextToken();
+            json.writeStartObject();
+            for (String field = from.nextFieldName(); field != null; field = from.nextFieldName()) {
+                from.nextToken();
+                switch (field) {
+                    case "terminal" -> json.writeBooleanField(field, terminal.isPresent());
+                    case "args" -> {
+                        from.skipChildren();
+                        texts(json, field, argv);
+                    }
+                    case "env" -> texts(json, field, variables(from, terminal));
+                    default -> {
+                        json.writeFieldName(field);
+                        json.copyCurrentStructure(from);
+                    }
+                }
+            }
+            json.writeEndObject();
+        }
+        return bytes.toByteArray();
+    }
+
+    private static List<String> variables(JsonParser from, Optional<String> terminal)
+            throws IOException {
+        List<String> variables = new ArrayList<>();
+        while (from.nextToken() == JsonToken.VALUE_STRING) {
+            variables.add(from.getText());
+        }
+        terminal.ifPresent(type -> {
+            variables.removeIf(one -> one.startsWith("TERM="));
+            variables.add("TERM=" + type);
+        });
+        return variables;
     }
 
     private static void process(JsonGenerator json, Container.Inside inside) throws IOException {
