@@ -17,58 +17,57 @@ import tempfile
 import termios
 import time
 import urllib.request
+from collections.abc import Callable
 
 STOKER = sys.argv[1]
 
 
-def free_port():
+def free_port() -> int:
     with socket.socket() as probe:
         probe.bind(("127.0.0.1", 0))
-        return probe.getsockname()[1]
+        return int(probe.getsockname()[1])
 
 
-def stoker(*words, stdin=b"", token=None):
+def stoker(*words: str, stdin: bytes = b"", token: str | None = None) -> subprocess.CompletedProcess[bytes]:
     environment = os.environ | ({"STOKER_TOKEN": token} if token else {})
-    return subprocess.run(
-        [STOKER, *words], input=stdin, capture_output=True, timeout=120, env=environment, check=False
-    )
+    return subprocess.run([STOKER, *words], input=stdin, capture_output=True, timeout=120, env=environment, check=False)
 
 
-def output(*words, **options):
-    done = stoker(*words, **options)
+def output(*words: str, stdin: bytes = b"", token: str | None = None) -> str:
+    done = stoker(*words, stdin=stdin, token=token)
     assert done.returncode == 0, done
     return done.stdout.decode().strip()
 
 
-def until(what, condition):
+def until(what: str, condition: Callable[[], object]) -> None:
     end = time.monotonic() + 60
     while not condition():
         assert time.monotonic() < end, f"timed out: {what}"
         time.sleep(0.1)
 
 
-def state(job):
-    return json.loads(output("job", job, "-o", "json"))["status"]["state"]
+def state(job: str) -> str:
+    return str(json.loads(output("job", job, "-o", "json"))["status"]["state"])
 
 
-def running(*words):
+def running(*words: str) -> str:
     job = output("submit", "--parsable", *words)
     until(f"job {job} runs", lambda: state(job) == "RUNNING")
     return job
 
 
 class Terminal:
-    def __init__(self, *words):
+    def __init__(self, *words: str) -> None:
         self.text = ""
         self.pid, self.master = pty.fork()
         if self.pid == 0:
             os.execv(STOKER, [STOKER, *words])
         self.resize(30, 100)
 
-    def resize(self, rows, columns):
+    def resize(self, rows: int, columns: int) -> None:
         fcntl.ioctl(self.master, termios.TIOCSWINSZ, struct.pack("HHHH", rows, columns, 0, 0))
 
-    def expect(self, pattern, keys=""):
+    def expect(self, pattern: str, keys: str = "") -> re.Match[str]:
         os.write(self.master, keys.encode())
         while not (found := re.search(pattern, self.text)):
             assert select.select([self.master], [], [], 60)[0], f"no {pattern} in {self.text!r}"
@@ -79,22 +78,24 @@ class Terminal:
         self.text = self.text[found.end() :]
         return found
 
-    def shell(self):
+    def shell(self) -> str:
         job = self.expect(r"job (\d+)")[1]
         self.expect(r"[$#] ")
         return job
 
-    def code(self, keys):
+    def code(self, keys: str) -> int:
         os.write(self.master, keys.encode())
         return os.waitstatus_to_exitcode(os.waitpid(self.pid, 0)[1])
 
 
-def check_terminal():
+def check_terminal() -> None:
     terminal = Terminal("run", "--gpus", "1", "--pty", "--", "bash", "--norc")
     job = terminal.shell()
     terminal.expect(rf"30 100\s+id={job}\b", "stty size; echo id=$STOKER_JOB_ID\n")
     terminal.resize(40, 120)
-    terminal.expect(r"size=40 120", 'until [ "$(stty size)" != "30 100" ]; do sleep 0.1; done; echo size=$(stty size)\n')
+    terminal.expect(
+        r"size=40 120", 'until [ "$(stty size)" != "30 100" ]; do sleep 0.1; done; echo size=$(stty size)\n'
+    )
     terminal.expect(r"asleep\r", "sh -c 'echo asl''eep; exec sleep 1000'\n")
     terminal.expect(r"\^C", "\x03")
     terminal.expect(r"code=130", "echo code=$?\n")
@@ -109,7 +110,7 @@ def check_terminal():
     assert json.loads(output("job", job, "-o", "json"))["status"]["exitCode"] == 7
 
 
-def check_dropped_connection():
+def check_dropped_connection() -> None:
     job = running("--", "sleep", "600")
     terminal = Terminal("exec", job, "--pty", "--", "bash", "--norc")
     terminal.expect(r"[$#] ")
@@ -124,7 +125,7 @@ def check_dropped_connection():
     output("cancel", job)
 
 
-def alive(pid):
+def alive(pid: str) -> bool:
     try:
         with open(f"/proc/{pid}/stat", encoding="utf-8") as stat:
             return ") Z " not in stat.read()
@@ -132,7 +133,7 @@ def alive(pid):
         return False
 
 
-def check_input():
+def check_input() -> None:
     data = os.urandom(40 << 20)
     digest = hashlib.sha256(data).hexdigest()
     assert digest in output("run", "--", "sha256sum", stdin=data)
@@ -143,7 +144,7 @@ def check_input():
     output("cancel", job)
 
 
-def check_slurm():
+def check_slurm() -> None:
     terminal = Terminal("compat", "slurm", "--", "salloc", "-N1", "--gres=gpu:1")
     job = terminal.shell()
     terminal.expect(rf"step of {job}\b", "srun -n1 sh -c 'echo step of $SLURM_JOB_ID'\n")
@@ -155,42 +156,49 @@ def check_slurm():
     assert terminal.code("exit 4\n") == 4
 
 
-def check_ports_and_rights():
+def check_ports_and_rights() -> None:
     serve = f"echo hello > index.html; exec {sys.executable} -m http.server -b 127.0.0.1 $PORT"
     with tempfile.TemporaryDirectory() as folder:
         job = running("--port", "web", "--workdir", folder, "--", "sh", "-c", serve)
         port = output("exec", job, "--", "printenv", "STOKER_PORT_WEB")
         local = free_port()
         with subprocess.Popen([STOKER, "port-forward", job, f"{local}:web"], stdout=subprocess.PIPE) as forward:
-            forward.stdout.readline()
+            assert forward.stdout and forward.stdout.readline()
             until("the page comes", lambda: fetch(f"http://127.0.0.1:{local}/") == b"hello\n")
             token = output("token", "create", "eve", "--role", "operator").split()[0]
             for words in (["exec", job, "--", "id"], ["port-forward", job, "web"]):
                 assert stoker(*words, token=token).returncode == 5
             other = running("--", "sleep", "600")
             with subprocess.Popen([STOKER, "port-forward", other, f"0:{port}"], stderr=subprocess.PIPE) as foreign:
-                assert b"no process of this worker listens" in foreign.stderr.readline()
+                assert foreign.stderr and b"no process of this worker listens" in foreign.stderr.readline()
                 output("cancel", job, other)
     assert f"/api/v1/jobs/{job}/port?port=web" in output("audit", "show")
 
 
-def fetch(url):
+def fetch(url: str) -> bytes | None:
     try:
         with urllib.request.urlopen(url, timeout=10) as reply:
-            return reply.read()
+            return bytes(reply.read())
     except OSError:
         return None
 
 
-def check_idle():
+def check_idle() -> None:
     job = running("--idle-timeout", "3s", "--", "sleep", "600")
     until("the idle job ends", lambda: state(job) == "TIMED_OUT")
     assert "idle" in output("logs", job)
 
 
-def start(folder, name, *words):
+def start(folder: str, name: str, *words: str) -> tuple[subprocess.Popen[bytes], str]:
     http = free_port()
-    ports = ["--http", f"127.0.0.1:{http}", "--raft", f"127.0.0.1:{free_port()}", "--agents", f"127.0.0.1:{free_port()}"]
+    ports = [
+        "--http",
+        f"127.0.0.1:{http}",
+        "--raft",
+        f"127.0.0.1:{free_port()}",
+        "--agents",
+        f"127.0.0.1:{free_port()}",
+    ]
     with open(f"{folder}/{name}.log", "wb") as log:
         process = subprocess.Popen(
             [STOKER, *words, "--name", name, "--data-dir", f"{folder}/{name}", *ports],
@@ -201,7 +209,7 @@ def start(folder, name, *words):
     return process, f"http://127.0.0.1:{http}"
 
 
-def main():
+def main() -> None:
     with tempfile.TemporaryDirectory() as folder:
         leader, url = start(folder, "one", "up", "--gpus", "2", "--gateway", "off")
         processes = [leader]
@@ -209,7 +217,14 @@ def main():
             until("the controller is ready", lambda: fetch(url + "/readyz") and os.path.exists(f"{folder}/one/token"))
             with open(f"{folder}/one/token", encoding="utf-8") as token:
                 os.environ.update(STOKER_SERVER=url, STOKER_TOKEN=token.read().strip(), STOKER_DATA_DIR=f"{folder}/one")
-            for check in (check_terminal, check_dropped_connection, check_input, check_slurm, check_ports_and_rights, check_idle):
+            for check in (
+                check_terminal,
+                check_dropped_connection,
+                check_input,
+                check_slurm,
+                check_ports_and_rights,
+                check_idle,
+            ):
                 check()
                 print("passed:", check.__name__, flush=True)
             follower, os.environ["STOKER_SERVER"] = start(folder, "two", "controller", "--join", url)

@@ -19,7 +19,7 @@ from check import Terminal, fetch, free_port, output, running, start, state, sto
 HOST = Path(os.environ["TEST_HOST"])
 IMAGE = HOST / "images/small"
 PROBE = """
-for file in /dev/nvidia0 /dev/nvidia1 /dev/nvidia-uvm /dev/infiniband/uverbs0 /dev/nvidia-caps-imex-channels/channel0; do
+for file in /dev/nvidia[01] /dev/nvidia-uvm /dev/infiniband/uverbs0 /dev/nvidia-caps-imex-channels/channel0; do
   case $(cat $file 2>&1) in *"device or address"*) printf '%s ' "${file##*/}";; esac
 done
 [ "$(ulimit -l)" = "$(ulimit -Hl)" ] || echo locked memory is not raised
@@ -51,10 +51,14 @@ def make_node() -> None:
     for minor, name in enumerate(["nvidia0", "nvidia1", "infiniband/uverbs0", "nvidia-caps-imex-channels/channel0"]):
         os.mknod(f"/dev/{name}", stat.S_IFCHR | 0o666, os.makedev(195, minor))
     for gpu in (0, 1):
-        write(Path(f"/proc/driver/nvidia/gpus/0000:f{gpu}:00.0/information"), f"GPU UUID: GPU-{gpu}\nDevice Minor: {gpu}\n")
+        write(
+            Path(f"/proc/driver/nvidia/gpus/0000:f{gpu}:00.0/information"),
+            f"GPU UUID: GPU-{gpu}\nDevice Minor: {gpu}\n",
+        )
     write(HOST / "answers", "")
     write(HOST / "bin/nvidia-modprobe", "#!/bin/sh\nmknod /dev/nvidia-uvm c 195 9\n")
-    shell(f"gcc -shared -fPIC '-DSTATE=\"{HOST}/answers\"' -o {HOST}/libnvidia-ml.so.1 agent/src/test/resources/nvml-stand-in.c")
+    source = "agent/src/test/resources/nvml-stand-in.c"
+    shell(f"gcc -shared -fPIC '-DSTATE=\"{HOST}/answers\"' -o {HOST}/libnvidia-ml.so.1 {source}")
     os.environ.update(LD_LIBRARY_PATH=str(HOST), PATH=f"{HOST}/bin:{os.environ['PATH']}")
 
 
@@ -63,7 +67,7 @@ def cluster(name: str, *words: str) -> Iterator[None]:
     for variable in ("STOKER_SERVER", "STOKER_TOKEN"):
         os.environ.pop(variable, None)
     options = ["--gateway", "off", "--node-images", str(IMAGE.parent), "--node-env", "NCCL_IB_HCA=mlx5_0,mlx5_1"]
-    process, url = start(HOST, name, "up", *options, *words)
+    process, url = start(str(HOST), name, "up", *options, *words)
     try:
         until("the controller is ready", lambda: fetch(url + "/readyz") and (HOST / name / "token").exists())
         os.environ.update(STOKER_SERVER=url, STOKER_TOKEN=(HOST / name / "token").read_text().strip())
@@ -106,7 +110,9 @@ def check_gpus_and_terminals() -> None:
     terminal.expect(r"[$#] ")
     if shutil.which("runc"):  # crun 1.8.1 does not pass a new size on.
         terminal.resize(40, 120)
-        terminal.expect(r"size=40 120", 'until [ "$(stty size)" != "30 100" ]; do sleep 0.1; done; echo size=$(stty size)\n')
+        terminal.expect(
+            r"size=40 120", 'until [ "$(stty size)" != "30 100" ]; do sleep 0.1; done; echo size=$(stty size)\n'
+        )
     assert terminal.code("exit 5\n") == 5
     done = stoker("exec", first, "--", "sh", "-c", "cat; exit 3", stdin=b"typed")
     assert (done.returncode, done.stdout) == (3, b"typed"), done
@@ -115,15 +121,21 @@ def check_gpus_and_terminals() -> None:
 
 def check_cdi() -> None:
     write(HOST / "libcuda.so.1", "the driver")
-    write(HOST / "hook", f"#!/bin/sh\necho \"$1\" > {HOST}/hooked\n")
+    write(HOST / "hook", f'#!/bin/sh\necho "$1" > {HOST}/hooked\n')
     edits = {
         "env": ["FROM=cdi"],
-        "mounts": [{"hostPath": f"{HOST}/libcuda.so.1", "containerPath": "/lib/libcuda.so.1", "options": ["ro", "bind"]}],
+        "mounts": [
+            {"hostPath": f"{HOST}/libcuda.so.1", "containerPath": "/lib/libcuda.so.1", "options": ["ro", "bind"]}
+        ],
         "hooks": [{"hookName": "createContainer", "path": f"{HOST}/hook", "args": ["hook", "update-ldcache"]}],
     }
-    devices = [{"name": f"GPU-{gpu}", "containerEdits": {"deviceNodes": [{"path": f"/dev/nvidia{gpu}"}]}} for gpu in (0, 1)]
+    devices = [
+        {"name": f"GPU-{gpu}", "containerEdits": {"deviceNodes": [{"path": f"/dev/nvidia{gpu}"}]}} for gpu in (0, 1)
+    ]
     spec = Path("/run/cdi/nvidia.json")
-    write(spec, json.dumps({"cdiVersion": "0.6.0", "kind": "nvidia.com/gpu", "containerEdits": edits, "devices": devices}))
+    write(
+        spec, json.dumps({"cdiVersion": "0.6.0", "kind": "nvidia.com/gpu", "containerEdits": edits, "devices": devices})
+    )
     said = run("echo $FROM $(cat /lib/libcuda.so.1) $(ls /dev/nvidia? | wc -l)", "--gpus", "1", "--image", "small")
     assert said == "cdi the driver 1", said
     assert (HOST / "hooked").read_text() == "update-ldcache\n"
@@ -137,7 +149,9 @@ def check_cores() -> None:
     part = running("--cpus", "0.5", "--image", "small", "--", "sleep", "600")
     before = inside(part, CPUS)
     whole = running("--cpus", "1", "--memory", "256M", "--image", "small", "--", "sleep", "600")
-    own, limit = inside(whole, CPUS + "; cat /sys/fs/cgroup/memory.max /sys/fs/cgroup/memory/memory.limit_in_bytes || :").split()
+    own, limit = inside(
+        whole, CPUS + "; cat /sys/fs/cgroup/memory.max /sys/fs/cgroup/memory/memory.limit_in_bytes || :"
+    ).split()
     rest = inside(part, CPUS)
     assert own.isdigit() and own not in rest.replace("-", ",").split(","), (own, rest)
     assert int(limit) == 256 << 20
@@ -149,13 +163,17 @@ def check_cores() -> None:
 def start_registry(registry: str, silent: str) -> None:
     storage = {"filesystem": {"rootdirectory": f"{HOST}/registry"}}
     write(HOST / "registry.yml", json.dumps({"version": "0.1", "storage": storage, "http": {"addr": registry}}))
-    write(HOST / "registries.conf", "".join(f'[[registry]]\nlocation = "{one}"\ninsecure = true\n' for one in (registry, silent)))
+    write(
+        HOST / "registries.conf",
+        "".join(f'[[registry]]\nlocation = "{one}"\ninsecure = true\n' for one in (registry, silent)),
+    )
     os.environ["CONTAINERS_REGISTRIES_CONF"] = f"{HOST}/registries.conf"
     shell(f"docker-registry serve {HOST}/registry.yml >{HOST}/registry.log 2>&1 &")
     until("the registry answers", lambda: fetch(f"http://{registry}/v2/"))
     shell(f"""
         tar -c -C {IMAGE} . | podman import -q --change 'ENV MADE=upstream' - made >/dev/null
-        podman push -q made {registry}/team/small:1 && podman push -q made {registry}/other/small:1 && podman rmi made >/dev/null
+        podman push -q made {registry}/team/small:1 && podman push -q made {registry}/other/small:1
+        podman rmi made >/dev/null
         : >{HOST}/registry.log
     """)
 
