@@ -30,6 +30,7 @@
     <module>chaos</module>
     <module>cli</module>
     <module>gateway</module>
+    <module>kubernetes</module>
     <module>dist</module>
     <module>bench</module>
     <module>rules</module>
@@ -53,14 +54,15 @@
     <grpc.version>1.85.1</grpc.version>
     <protobuf.version>4.33.1</protobuf.version>
     <ratis.version>3.3.0</ratis.version>
+    <fabric8.version>8.0.0</fabric8.version>
     <jackson.version>2.21.9</jackson.version>
     <bouncycastle.version>1.87</bouncycastle.version>
     <nimbus.version>10.10</nimbus.version>
     <prometheus.version>1.4.3</prometheus.version>
-    <slf4j.version>2.0.17</slf4j.version>
+    <slf4j.version>2.0.20</slf4j.version>
     <logback.version>1.6.8</logback.version>
     <picocli.version>4.7.7</picocli.version>
-    <snakeyaml.version>3.0.1</snakeyaml.version>
+    <snakeyaml.version>3.1.1</snakeyaml.version>
     <fastcsv.version>4.4.0</fastcsv.version>
     <re2j.version>1.8</re2j.version>
     <sqlite.version>3.54.1.0</sqlite.version>
@@ -97,6 +99,7 @@
       <dependency><groupId>io.stoker</groupId><artifactId>stoker-gateway</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.stoker</groupId><artifactId>stoker-chaos</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.stoker</groupId><artifactId>stoker-cli</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.stoker</groupId><artifactId>stoker-kubernetes</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.stoker</groupId><artifactId>stoker-dist</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.stoker</groupId><artifactId>stoker-bench</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.netty</groupId><artifactId>netty-bom</artifactId><version>${netty.version}</version><type>pom</type><scope>import</scope></dependency>
@@ -105,11 +108,17 @@
         <!-- A second Jackson, for the JSON types of Vert.x, which Stoker does not use. -->
         <exclusions><exclusion><groupId>tools.jackson.core</groupId><artifactId>*</artifactId></exclusion></exclusions>
       </dependency>
+      <dependency>
+        <groupId>io.fabric8</groupId><artifactId>kubernetes-client</artifactId><version>${fabric8.version}</version>
+        <!-- It uses the JDK's HTTP client instead. -->
+        <exclusions><exclusion><groupId>io.fabric8</groupId><artifactId>kubernetes-httpclient-vertx-5</artifactId></exclusion></exclusions>
+      </dependency>
+      <dependency><groupId>io.fabric8</groupId><artifactId>kubernetes-httpclient-jdk</artifactId><version>${fabric8.version}</version></dependency>
       <dependency><groupId>io.grpc</groupId><artifactId>grpc-bom</artifactId><version>${grpc.version}</version><type>pom</type><scope>import</scope></dependency>
       <dependency><groupId>com.google.protobuf</groupId><artifactId>protobuf-java</artifactId><version>${protobuf.version}</version></dependency>
       <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-databind</artifactId><version>${jackson.version}</version></dependency>
       <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-core</artifactId><version>${jackson.version}</version></dependency>
-      <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-annotations</artifactId><version>2.21</version></dependency>
+      <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-annotations</artifactId><version>2.22</version></dependency>
       <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId><version>${slf4j.version}</version></dependency>
       <dependency><groupId>org.slf4j</groupId><artifactId>jul-to-slf4j</artifactId><version>${slf4j.version}</version></dependency>
       <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId><version>${logback.version}</version></dependency>

@@ -10,6 +10,7 @@
     <dependency><groupId>io.stoker</groupId><artifactId>stoker-cli</artifactId></dependency>
     <dependency><groupId>io.stoker</groupId><artifactId>stoker-server</artifactId></dependency>
     <dependency><groupId>io.stoker</groupId><artifactId>stoker-gateway</artifactId></dependency>
+    <dependency><groupId>io.stoker</groupId><artifactId>stoker-kubernetes</artifactId></dependency>
     <dependency><groupId>io.stoker</groupId><artifactId>stoker-agent</artifactId></dependency>
     <dependency><groupId>io.stoker</groupId><artifactId>stoker-simulator</artifactId></dependency>
     <dependency><groupId>io.stoker</groupId><artifactId>stoker-chaos</artifactId></dependency>

@@ -207,6 +207,10 @@ public sealed interface Command
         }
     }
 
+    /// Says what pods of other schedulers use of a node, see [ForeignUse].
+    record ReportForeignUse(long at, int nodeId, int gpus, int cpuMilli, long memoryMib)
+            implements NodeCommand {}
+
     /// Keeps new work off a node; its workers run on.
     record DrainNode(long at, int nodeId, String by, String reason) implements NodeCommand {}
 

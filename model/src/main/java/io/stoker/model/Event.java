@@ -313,6 +313,9 @@ public sealed interface Event
     /// A node takes new work again.
     record NodeUndrained(int nodeId, String by) implements NodeEvent {}
 
+    /// Pods of other schedulers use more or less of a node.
+    record ForeignUseChanged(int nodeId, ForeignUse use) implements NodeEvent {}
+
     /// A node left the cluster.
     record NodeRemoved(int nodeId, String by) implements NodeEvent {}
 

@@ -31,7 +31,8 @@ public final class FeatureLevel {
 
     /// Simulated jobs can be asked to save. Drivers name MIG profiles and GPU variants. Elastic
     /// gangs hold spares, and failure risk chooses among held spares. Prices, and the cost of each
-    /// job. Node selectors, and reservations of single GPUs.
+    /// job. Node selectors, and reservations of single GPUs. Kubernetes nodes. A node keeps its
+    /// workers when only its labels change.
     public static final int SIXTH = 6;
 
     /// The newest level that this version understands.
@@ -108,7 +109,7 @@ public final class FeatureLevel {
             case Command.SetWitnesses _, Command.AnnounceStop _, Command.LoseWorkers _ -> WITNESSES;
             case IssuerUserCommand.LinkIssuerUser _, IssuerUserCommand.UnlinkIssuerUser _ ->
                     ISSUER_USERS;
-            case PriceCommand.SetRate _ -> SIXTH;
+            case PriceCommand.SetRate _, Command.ReportForeignUse _ -> SIXTH;
             case ServiceCommand.PutService _,
                     DecommissionCommand.DecommissionNode _,
                     DecommissionCommand.CancelDecommission _,

@@ -15,6 +15,13 @@ public final class NodeSelector {
     /// The label of a job that holds its selector.
     public static final String LABEL = "stoker/node-selector";
 
+    /// The label of every Kubernetes node.
+    public static final String KUBERNETES = "stoker/kubernetes";
+
+    /// The label of Kubernetes nodes with a taint that the pods of Stoker's own jobs do not
+    /// tolerate.
+    public static final String TAINTED = "stoker/tainted";
+
     public static final String HOSTNAME = "hostname";
     public static final int MAX_LENGTH = 4_096;
 

@@ -99,6 +99,12 @@ public record NodeSpec(
                 0);
     }
 
+    /// {@return whether the other has other labels, and is otherwise the same}
+    public boolean differsInLabelsOnly(NodeSpec other) {
+        return !labels.equals(other.labels)
+                && toBuilder().labels(other.labels).build().equals(other);
+    }
+
     private static long allGpus(int count) {
         return count == 0 ? 0 : -1L >>> (64 - count);
     }

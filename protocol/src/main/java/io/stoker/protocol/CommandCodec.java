@@ -284,6 +284,7 @@ public final class CommandCodec {
                                     .setBy(c.by()));
             case Command.PutPowerBudget c -> record.setPutPowerBudget(PowerCodec.encode(c));
             case Command.DeletePowerBudget c -> record.setDeletePowerBudget(PowerCodec.encode(c));
+            case Command.ReportForeignUse c -> record.setReportForeignUse(LeaseCodec.encode(c));
             case PriceCommand.SetRate c -> record.setSetRate(CostCodec.encode(c));
             case IssuerUserCommand c -> IssuerUserCodec.encode(c, record);
             case DecommissionCommand c -> DecommissionCodec.encode(c, record);
@@ -382,6 +383,8 @@ public final class CommandCodec {
                         FailureCodec.decode(record.getAt(), record.getReportStraggler());
                 case PUT_POWER_BUDGET, DELETE_POWER_BUDGET -> PowerCodec.command(record);
                 case CREATE_TOKEN, REVOKE_TOKEN, SET_SIGNING_KEY -> AccessCodec.command(record);
+                case REPORT_FOREIGN_USE ->
+                        LeaseCodec.decode(record.getAt(), record.getReportForeignUse());
                 case SET_RATE -> CostCodec.decode(record.getAt(), record.getSetRate());
                 case LINK_ISSUER_USER, UNLINK_ISSUER_USER -> IssuerUserCodec.decode(record);
                 case DECOMMISSION_NODE, CANCEL_DECOMMISSION -> DecommissionCodec.decode(record);

@@ -1,8 +1,10 @@
 package io.stoker.protocol;
 
 import io.stoker.model.Command;
+import io.stoker.model.ForeignUse;
 import io.stoker.model.NodeLease;
 import io.stoker.protocol.proto.CommandRecord;
+import io.stoker.protocol.proto.ForeignUseRecord;
 import io.stoker.protocol.proto.NodeLeaseRecord;
 
 /// Encodes witnesses and planned stops for the journal and for snapshots.
@@ -63,5 +65,33 @@ final class LeaseCodec {
                 m.getWitnessesList(),
                 m.getStopMillis(),
                 m.getStoppedIn());
+    }
+
+    static ForeignUseRecord encode(Command.ReportForeignUse c) {
+        return ForeignUseRecord.newBuilder()
+                .setNodeId(c.nodeId())
+                .setGpus(c.gpus())
+                .setCpuMilli(c.cpuMilli())
+                .setMemoryMib(c.memoryMib())
+                .build();
+    }
+
+    static ForeignUseRecord encode(ForeignUse use) {
+        return ForeignUseRecord.newBuilder()
+                .setGpus(use.gpus())
+                .setCpuMilli(use.cpuMilli())
+                .setMemoryMib(use.memoryMib())
+                .setHeld(WordsCodec.encode(use.held()))
+                .build();
+    }
+
+    static Command.ReportForeignUse decode(long at, ForeignUseRecord r) {
+        return new Command.ReportForeignUse(
+                at, r.getNodeId(), r.getGpus(), r.getCpuMilli(), r.getMemoryMib());
+    }
+
+    static ForeignUse decode(ForeignUseRecord r) {
+        return new ForeignUse(
+                r.getGpus(), r.getCpuMilli(), r.getMemoryMib(), WordsCodec.decode(r.getHeld()));
     }
 }

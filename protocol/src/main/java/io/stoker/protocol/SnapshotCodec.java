@@ -7,6 +7,7 @@ import io.stoker.model.AccessToken;
 import io.stoker.model.Decommission;
 import io.stoker.model.FaultImage;
 import io.stoker.model.FeatureLevel;
+import io.stoker.model.ForeignUse;
 import io.stoker.model.GeneratorSpec;
 import io.stoker.model.GpuTime;
 import io.stoker.model.IssuerUser;
@@ -123,6 +124,7 @@ public final class SnapshotCodec {
                     PieceRecord.newBuilder().setDecommission(DecommissionCodec.encode(one));
             case NodeFaults faults ->
                     PieceRecord.newBuilder().setNodeFaults(NodeFaultsCodec.encode(faults));
+            case ForeignUse use -> PieceRecord.newBuilder().setForeignUse(LeaseCodec.encode(use));
             case RateImage(Rate rate) -> PieceRecord.newBuilder().setRate(CostCodec.encode(rate));
             case Pool pool -> PieceRecord.newBuilder().setPool(PoolCodec.encode(pool));
             case Service service ->
@@ -371,6 +373,7 @@ public final class SnapshotCodec {
                 case DECOMMISSION ->
                         resources.add(DecommissionCodec.decode(piece.getDecommission()));
                 case NODE_FAULTS -> resources.add(NodeFaultsCodec.decode(piece.getNodeFaults()));
+                case FOREIGN_USE -> resources.add(LeaseCodec.decode(piece.getForeignUse()));
                 case RATE -> resources.add(new RateImage(CostCodec.decode(piece.getRate())));
                 case POOL -> resources.add(PoolCodec.decode(piece.getPool()));
                 case SERVICE -> resources.add(ServiceCodec.decode(piece.getService()));

@@ -250,6 +250,7 @@ final class Examples {
                         "gpu:H100",
                         new Rate.Period(AT, Optional.of(new Curve(0, 3_600_000, 2.5, 1.25))),
                         "root"));
+        all.put("ReportForeignUse", new Command.ReportForeignUse(AT, 3, 2, 1_500, 4_096));
         all.put("UnlinkIssuerUser", new IssuerUserCommand.UnlinkIssuerUser(AT, "ada", "root"));
         all.put("DeletePowerBudget", new Command.DeletePowerBudget(AT, Level.CLUSTER, "", "ada"));
         all.put(

@@ -29,7 +29,7 @@ final class RandomCommands extends RandomCluster {
 
     private Command command() {
         long at = number();
-        return switch (draws.below(56)) {
+        return switch (draws.below(57)) {
             case 0 -> new Command.SubmitJob(at, job(), maybe(this::key));
             case 1 -> new Command.CancelJob(at, number(), text(0, 9), text(0, 30));
             case 2 -> new Command.HoldJob(at, number(), text(0, 9));
@@ -99,6 +99,9 @@ final class RandomCommands extends RandomCluster {
                             at, new IssuerUser("ada", "https://a", "" + number()));
             case 53 -> List.copyOf(ServiceExamples.commands(at).values()).get(draws.below(7));
             case 54 -> List.copyOf(PoolExamples.commands(at).values()).get(draws.below(9));
+            case 56 ->
+                    new Command.ReportForeignUse(
+                            at, draws.below(99), draws.below(9), draws.below(9_999), number());
             case 55 -> new PriceCommand.SetRate(at, text(1, 9), period(), text(0, 9));
             case 52 -> new IssuerUserCommand.UnlinkIssuerUser(at, text(1, 9), text(0, 9));
             default -> new Command.SetGenerator(at, generator(), text(0, 9));

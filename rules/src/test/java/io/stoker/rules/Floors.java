@@ -32,7 +32,10 @@ final class Floors {
         table.put("client", List.of("api", "spec"));
         table.put("cli", List.of("client", "scheduler", "protocol", "trust"));
         table.put("gateway", List.of("server", "client"));
-        table.put("dist", List.of("cli", "server", "gateway", "agent", "simulator", "chaos"));
+        table.put("kubernetes", List.of("server", "agent"));
+        table.put(
+                "dist",
+                List.of("cli", "server", "gateway", "kubernetes", "agent", "simulator", "chaos"));
         table.put("bench", List.of("dist"));
         return java.util.Collections.unmodifiableMap(table);
     }

@@ -69,7 +69,10 @@ final class Libraries {
         for (Path jar : jars) {
             Matcher name = IN_REPOSITORY.matcher(jar.toString());
             if (name.matches()) {
-                String other = versions.putIfAbsent(name.group(1), name.group(2));
+                // Jackson 3, which fabric8 uses, has other packages than Jackson 2 and runs beside
+                // it.
+                String line = jar.toString().contains("/tools/jackson/") ? " 3" : "";
+                String other = versions.putIfAbsent(name.group(1) + line, name.group(2));
                 if (other != null && !other.equals(name.group(2))) {
                     twice.add("%s %s and %s".formatted(name.group(1), other, name.group(2)));
                 }

@@ -275,6 +275,16 @@ public record WorkerEnvironment(
         return new TorchVariables(order, place, ranks, devices(order.allocation()));
     }
 
+    /// {@return the variables that depend on no file or device of the node}
+    public SortedMap<String, String> portable(Order.StartWorker order, long nowMillis) {
+        TreeMap<String, String> variables = new TreeMap<>();
+        GangPlace place = GangPlace.of(order, nodeName);
+        gang(order, place, variables);
+        variables.putAll(order.spec().environment());
+        identity(order, place, variables, nowMillis);
+        return variables;
+    }
+
     /// {@return what tells the ranks of a worker apart, by rank; empty when its program is started
     /// once}
     public SortedMap<Integer, SortedMap<String, String>> ranks(Order.StartWorker order) {

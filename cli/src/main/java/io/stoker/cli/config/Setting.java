@@ -38,6 +38,16 @@ public enum Setting {
             "",
             Kind.TEXT,
             "hosts whose webhooks jobs may name, such as hooks.example.org,*.chat.example.org:8443; default none"),
+    KUBECONFIG(
+            "kubeconfig",
+            "",
+            Kind.TEXT,
+            "schedule the pods of this Kubernetes cluster: a file, or in-cluster; default none"),
+    KUBE_NAMESPACE(
+            "kubeNamespace",
+            "",
+            Kind.TEXT,
+            "namespace for the pods of jobs with an image; default that of the kubeconfig"),
     NOTIFY_COMMAND(
             "notifyCommand",
             "",

@@ -10,11 +10,13 @@ import io.stoker.control.state.Node;
 import io.stoker.control.state.Worker;
 import io.stoker.model.DependencyRules.Condition;
 import io.stoker.model.DependencyRules.Kind;
+import io.stoker.model.ForeignUse;
 import io.stoker.model.JobState;
 import io.stoker.model.NodeState;
 import io.stoker.model.WorkerState;
 import io.stoker.scheduler.reservation.PromisedPlace;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -81,6 +83,11 @@ public final class Invariants {
             long cpu = 0;
             long memory = 0;
             var extra = new HeldExtra(node.spec());
+            if (state.foreign().get(node.id()) instanceof ForeignUse use) {
+                Arrays.setAll(held, gpu -> (use.held().gpuMask() >>> gpu & 1) * 1_000);
+                cpu = use.held().cpuMilli();
+                memory = use.held().memoryMib();
+            }
             for (Worker worker : node.holders()) {
                 require(
                         worker.holding(),

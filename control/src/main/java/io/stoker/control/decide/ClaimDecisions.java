@@ -10,6 +10,7 @@ import io.stoker.model.Allocation;
 import io.stoker.model.Cause;
 import io.stoker.model.Event;
 import io.stoker.model.Eviction;
+import io.stoker.model.ForeignUse;
 import io.stoker.model.GangPlacement;
 import io.stoker.model.NodeState;
 import io.stoker.model.Plan;
@@ -213,6 +214,9 @@ public final class ClaimDecisions {
         }
         var sum = new NodeSum(node.spec());
         wanted.forEach(sum::add);
+        if (state.foreign().get(nodeId) instanceof ForeignUse use) {
+            sum.add(use.held());
+        }
         state.scheduling().claims().on(nodeId, exceptJobId).forEach(sum::add);
         for (Worker worker : node.holders()) {
             if (worker.attempt().live() && !worker.left() && !leaving.contains(worker.attempt())) {
@@ -266,6 +270,7 @@ public final class ClaimDecisions {
                 || event instanceof Event.QueueChanged
                 || event instanceof Event.NodeLost
                 || event instanceof Event.NodeReturned
+                || event instanceof Event.ForeignUseChanged
                 || event instanceof Event.NodeDrained
                 || event instanceof Event.NodeRemoved
                 || event instanceof Event.ReservationChanged

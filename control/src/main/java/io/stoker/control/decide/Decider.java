@@ -1,6 +1,7 @@
 package io.stoker.control.decide;
 
 import io.stoker.control.cost.PriceDecisions;
+import io.stoker.control.kubernetes.ForeignUses;
 import io.stoker.control.pool.decide.PoolDecisions;
 import io.stoker.control.state.ClusterState;
 import io.stoker.model.Command;
@@ -75,6 +76,8 @@ public final class Decider {
             case Command.CreateReservation c -> ReservationDecisions.create(state, c);
             case Command.DeleteReservation c -> ReservationDecisions.delete(state, c);
             case Command.TurnReservation c -> ReservationDecisions.turn(state, c);
+            case Command.ReportForeignUse c ->
+                    Decision.done(ForeignUses.report(state, c), c.nodeId());
             case PriceCommand.SetRate c -> Decision.done(List.of(PriceDecisions.set(state, c)), 0);
             case IssuerUserCommand c -> IssuerUserDecisions.decide(state, c);
             case DecommissionCommand.DecommissionNode c -> NodeDecisions.decommission(state, c);

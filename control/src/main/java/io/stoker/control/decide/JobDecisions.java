@@ -1,6 +1,7 @@
 package io.stoker.control.decide;
 
 import io.stoker.control.cost.PriceDecisions;
+import io.stoker.control.kubernetes.ForeignUses;
 import io.stoker.control.state.Attempt;
 import io.stoker.control.state.ClusterState;
 import io.stoker.control.state.Job;
@@ -26,7 +27,7 @@ final class JobDecisions {
         if (replayed.isPresent()) {
             return replayed.get();
         }
-        JobSpec spec = c.spec();
+        JobSpec spec = ForeignUses.confined(state, c.spec());
         Optional<Rejection> refusal = refuses(state, spec);
         return refusal.isPresent()
                 ? Decision.refused(refusal.get())
@@ -48,10 +49,11 @@ final class JobDecisions {
         if (reserved.isPresent()) {
             return reserved;
         }
-        String selector = NodeSelector.of(spec);
+        JobSpec confined = ForeignUses.confined(state, spec);
+        String selector = NodeSelector.of(confined);
         // A pool may bring the nodes.
         if (!selector.isEmpty() && state.pools().isEmpty() && state.free().hasNodes(spec.realm())) {
-            long fitting = state.scheduling().windows().selections().capacity(spec);
+            long fitting = state.scheduling().windows().selections().capacity(confined);
             int least = spec.elastic().active() ? spec.elastic().minWorkers() : spec.places();
             if (fitting < least) {
                 return Optional.of(new Rejection.NoSuchNodes(selector, least, fitting));
@@ -60,15 +62,16 @@ final class JobDecisions {
         return DependencyDecisions.unknown(state, spec);
     }
 
-    static Event.JobSubmitted submitted(long id, JobSpec spec, long at) {
+    static Event.JobSubmitted submitted(ClusterState state, long id, JobSpec spec, long at) {
         long beginAt = spec.time().beginAt();
-        return new Event.JobSubmitted(id, spec, beginAt > at ? beginAt : 0);
+        return new Event.JobSubmitted(
+                id, ForeignUses.confined(state, spec), beginAt > at ? beginAt : 0);
     }
 
     private static Decision accept(ClusterState state, Command.SubmitJob c, JobSpec spec) {
         long id = state.nextJobId();
         var events = new ArrayList<Event>(3);
-        events.add(submitted(id, spec, c.at()));
+        events.add(submitted(state, id, spec, c.at()));
         Keys.remember(state, c.at(), c.idempotencyKey(), id, events);
         @Nullable Rejection tooLarge = GangSizes.tooLarge(state, id, spec);
         if (tooLarge == null) {

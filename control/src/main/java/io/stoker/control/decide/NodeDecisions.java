@@ -58,7 +58,10 @@ final class NodeDecisions {
         }
         var events = new ArrayList<Event>();
         Predicate<Worker> gone;
-        if (!node.spec().equals(c.spec())) {
+        boolean relabelled =
+                state.featureLevel() >= FeatureLevel.SIXTH
+                        && node.spec().differsInLabelsOnly(c.spec());
+        if (!relabelled && !node.spec().equals(c.spec())) {
             gone = _ -> true; // Other hardware: nothing held there can be carried over.
         } else if (!last.sameLife(registration)) {
             gone = NodeDecisions::ranOnce;

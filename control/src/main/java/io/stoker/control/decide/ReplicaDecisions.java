@@ -63,7 +63,7 @@ final class ReplicaDecisions {
             var ids = new ArrayList<Long>();
             for (int i = 0; i < c.additions().count(); i++) {
                 ids.add(state.nextJobId() + i);
-                events.add(JobDecisions.submitted(ids.getLast(), job, c.at()));
+                events.add(JobDecisions.submitted(state, ids.getLast(), job, c.at()));
                 replicas.add(ServiceStatus.Replica.pending(ids.getLast(), status.target(), c.at()));
             }
             events.add(

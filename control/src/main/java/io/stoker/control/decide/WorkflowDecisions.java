@@ -44,6 +44,7 @@ final class WorkflowDecisions {
             }
             events.add(
                     JobDecisions.submitted(
+                            state,
                             numbers.get(i),
                             PriceDecisions.withBestStart(
                                     state, waiting(steps.get(i), numbers), c.at()),

@@ -291,6 +291,7 @@ public final class SchedulingLoop implements Loop {
                     Event.JobFinished _,
                     Event.NodeJoined _,
                     Event.NodeReturned _,
+                    Event.ForeignUseChanged _,
                     Event.NodeCleared _,
                     Event.NodeUndrained _,
                     Event.NodeSuspected _,

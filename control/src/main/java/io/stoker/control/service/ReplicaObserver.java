@@ -113,7 +113,9 @@ record ReplicaObserver(ClusterState state, Map<Long, ReplicaProbe> probes, Gatew
                         ? Phase.READY
                         : replica.phase() == Phase.STARTING ? Phase.STARTING : Phase.UNREADY;
         String host =
-                state.node(replica.nodeId()) instanceof Node node ? node.spec().address() : "";
+                probe.host().isEmpty() && state.node(replica.nodeId()) instanceof Node node
+                        ? node.spec().address()
+                        : probe.host();
         String address =
                 (host.contains(":") && !host.startsWith("[") ? "[" + host + "]" : host)
                         + ":"

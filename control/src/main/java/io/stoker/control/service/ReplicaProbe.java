@@ -5,4 +5,16 @@ package io.stoker.control.service;
 /// @param dead whether its liveness probe has failed
 /// @param message why a probe fails
 public record ReplicaProbe(
-        long jobId, long epoch, int port, boolean ready, boolean dead, String message) {}
+        long jobId,
+        long epoch,
+        int port,
+        boolean ready,
+        boolean dead,
+        String message,
+        String host) {
+    /// A probe of a replica that listens at its node's address.
+    public ReplicaProbe(
+            long jobId, long epoch, int port, boolean ready, boolean dead, String message) {
+        this(jobId, epoch, port, ready, dead, message, "");
+    }
+}

@@ -8,6 +8,7 @@ import io.stoker.model.AccessImage;
 import io.stoker.model.AccessToken;
 import io.stoker.model.FaultImage;
 import io.stoker.model.FeatureLevel;
+import io.stoker.model.ForeignUse;
 import io.stoker.model.GeneratorSpec;
 import io.stoker.model.GpuTime;
 import io.stoker.model.JobImage;
@@ -90,6 +91,7 @@ public final class ClusterState {
     final ServiceTable.Histories loadHistories = new ServiceTable.Histories();
     final NodeTally.Histories faultHistories = new NodeTally.Histories();
     final Ledger.Rates rates = new Ledger.Rates();
+    final LeaseTable.Foreign foreign = new LeaseTable.Foreign();
 
     /// Not part of the state: forks and simulations have none.
     transient @Nullable Accountant accountant;
@@ -107,7 +109,8 @@ public final class ClusterState {
                     decommissions,
                     loadHistories,
                     faultHistories,
-                    rates);
+                    rates,
+                    foreign);
 
     Optional<SigningKey> signingKey = Optional.empty();
     int featureLevel = FeatureLevel.FIRST;
@@ -512,6 +515,10 @@ public final class ClusterState {
 
     public NodeTally.Histories faultHistories() {
         return faultHistories;
+    }
+
+    public Table<Integer, ForeignUse> foreign() {
+        return foreign;
     }
 
     public Prices prices() {

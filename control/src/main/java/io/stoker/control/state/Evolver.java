@@ -5,6 +5,7 @@ import io.stoker.model.DecommissionEvent;
 import io.stoker.model.ElasticRules;
 import io.stoker.model.Event;
 import io.stoker.model.FaultImage;
+import io.stoker.model.FeatureLevel;
 import io.stoker.model.IssuerUserEvent;
 import io.stoker.model.JobSpec;
 import io.stoker.model.JobState;
@@ -151,6 +152,7 @@ public final class Evolver {
             case Event.JobRequeued e -> requeued(state, at, e);
             case Event.NodeJoined e -> joined(state, at, e);
             case Event.NodeReturned e -> returned(state, at, e);
+            case Event.ForeignUseChanged e -> state.foreign.evolve(state, e.use());
             case Event.NodeSuspected e ->
                     moveNode(state, at, e.nodeId(), NodeState.SUSPECT, "silent");
             case Event.NodeCleared e -> moveNode(state, at, e.nodeId(), NodeState.UP, "");
@@ -181,6 +183,7 @@ public final class Evolver {
                 }
                 Invariant.require(
                         node.holders().isEmpty(), "I1: node %d removed while held", node.id, 0);
+                state.foreign.drop(state, node.id);
                 state.free.removeNode(node.id);
                 state.nodeSlots.set(node.id, null);
                 state.leases.remove(node.id);
@@ -387,9 +390,13 @@ public final class Evolver {
 
     private static void returned(ClusterState state, long at, Event.NodeReturned e) {
         Node node = node(state, e.nodeId());
-        if (!node.spec.equals(e.spec())) {
+        if (state.featureLevel >= FeatureLevel.SIXTH && node.spec.differsInLabelsOnly(e.spec())) {
+            state.free.addNode(node.id, e.spec());
+            node.spec = e.spec();
+        } else if (!node.spec.equals(e.spec())) {
             Invariant.require(
                     node.holders().isEmpty(), "I1: node %d changed while held", node.id, 0);
+            state.foreign.drop(state, node.id);
             state.free.removeNode(node.id);
             state.free.addNode(node.id, e.spec());
             if (node.state != NodeState.LOST) {

@@ -329,4 +329,8 @@ public final class Job {
     public @Nullable Promise promise() {
         return promise;
     }
+
+    public long submittedAt() {
+        return submittedAt;
+    }
 }

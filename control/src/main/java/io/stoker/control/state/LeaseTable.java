@@ -1,5 +1,6 @@
 package io.stoker.control.state;
 
+import io.stoker.model.ForeignUse;
 import io.stoker.model.NodeLease;
 
 /// Witnesses and planned stops by node number. The nodes' events change them.
@@ -12,5 +13,30 @@ public final class LeaseTable extends ResourceTable<Integer, NodeLease> {
     @Override
     Integer key(String id) {
         return Integer.valueOf(id);
+    }
+
+    /// What other schedulers use, by node. It is withheld in the free index.
+    static final class Foreign extends ResourceTable<Integer, ForeignUse> {
+        Foreign() {
+            super(ForeignUse.class, ForeignUse.KIND);
+        }
+
+        @Override
+        Integer key(String id) {
+            return Integer.valueOf(id);
+        }
+
+        void evolve(ClusterState state, ForeignUse use) {
+            drop(state, use.held().nodeId());
+            store(state, use);
+            state.free.withhold(use.held(), 1);
+        }
+
+        void drop(ClusterState state, int nodeId) {
+            if (get(nodeId) instanceof ForeignUse before) {
+                state.free.withhold(before.held(), -1);
+                remove(nodeId);
+            }
+        }
     }
 }

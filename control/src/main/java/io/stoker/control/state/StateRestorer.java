@@ -74,6 +74,7 @@ public final class StateRestorer {
         state.tables.forEach(table -> table.restore(state, image));
         state.placementsChanged();
         image.nodes().forEach(node -> addNode(state, node));
+        state.foreign.values().forEach(use -> state.free.withhold(use.held(), 1));
         state.pending.learnFrom(ServiceHistory.of(image.jobs()));
         image.jobs().stream().filter(kept).forEach(job -> addJob(state, job));
         state.scheduling.restoreUsage(image.usage());

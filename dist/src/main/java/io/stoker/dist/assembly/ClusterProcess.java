@@ -10,6 +10,7 @@ import io.stoker.cli.core.Version;
 import io.stoker.control.BrainConfig;
 import io.stoker.dist.recovery.RealWork;
 import io.stoker.gateway.Gateway;
+import io.stoker.kubernetes.edge.KubernetesFleet;
 import io.stoker.model.Command;
 import io.stoker.model.GeneratorSpec;
 import io.stoker.model.PolicySpec;
@@ -72,6 +73,12 @@ public final class ClusterProcess implements AutoCloseable {
         Optional<DemoFleet> fleet =
                 plan.demo().map(demo -> parts.keep(DemoFleet.attach(shell, demo)));
         choosePolicies(settings);
+        if (!settings.text(Setting.KUBECONFIG).isEmpty()) {
+            KubernetesFleet.attach(
+                    shell,
+                    settings.text(Setting.KUBECONFIG),
+                    settings.text(Setting.KUBE_NAMESPACE));
+        }
         parts.keep(PoolRunner.start(shell, () -> controller.shell().term() != 0));
         NotifyRules notify =
                 new NotifyRules(

@@ -113,6 +113,13 @@ public final class FreeIndex {
         roster.grew(classAt(node).realm());
     }
 
+    /// Keeps a part of a node from all jobs (`sign` 1), or gives it back (-1). The node does not
+    /// count as busy for it. There must be room, and no open transaction.
+    public void withhold(Allocation part, int sign) {
+        hold(part, sign);
+        roster.grew(realmOf(part.nodeId()));
+    }
+
     /// Tries out what would be if this were held; for transactions. There must be room.
     public void occupy(Allocation tried) {
         change(tried, 1);
@@ -174,7 +181,7 @@ public final class FreeIndex {
         }
     }
 
-    private void apply(Allocation held, int sign) {
+    private void hold(Allocation held, int sign) {
         int node = held.nodeId();
         NodeClass own = classAt(node);
         listing.unlist(node, own);
@@ -183,6 +190,11 @@ public final class FreeIndex {
         if (power.active()) {
             power.changed(node, sign * milliwattsOf(held));
         }
+    }
+
+    private void apply(Allocation held, int sign) {
+        int node = held.nodeId();
+        hold(held, sign);
         nodes.holders[node] += sign;
         if (nodes.holders[node] == (sign > 0 ? 1 : 0)) {
             neighbours.busy(node, sign);

@@ -78,6 +78,7 @@ final class CommandRules {
             case Command.RevokeToken c -> revoke(who, c.id(), c.at());
             case IssuerUserCommand.UnlinkIssuerUser _,
                     PriceCommand _,
+                    Command.ReportForeignUse _,
                     DecommissionCommand _,
                     Command.DeleteQueue _,
                     Command.DrainNode _,

@@ -153,6 +153,8 @@ public record UpVerb(Kind kind) implements Verb {
                 Setting.HISTORY,
                 Setting.NOTIFY_HOSTS,
                 Setting.NOTIFY_COMMAND,
+                Setting.KUBECONFIG,
+                Setting.KUBE_NAMESPACE,
                 Setting.HISTORY_RETENTION,
                 Setting.POLICY_ORDER,
                 Setting.POLICY_PLACE,
@@ -236,7 +238,8 @@ public record UpVerb(Kind kind) implements Verb {
         return new ClusterPlan(
                 own,
                 data,
-                kind != Kind.CONTROLLER,
+                // This machine is no node of a Kubernetes cluster.
+                kind != Kind.CONTROLLER && own.text(Setting.KUBECONFIG).isEmpty(),
                 demo,
                 join.map(word -> ControllerKeys.entered(own, word))
                         .map(url ->

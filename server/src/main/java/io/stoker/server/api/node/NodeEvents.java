@@ -40,6 +40,11 @@ final class NodeEvents {
                             .warning(true);
             case Event.NodeUndrained e ->
                     of("node %s takes work again, said %s", node, e.by()).by(e.by());
+            case Event.ForeignUseChanged e ->
+                    of(
+                                    "node %s has %d GPU(s) that other schedulers use or Kubernetes withholds",
+                                    node, e.use().gpus())
+                            .with("gpus", e.use().gpus());
             case Event.NodeRemoved e -> of("node %s was removed by %s", node, e.by()).by(e.by());
         };
     }

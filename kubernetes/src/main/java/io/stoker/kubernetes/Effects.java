@@ -1,0 +1,25 @@
+package io.stoker.kubernetes;
+
+import io.stoker.control.Input;
+import io.stoker.control.Outcome;
+import io.stoker.kubernetes.object.Call;
+import io.stoker.model.Command;
+import io.stoker.model.PendingReason;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.LongFunction;
+
+/// What the [Reconciler] does to the world. Answers come later, on the thread that steps it.
+public interface Effects {
+    /// @param done gets nothing when the outcome is unknown
+    void propose(LongFunction<Command> command, Consumer<Optional<Outcome>> done);
+
+    void tell(Input input);
+
+    void call(Call call, Consumer<Call.Reply> done);
+
+    /// {@return why a pending job waits}
+    PendingReason reason(long jobId);
+
+    void warn(String message);
+}

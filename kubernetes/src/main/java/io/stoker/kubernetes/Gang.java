@@ -1,0 +1,55 @@
+package io.stoker.kubernetes;
+
+import io.stoker.model.JobSpec;
+import java.util.Comparator;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/// The waiting pods that start together, and their job.
+final class Gang {
+    final String namespace;
+
+    /// A gang's name, or for a pod on its own `pod/` and its UID.
+    final String name;
+
+    final Set<Tracked> waiting = new LinkedHashSet<>();
+
+    /// Keys of the [io.stoker.kubernetes.object.Related] objects that it depends on.
+    final Set<String> reads = new LinkedHashSet<>();
+
+    /// 0 for none.
+    long jobId;
+
+    boolean submitting;
+    boolean explaining;
+
+    /// Why it has no job; empty when it has one, or is about to.
+    String problem = "";
+
+    /// The last job that was refused; it is tried again when the cluster has changed.
+    @Nullable JobSpec refused;
+
+    long refusedVersion;
+    long retryAt;
+    int refusals;
+
+    Gang(String namespace, String name) {
+        this.namespace = namespace;
+        this.name = name;
+    }
+
+    String key() {
+        return namespace + "/" + name;
+    }
+
+    /// {@return the waiting pods in the order of their ranks}
+    List<Tracked> ranked() {
+        return waiting.stream()
+                .sorted(
+                        Comparator.comparingInt((Tracked one) -> one.needs().index())
+                                .thenComparing(one -> one.pod.name()))
+                .toList();
+    }
+}

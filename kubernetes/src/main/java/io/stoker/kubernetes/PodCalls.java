@@ -1,0 +1,122 @@
+package io.stoker.kubernetes;
+
+import io.stoker.kubernetes.object.Call;
+import io.stoker.kubernetes.object.Pod;
+import java.util.function.Consumer;
+
+/// Sends the calls that start and stop pods: one at a time for a pod, and again until the watch
+/// shows their effect.
+final class PodCalls {
+    private static final long WATCH_MILLIS = 10_000;
+
+    private final Cache cache;
+
+    PodCalls(Cache cache) {
+        this.cache = cache;
+    }
+
+    /// From now on the pod counts as on its node, whatever the answer: a lost answer may hide a
+    /// bind.
+    void start(Tracked tracked, Call call, Consumer<String> refused) {
+        cache.update(
+                tracked,
+                () -> {
+                    tracked.pod = call.pod();
+                    tracked.unconfirmed = call;
+                    tracked.callAt = 0;
+                    tracked.failures = 0;
+                });
+        repeat(tracked, refused);
+    }
+
+    /// @param refused hears of a call that has had no effect and will have none
+    void repeat(Tracked tracked, Consumer<String> refused) {
+        if (tracked.unconfirmed instanceof Call call) {
+            boolean first = tracked.callAt == 0;
+            send(
+                    tracked,
+                    call,
+                    reply -> {
+                        boolean made = call instanceof Call.Create;
+                        if (tracked.unconfirmed == null
+                                || tracked.gone
+                                || !reply.refused()
+                                || reply.status() == 404 && !made) {
+                            return;
+                        }
+                        // After a call without an answer the pod may be on the node; it is stopped
+                        // as usual.
+                        if (first && made) {
+                            cache.gone(tracked);
+                        } else if (first) {
+                            cache.update(
+                                    tracked,
+                                    () -> {
+                                        tracked.pod = tracked.seen;
+                                        tracked.unconfirmed = null;
+                                    });
+                        }
+                        refused.accept(reply.message());
+                    });
+        }
+    }
+
+    void stop(Tracked tracked, boolean keepLog, String why) {
+        Pod pod = tracked.pod;
+        if (!tracked.gone && !pod.deleting()) {
+            send(
+                    tracked,
+                    keepLog && pod.status().phase() == Pod.Phase.RUNNING
+                            ? new Call.Terminate(pod)
+                            : new Call.Delete(pod, why),
+                    reply -> {
+                        if (tracked.pod.uid().isEmpty() && (reply.ok() || reply.status() == 404)) {
+                            cache.gone(tracked);
+                        }
+                    });
+        }
+    }
+
+    /// Deletes a pod that no worker stands for.
+    void cancel(Tracked tracked) {
+        cache.update(tracked, () -> tracked.pod = tracked.pod.with(true, tracked.pod.status()));
+        cache.effects.call(
+                new Call.Delete(tracked.pod, ""),
+                reply -> {
+                    if (!reply.ok() && reply.status() != 404 && reply.status() != 409) {
+                        cache.at(
+                                cache.now + WATCH_MILLIS,
+                                () -> {
+                                    if (!tracked.gone) {
+                                        cancel(tracked);
+                                    }
+                                });
+                    }
+                });
+    }
+
+    private void send(Tracked tracked, Call call, Consumer<Call.Reply> done) {
+        if (tracked.calling || cache.now < tracked.callAt && call.getClass() == tracked.lastCall) {
+            return;
+        }
+        tracked.calling = true;
+        tracked.lastCall = call.getClass();
+        Runnable again =
+                () -> tracked.pod.placement().ifPresent(as -> cache.dirtyJobs.add(as.jobId()));
+        cache.effects.call(
+                call,
+                reply -> {
+                    tracked.calling = false;
+                    tracked.callAt =
+                            cache.now
+                                    + (reply.ok()
+                                            ? WATCH_MILLIS
+                                            : Math.min(
+                                                    WATCH_MILLIS,
+                                                    100L << Math.min(tracked.failures++, 7)));
+                    cache.at(tracked.callAt, again);
+                    again.run();
+                    done.accept(reply);
+                });
+    }
+}

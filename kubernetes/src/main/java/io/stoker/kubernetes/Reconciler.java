@@ -1,0 +1,229 @@
+package io.stoker.kubernetes;
+
+import io.stoker.control.Input;
+import io.stoker.control.state.Attempt;
+import io.stoker.control.state.ClusterState;
+import io.stoker.control.state.Job;
+import io.stoker.control.state.Node;
+import io.stoker.kubernetes.object.KubeNode;
+import io.stoker.kubernetes.object.Placement;
+import io.stoker.kubernetes.object.Pod;
+import io.stoker.kubernetes.object.Related;
+import io.stoker.model.DecommissionEvent;
+import io.stoker.model.Event;
+import io.stoker.model.FeatureLevel;
+import io.stoker.model.JobSpec;
+import io.stoker.model.Order;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/// Schedules pods with the brain. It takes what the watches and the brain report, and [#step] acts
+/// on the difference between the two. It keeps nothing that must survive: a new leader makes a new
+/// one from the state and from fresh lists. One thread calls all of it.
+public final class Reconciler {
+    private static final int MAX_PROPOSALS = 1_024;
+    private static final long PAUSE_MILLIS = 1_000;
+
+    private final Cache cache;
+    private final GangJobs jobs;
+    private final NodeStep nodeStep;
+    private final GangStep gangStep;
+    private final JobStep jobStep;
+    private boolean nodesKnown;
+    private long pausedUntil;
+
+    /// @param namespace where the pods of Stoker's own jobs are made
+    public Reconciler(ClusterState state, Effects effects, String namespace) {
+        cache = new Cache(effects);
+        var calls = new PodCalls(cache);
+        jobs = new GangJobs(cache);
+        nodeStep = new NodeStep(cache);
+        gangStep = new GangStep(cache, jobs, calls);
+        jobStep = new JobStep(cache, jobs, gangStep, calls, namespace);
+        for (Node node : state.nodes()) {
+            if (KubeNode.is(node.spec())) {
+                cache.dirtyNodes.add(node.spec().name());
+                node.holders().forEach(worker -> cache.dirtyJobs.add(worker.job().id()));
+            }
+        }
+        state.jobs()
+                .forEach(job -> {
+                    if (!job.state().terminal()) {
+                        adopt(job.id(), job.spec());
+                    }
+                });
+    }
+
+    private void adopt(long jobId, JobSpec spec) {
+        GangJobs.pods(spec)
+                .ifPresent(work -> {
+                    Gang gang =
+                            cache.gang(
+                                    GangJobs.namespace(work),
+                                    work.parameters().getOrDefault("gang", ""));
+                    cache.dirtyGangs.add(gang);
+                    if (gang.jobId == 0) {
+                        gang.jobId = jobId;
+                        cache.gangOfJob.put(jobId, gang);
+                    } else if (gang.jobId != jobId) {
+                        cache.cancel(
+                                jobId, "job %d stands for the same pods".formatted(gang.jobId));
+                    }
+                });
+    }
+
+    /// Takes an event of the brain, before the answer to the command that caused it.
+    public void event(ClusterState state, Event event) {
+        switch (event) {
+            case Event.JobSubmitted e -> adopt(e.jobId(), e.spec());
+            case Event.AllocationReleased e -> {
+                cache.orders.remove(new Placement(e.jobId(), e.epoch(), e.rank()));
+                cache.dirtyJobs.add(e.jobId());
+                markNode(state, state.nodeOf(e.jobId(), e.epoch(), e.rank()));
+            }
+            case Event.JobEvent e -> cache.dirtyJobs.add(e.jobId());
+            case Event.ForeignUseChanged _ -> {}
+            case Event.NodeRemoved _, DecommissionEvent _ ->
+                    cache.nodes.keySet().stream()
+                            .filter(name -> !state.nodesByName().containsKey(name))
+                            .forEach(cache.dirtyNodes::add);
+            case Event.NodeEvent e -> {
+                gangStep.version++;
+                markNode(state, e.nodeId());
+            }
+            case Event.QueueEvent _ -> gangStep.version++;
+            case Event.PolicyChanged _ -> cache.dirtyGangs.addAll(cache.gangs.values());
+            default -> {}
+        }
+    }
+
+    private void markNode(ClusterState state, int nodeId) {
+        if (state.node(nodeId) instanceof Node node && KubeNode.is(node.spec())) {
+            cache.dirtyNodes.add(node.spec().name());
+        }
+    }
+
+    /// Takes an order for a Kubernetes node.
+    public void order(ClusterState state, Order order) {
+        Placement as =
+                switch (order) {
+                    case Order.StartWorker start ->
+                            new Placement(start.jobId(), start.epoch(), start.allocation().rank());
+                    case Order.StopWorker stop ->
+                            new Placement(stop.jobId(), stop.epoch(), stop.rank());
+                    default -> null;
+                };
+        if (as != null
+                && state.jobs().get(as.jobId()) instanceof Job job
+                && job.attemptOf(as.epoch()) instanceof Attempt attempt
+                && attempt.at(as.rank()).holding()) {
+            cache.orders.put(as, order);
+            cache.dirtyJobs.add(as.jobId());
+        }
+    }
+
+    public void pod(Pod pod) {
+        Tracked before = cache.pods.get(pod.key());
+        if (before != null && !before.pod.uid().isEmpty() && !before.pod.uid().equals(pod.uid())) {
+            cache.gone(before);
+            before = null;
+        }
+        if (before != null && before.seen.equals(pod)) {
+            return;
+        }
+        boolean ends = pod.finished() && (before == null || !before.seen.finished());
+        Tracked tracked = before == null ? new Tracked(pod) : before;
+        cache.pods.put(pod.key(), tracked);
+        cache.update(
+                tracked,
+                () -> {
+                    tracked.seen = pod;
+                    if (tracked.unconfirmed != null && pod.node().isEmpty()) {
+                        tracked.pod = pod.boundTo(tracked.pod.node(), tracked.pod.placement());
+                    } else {
+                        tracked.pod = pod;
+                        tracked.unconfirmed = null;
+                    }
+                });
+        if (ends) {
+            jobStep.ended(tracked);
+        }
+    }
+
+    /// @param pod as it was last
+    public void podDeleted(Pod pod) {
+        pod(pod);
+        cache.gone(Objects.requireNonNull(cache.pods.get(pod.key())));
+    }
+
+    /// Takes all pods that there are; those that are missing were deleted while nobody watched.
+    public void pods(List<Pod> all) {
+        all.forEach(this::pod);
+        Set<String> keys = all.stream().map(Pod::key).collect(Collectors.toSet());
+        List.copyOf(cache.pods.values()).stream()
+                .filter(one -> !keys.contains(one.pod.key()) && !one.pod.uid().isEmpty())
+                .forEach(cache::gone);
+    }
+
+    /// @param node null when it was deleted
+    public void node(String name, @Nullable KubeNode node) {
+        KubeNode before = node == null ? cache.nodes.remove(name) : cache.nodes.put(name, node);
+        if (Objects.equals(before, node)) {
+            return;
+        }
+        cache.dirtyNodes.add(name);
+        boolean newTaints = node != null && cache.taints.merge(node.taints(), 1, Integer::sum) == 1;
+        boolean oldTaints =
+                before != null
+                        && cache.taints.computeIfPresent(
+                                        before.taints(),
+                                        (_, count) -> count == 1 ? null : count - 1)
+                                == null;
+        if (newTaints || oldTaints) {
+            cache.dirtyGangs.addAll(cache.gangs.values());
+        }
+    }
+
+    /// @param related null when it was deleted
+    public void related(String key, @Nullable Related related) {
+        if (!Objects.equals(
+                related,
+                related == null ? cache.related.remove(key) : cache.related.put(key, related))) {
+            cache.relatedChanged(key);
+        }
+    }
+
+    /// Acts on what has changed. Call it after every input, and about every 100 ms.
+    ///
+    /// @param current whether the watches have listed everything and are connected; while they are
+    ///   not, nothing is bound and nothing is given up
+    public void step(long now, ClusterState state, boolean current) {
+        cache.now = now;
+        boolean agents = jobs.agents(state);
+        if (!current || state.featureLevel() < FeatureLevel.SIXTH) {
+            if (!agents && !state.foreign().isEmpty() && now + PAUSE_MILLIS / 2 > pausedUntil) {
+                pausedUntil = now + PAUSE_MILLIS;
+                cache.effects.tell(new Input.PausePlanning(pausedUntil));
+            }
+            return;
+        }
+        cache.runTimers();
+        // Jobs come first: a gang must not take the replacement of a failed pod for a latecomer.
+        while (cache.proposals < MAX_PROPOSALS) {
+            if (!cache.dirtyJobs.isEmpty()) {
+                jobStep.step(state, cache.dirtyJobs.removeFirst());
+            } else if (!cache.dirtyNodes.isEmpty()) {
+                nodeStep.step(state, cache.dirtyNodes.removeFirst());
+            } else if ((nodesKnown || cache.proposals == 0) && !cache.dirtyGangs.isEmpty()) {
+                // At the start, a gang would be refused as too large for the nodes known so far.
+                nodesKnown = true;
+                gangStep.step(state, cache.dirtyGangs.removeFirst());
+            } else {
+                return;
+            }
+        }
+    }
+}

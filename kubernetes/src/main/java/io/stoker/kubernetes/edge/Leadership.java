@@ -1,0 +1,239 @@
+package io.stoker.kubernetes.edge;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.stoker.control.Input;
+import io.stoker.control.Outcome;
+import io.stoker.control.state.ClusterState;
+import io.stoker.kubernetes.Effects;
+import io.stoker.kubernetes.Reconciler;
+import io.stoker.kubernetes.object.Call;
+import io.stoker.kubernetes.object.Related;
+import io.stoker.model.Command;
+import io.stoker.model.JobState;
+import io.stoker.model.PendingReason;
+import io.stoker.server.shell.LiveShell;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.LongFunction;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// The watches, calls and [Reconciler] of one term as leader. The reconciler runs on the brain's
+/// thread, between two inputs, so it reads the state without a copy.
+final class Leadership implements Effects, AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(Leadership.class);
+
+    private final LiveShell shell;
+    private final String namespace;
+    private final Requests requests;
+    private final List<Watch<?>> watches = new ArrayList<>();
+    private final Queue<BiConsumer<Reconciler, ClusterState>> inbox = new ConcurrentLinkedQueue<>();
+    private final AtomicBoolean scheduled = new AtomicBoolean();
+    private volatile boolean closed;
+
+    // Owned by the brain's thread.
+    private final Set<String> behind = new LinkedHashSet<>();
+    private @Nullable Reconciler reconciler;
+
+    Leadership(LiveShell shell, ApiServer api, String namespace) {
+        this.shell = shell;
+        this.namespace = namespace;
+        requests = new Requests(api);
+        watch(
+                api,
+                "/api/v1/pods",
+                false,
+                PodReader::read,
+                (to, pod, deleted) -> {
+                    if (deleted) {
+                        to.podDeleted(pod);
+                    } else {
+                        to.pod(pod);
+                    }
+                },
+                Reconciler::pods);
+        keyed(
+                api,
+                "/api/v1/nodes",
+                false,
+                ObjectReader::node,
+                node -> node.spec().name(),
+                Reconciler::node);
+        ObjectReader.PATHS.forEach((kind, path) ->
+                keyed(
+                        api,
+                        path,
+                        true,
+                        object -> Optional.of(ObjectReader.related(kind, object)),
+                        Related::key,
+                        Reconciler::related));
+    }
+
+    private interface Change<T> {
+        void apply(Reconciler to, T object, boolean deleted);
+    }
+
+    private interface Setter<T> {
+        void set(Reconciler to, String key, @Nullable T object);
+    }
+
+    private <T> void keyed(
+            ApiServer api,
+            String path,
+            boolean optional,
+            Function<JsonNode, Optional<T>> read,
+            Function<T, String> key,
+            Setter<T> setter) {
+        Set<String> known = new LinkedHashSet<>();
+        Change<Optional<T>> change =
+                (to, object, deleted) ->
+                        object.ifPresent(one -> {
+                            setter.set(to, key.apply(one), deleted ? null : one);
+                            known.remove(key.apply(one));
+                            if (!deleted) {
+                                known.add(key.apply(one));
+                            }
+                        });
+        watch(
+                api,
+                path,
+                optional,
+                read,
+                change,
+                (to, all) -> {
+                    List<String> before = List.copyOf(known);
+                    known.clear();
+                    all.forEach(one -> change.apply(to, one, false));
+                    before.stream()
+                            .filter(one -> !known.contains(one))
+                            .forEach(one -> setter.set(to, one, null));
+                });
+    }
+
+    private <T> void watch(
+            ApiServer api,
+            String path,
+            boolean optional,
+            Function<JsonNode, T> read,
+            Change<T> change,
+            BiConsumer<Reconciler, List<T>> list) {
+        behind.add(path);
+        watches.add(
+                new Watch<>(
+                                api,
+                                path,
+                                optional,
+                                read,
+                                new Watch.Listener<T>() {
+                                    @Override
+                                    public void listed(List<T> all) {
+                                        post((to, _) -> {
+                                            list.accept(to, all);
+                                            if (optional) {
+                                                behind.remove(path);
+                                            }
+                                        });
+                                    }
+
+                                    @Override
+                                    public void changed(T object, boolean deleted) {
+                                        post((to, _) -> change.apply(to, object, deleted));
+                                    }
+
+                                    @Override
+                                    public void current(boolean current) {
+                                        post((_, _) -> {
+                                            if (current) {
+                                                behind.remove(path);
+                                            } else if (!optional) {
+                                                behind.add(path);
+                                            }
+                                        });
+                                    }
+                                })
+                        .start());
+    }
+
+    /// Any thread may call it.
+    void post(BiConsumer<Reconciler, ClusterState> input) {
+        if (!closed) {
+            inbox.add(input);
+            if (scheduled.compareAndSet(false, true)) {
+                shell.read(this::step);
+            }
+        }
+    }
+
+    private void step(ClusterState state) {
+        scheduled.set(false);
+        if (closed) {
+            return;
+        }
+        try {
+            Reconciler to =
+                    reconciler == null ? new Reconciler(state, this, namespace) : reconciler;
+            reconciler = to;
+            for (var input = inbox.poll(); input != null; input = inbox.poll()) {
+                input.accept(to, state);
+            }
+            to.step(shell.now(), state, behind.isEmpty());
+        } catch (RuntimeException bug) {
+            LOG.error(
+                    "Kubernetes: scheduling pods failed, and starts again from fresh lists; please report it",
+                    bug);
+            close();
+        }
+    }
+
+    boolean closed() {
+        return closed;
+    }
+
+    @Override
+    public void propose(LongFunction<Command> command, Consumer<Optional<Outcome>> done) {
+        shell.propose(command)
+                .whenComplete(
+                        (outcome, _) -> post((_, _) -> done.accept(Optional.ofNullable(outcome))));
+    }
+
+    @Override
+    public void tell(Input input) {
+        shell.tell(input);
+    }
+
+    @Override
+    public void call(Call call, Consumer<Call.Reply> done) {
+        requests.submit(call, reply -> post((_, _) -> done.accept(reply)));
+    }
+
+    @Override
+    public PendingReason reason(long jobId) {
+        return shell.views()
+                .job(jobId)
+                .filter(job -> job.state() == JobState.PENDING)
+                .map(shell.views()::reason)
+                .orElseGet(PendingReason.NotEvaluated::new);
+    }
+
+    @Override
+    public void warn(String message) {
+        LOG.warn("{}", message);
+    }
+
+    @Override
+    public void close() {
+        closed = true;
+        watches.forEach(Watch::close);
+        requests.close();
+    }
+}

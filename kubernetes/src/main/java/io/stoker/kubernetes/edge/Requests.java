@@ -1,0 +1,236 @@
+package io.stoker.kubernetes.edge;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.stoker.kubernetes.object.Call;
+import io.stoker.kubernetes.object.Placement;
+import io.stoker.kubernetes.object.Pod;
+import java.io.IOException;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.BlockingDeque;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.LinkedBlockingDeque;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Carries out [Call]s, a limited number at a time. Explanations and events wait behind the calls
+/// that start and stop pods.
+final class Requests implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(Requests.class);
+    private static final int AT_ONCE = 16;
+    private static final int MAX_WAITING_NOTES = 20_000;
+    private static final int MAX_MESSAGE = 1_000;
+
+    private final ApiServer api;
+    private final BlockingDeque<Runnable> waiting = new LinkedBlockingDeque<>();
+    private final Queue<Runnable> urgent = new ConcurrentLinkedQueue<>();
+    private final List<Thread> threads = new ArrayList<>();
+    private final AtomicLong warnedAt = new AtomicLong();
+
+    Requests(ApiServer api) {
+        this.api = api;
+        for (int i = 0; i < AT_ONCE; i++) {
+            threads.add(Thread.ofVirtual().name("kubernetes-call").start(this::work));
+        }
+    }
+
+    private void work() {
+        try {
+            while (!Thread.currentThread().isInterrupted()) {
+                waiting.take().run();
+            }
+        } catch (InterruptedException closed) {
+            LOG.debug("no more calls are sent");
+        }
+    }
+
+    void submit(Call call, Consumer<Call.Reply> done) {
+        Runnable work =
+                () -> {
+                    try {
+                        done.accept(send(call));
+                    } catch (RuntimeException bug) {
+                        LOG.error("Kubernetes: a call for pod {} failed", call.pod().key(), bug);
+                        done.accept(new Call.Reply(400, bug.toString()));
+                    }
+                };
+        if (!(call instanceof Call.Explain)) {
+            // Through a queue of their own, so that they keep their order.
+            urgent.add(work);
+            waiting.addFirst(() -> urgent.remove().run());
+        } else if (!note(work)) {
+            done.accept(new Call.Reply(429, "too many explanations wait"));
+        }
+    }
+
+    private boolean note(Runnable work) {
+        return waiting.size() < MAX_WAITING_NOTES && waiting.offerLast(work);
+    }
+
+    static String path(String namespace, String name) {
+        return "/api/v1/namespaces/%s/pods/%s".formatted(namespace, name);
+    }
+
+    Call.Reply send(Call call) {
+        Pod pod = call.pod();
+        String path = path(pod.namespace(), pod.name());
+        ObjectNode body = ApiServer.JSON.createObjectNode();
+        switch (call) {
+            case Call.Bind _ -> {
+                // This subresource checks the UID; the older resource `bindings` does not.
+                body.put("apiVersion", "v1")
+                        .put("kind", "Binding")
+                        .putObject("target")
+                        .put("name", pod.node());
+                annotate(
+                        body.putObject("metadata").put("name", pod.name()).put("uid", pod.uid()),
+                        pod);
+                Call.Reply reply = request("POST", path + "/binding", body);
+                if (reply.ok()) {
+                    note(() ->
+                            event(
+                                    pod,
+                                    "Normal",
+                                    "Scheduled",
+                                    "job %d: assigned to %s"
+                                            .formatted(
+                                                    pod.placement().orElseThrow().jobId(),
+                                                    pod.node())));
+                }
+                return reply;
+            }
+            case Call.Create create -> {
+                return request(
+                        "POST",
+                        "/api/v1/namespaces/%s/pods".formatted(pod.namespace()),
+                        PodManifest.of(create));
+            }
+            case Call.Delete(_, String why) -> {
+                if (!why.isEmpty() && !pod.uid().isEmpty()) {
+                    request(
+                            "PATCH",
+                            path + "/status",
+                            patch(pod, "DisruptionTarget", "True", "PreemptionByScheduler", why));
+                }
+                if (!pod.uid().isEmpty()) {
+                    body.putObject("preconditions").put("uid", pod.uid());
+                }
+                return request("DELETE", path, body);
+            }
+            case Call.Terminate _ -> {
+                body.putObject("metadata").put("uid", pod.uid());
+                body.putObject("spec").put("activeDeadlineSeconds", 1);
+                return request("PATCH", path, body);
+            }
+            case Call.Explain(_, String message) -> {
+                return explain(
+                        pod, path, message.substring(0, Math.min(message.length(), MAX_MESSAGE)));
+            }
+        }
+    }
+
+    /// The pod may have been bound while this call waited, so it is read first.
+    private Call.Reply explain(Pod pod, String path, String message) {
+        ApiServer.Response now = api.send("GET", path, null).join();
+        try {
+            if (now.status() != 200) {
+                return now.reply();
+            }
+            JsonNode found = now.json();
+            if (found.path("spec").has("nodeName")) {
+                return now.reply();
+            }
+            event(pod, "Warning", "FailedScheduling", message);
+            ObjectNode patch = patch(pod, "PodScheduled", "False", "Unschedulable", message);
+            patch.withObjectProperty("metadata")
+                    .set("resourceVersion", found.path("metadata").path("resourceVersion"));
+            return request("PATCH", path + "/status", patch);
+        } catch (IOException damaged) {
+            return new Call.Reply(0, damaged.toString());
+        }
+    }
+
+    static void annotate(ObjectNode metadata, Pod pod) {
+        Placement as = pod.placement().orElseThrow();
+        metadata.putObject("annotations")
+                .put(PodReader.JOB, "" + as.jobId())
+                .put(PodReader.EPOCH, "" + as.epoch())
+                .put(PodReader.RANK, "" + as.rank());
+    }
+
+    private static ObjectNode patch(
+            Pod pod, String type, String status, String reason, String message) {
+        ObjectNode patch = ApiServer.JSON.createObjectNode();
+        patch.putObject("metadata").put("uid", pod.uid());
+        patch.putObject("status")
+                .putArray("conditions")
+                .addObject()
+                .put("type", type)
+                .put("status", status)
+                .put("reason", reason)
+                .put("message", message)
+                .put("lastTransitionTime", now());
+        return patch;
+    }
+
+    private static String now() {
+        return Instant.now().truncatedTo(ChronoUnit.SECONDS).toString();
+    }
+
+    private void event(Pod pod, String type, String reason, String message) {
+        ObjectNode event =
+                ApiServer.JSON
+                        .createObjectNode()
+                        .put("type", type)
+                        .put("reason", reason)
+                        .put("message", message)
+                        .put("count", 1)
+                        .put("firstTimestamp", now())
+                        .put("lastTimestamp", now());
+        event.putObject("metadata").put("generateName", pod.name() + "-");
+        event.putObject("source").put("component", PodReader.SCHEDULER);
+        event.putObject("involvedObject")
+                .put("apiVersion", "v1")
+                .put("kind", "Pod")
+                .put("namespace", pod.namespace())
+                .put("name", pod.name())
+                .put("uid", pod.uid());
+        request("POST", "/api/v1/namespaces/%s/events".formatted(pod.namespace()), event);
+    }
+
+    private Call.Reply request(String method, String path, JsonNode body) {
+        ApiServer.Response response = api.send(method, path, body).join();
+        Call.Reply reply = response.reply();
+        long now = System.currentTimeMillis();
+        if (!reply.ok()
+                && reply.status() != 404
+                && reply.status() != 409
+                && now - warnedAt.getAndUpdate(last -> now - last >= 10_000 ? now : last)
+                        >= 10_000) {
+            LOG.warn(
+                    "Kubernetes: {} {} answered {}: {}",
+                    method,
+                    path,
+                    reply.status(),
+                    reply.message());
+        }
+        try {
+            // All senders slow down, which is what 429 asks for.
+            Thread.sleep(response.retryMillis());
+        } catch (InterruptedException closed) {
+            Thread.currentThread().interrupt();
+        }
+        return reply;
+    }
+
+    @Override
+    public void close() {
+        threads.forEach(Thread::interrupt);
+    }
+}

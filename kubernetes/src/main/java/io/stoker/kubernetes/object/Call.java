@@ -1,0 +1,40 @@
+package io.stoker.kubernetes.object;
+
+import io.stoker.model.Order;
+
+/// A request that changes a pod. Each names the pod's UID, so none reaches a later pod of that
+/// name.
+public sealed interface Call {
+    /// {@return the pod; for [Bind] and [Create] as it is to be}
+    Pod pod();
+
+    record Bind(Pod pod) implements Call {}
+
+    /// Makes the pod of one worker of Stoker's own job.
+    ///
+    /// @param master address of the gang's first pod; empty for that pod itself
+    record Create(Pod pod, Order.StartWorker order, String master) implements Call {}
+
+    /// Deletes a pod with its own grace period.
+    ///
+    /// @param why for the condition `DisruptionTarget`; empty for none
+    record Delete(Pod pod, String why) implements Call {}
+
+    /// Stops a pod and keeps it, with its log.
+    record Terminate(Pod pod) implements Call {}
+
+    /// Shows why a pod waits, as a condition and an event.
+    record Explain(Pod pod, String message) implements Call {}
+
+    /// @param status of HTTP; 0 when no answer came
+    record Reply(int status, String message) {
+        public boolean ok() {
+            return status / 100 == 2;
+        }
+
+        /// {@return whether the request had no effect, and would have none if it were repeated}
+        public boolean refused() {
+            return status / 100 == 4 && status != 408 && status != 409 && status != 429;
+        }
+    }
+}

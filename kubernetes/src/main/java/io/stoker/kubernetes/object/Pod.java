@@ -1,0 +1,55 @@
+package io.stoker.kubernetes.object;
+
+import io.stoker.model.WorkerExit;
+import java.util.Optional;
+
+/// A pod of any scheduler.
+///
+/// @param uid empty for a pod that Stoker is still making
+/// @param node empty until it is bound
+/// @param needs present while it waits for Stoker
+public record Pod(
+        String namespace,
+        String name,
+        String uid,
+        Amounts requests,
+        String node,
+        boolean deleting,
+        Optional<Needs> needs,
+        Optional<Placement> placement,
+        Status status) {
+    public enum Phase {
+        PENDING,
+        RUNNING,
+        SUCCEEDED,
+        FAILED
+    }
+
+    /// @param exit why it failed, or why a pending pod cannot start
+    public record Status(Phase phase, Optional<WorkerExit> exit, String address, boolean ready) {
+        public static final Status PENDING = new Status(Phase.PENDING, Optional.empty(), "", false);
+    }
+
+    /// {@return what no two pods have at one time}
+    public String key() {
+        return namespace + "/" + name;
+    }
+
+    public boolean finished() {
+        return status.phase() == Phase.SUCCEEDED || status.phase() == Phase.FAILED;
+    }
+
+    public boolean waits() {
+        return needs.isPresent() && node.isEmpty() && !deleting && !finished();
+    }
+
+    public Pod boundTo(String nodeName, Optional<Placement> as) {
+        return new Pod(
+                namespace, name, uid, requests, nodeName, deleting, Optional.empty(), as, status);
+    }
+
+    public Pod with(boolean isDeleting, Status newStatus) {
+        return new Pod(
+                namespace, name, uid, requests, node, isDeleting, needs, placement, newStatus);
+    }
+}

@@ -1,0 +1,15 @@
+package io.stoker.model;
+
+/// What pods of other schedulers use of a Kubernetes node. Every such node has one.
+///
+/// @param gpus as reported, like `cpuMilli` and `memoryMib`
+/// @param held the part of that which is withheld from jobs: less while workers hold the rest
+public record ForeignUse(int gpus, int cpuMilli, long memoryMib, Allocation held)
+        implements Resource {
+    public static final String KIND = "foreign-use";
+
+    @Override
+    public Subject subject() {
+        return Subject.of(KIND, held.nodeId());
+    }
+}
