@@ -32,6 +32,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /// A client of one cluster. A failed call throws `ClientException`. For one thread at a time.
+/// `io.stoker.client.clusters.Clusters` holds several by name.
 ///
 /// ```
 /// try (HttpClient http = HttpClient.newHttpClient()) {

@@ -5,6 +5,7 @@ import io.stoker.cli.verb.access.DashboardVerb;
 import io.stoker.cli.verb.access.TokenVerb;
 import io.stoker.cli.verb.attach.ExecVerb;
 import io.stoker.cli.verb.attach.PortForwardVerb;
+import io.stoker.cli.verb.cluster.ClustersVerb;
 import io.stoker.cli.verb.cluster.ControllersVerb;
 import io.stoker.cli.verb.cluster.DecommissionVerb;
 import io.stoker.cli.verb.cluster.EventsVerb;
@@ -134,6 +135,7 @@ public final class Verbs {
                 TraceVerb.verb(),
                 new ReplayVerb(),
                 CompatVerb.verb(),
+                ClustersVerb.verb(),
                 ConfigVerb.verb(),
                 new DoctorVerb(),
                 LauncherVerb.PACKAGE,

@@ -18,7 +18,7 @@ public final class CommandTree {
 
     /// Options that may also stand before the verb, with a value.
     private static final List<String> EARLY_WITH_VALUE =
-            List.of("--server", "--config", "-o", "--output");
+            List.of("--server", "--cluster", "--config", "-o", "--output");
 
     private final List<Verb> verbs;
 

@@ -25,6 +25,11 @@ public final class Options {
                 "--server");
         text(
                 spec,
+                "NAME",
+                "A cluster of `stoker clusters list` (also STOKER_CLUSTER).",
+                "--cluster");
+        text(
+                spec,
                 "FILE",
                 "Certificate by which an https controller is known (also STOKER_CA).",
                 "--ca");

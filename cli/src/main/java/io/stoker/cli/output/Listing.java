@@ -92,7 +92,8 @@ public record Listing<T>(String kind, Function<T, Object> name, List<Column<T>> 
         print(session, format, whole, items, items.stream().map(RecordJson::write).toList());
     }
 
-    private void print(
+    /// The same, with what `-o jsonl` prints.
+    public void print(
             Session session, OutputFormat format, Json whole, List<T> items, List<Json> lines) {
         switch (format) {
             case TABLE, WIDE -> table(session, format == OutputFormat.WIDE, items);

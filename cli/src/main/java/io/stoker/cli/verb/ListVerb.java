@@ -29,11 +29,13 @@ public final class ListVerb<T> extends NamedVerb {
         Items<T> list(StokerClient client, Query filters, int max);
     }
 
-    /// Options that narrow a list.
+    /// Options that choose what a list shows.
     public enum Filter {
         NODES,
         OPEN,
-        REALM
+        REALM,
+        /// `--cluster all`.
+        CLUSTERS
     }
 
     public ListVerb(
@@ -62,6 +64,7 @@ public final class ListVerb<T> extends NamedVerb {
                             "Faults since this time, such as 2026-11-01 or 30d, also from the history.",
                             "--since");
                 }
+                case CLUSTERS -> ClusterOption.declareTimeout(spec, "all");
                 case REALM -> Options.text(spec, "REALM", "real or simulated.", "--realm");
             }
         }
@@ -84,6 +87,15 @@ public final class ListVerb<T> extends NamedVerb {
                                         : null)
                         .with("realm", arguments.textOrNull("--realm"))
                         .with("q", arguments.textOrNull("--grep"));
+        if (filters.contains(Filter.CLUSTERS)) {
+            var all =
+                    AllClusters.ask(
+                            arguments, session, client -> source.list(client, query, MAX_ITEMS));
+            if (all.isPresent()) {
+                return AllClusters.printItems(
+                        all.get(), listing.apply(session.ink()), Listing.format(arguments));
+            }
+        }
         Items<T> items = source.list(Servers.client(arguments, session), query, MAX_ITEMS);
         listing.apply(session.ink()).print(session, Listing.format(arguments), items);
         return ExitCode.OK;

@@ -10,6 +10,7 @@ import io.stoker.cli.core.Arguments;
 import io.stoker.cli.core.CliFailure;
 import io.stoker.cli.core.Session;
 import io.stoker.client.StokerClient;
+import io.stoker.client.clusters.NamedCluster;
 import io.stoker.client.wire.HttpWire;
 import io.stoker.client.wire.ServerClient;
 import io.stoker.client.wire.Transport;
@@ -25,8 +26,15 @@ import java.util.Optional;
 public final class Servers {
     private Servers() {}
 
-    /// {@return a client of the controllers named by `--server`, `STOKER_SERVER` or the settings}
+    /// {@return a client of the named cluster, or of the controllers in the settings}
     public static StokerClient client(Arguments arguments, Session session) {
+        return ClusterOption.one(arguments, session)
+                .map(cluster -> ClusterOption.client(cluster, session))
+                .orElseGet(() -> fromSettings(arguments, session));
+    }
+
+    /// {@return a client of the controllers named by `--server`, `STOKER_SERVER` or the settings}
+    public static StokerClient fromSettings(Arguments arguments, Session session) {
         Target target = target(arguments, session);
         Settings settings = target.settings();
         return client(uris(origin(settings), settings.text(Setting.SERVER)), target, session);
@@ -96,11 +104,21 @@ public final class Servers {
     /// {@return the token for a controller}
     public static Optional<TokenFiles.Found> token(
             Arguments arguments, Session session, URI server) {
-        return target(arguments, session).token(session, server);
+        Optional<NamedCluster> named = ClusterOption.one(arguments, session);
+        return named.isPresent()
+                ? named.get()
+                        .token()
+                        .map(token -> new TokenFiles.Found(token, named.get().tokenFile()))
+                : target(arguments, session).token(session, server);
     }
 
     /// {@return the first controller's address}
     public static URI uri(Arguments arguments, Session session) {
+        Optional<NamedCluster> named = ClusterOption.one(arguments, session);
+        if (named.isPresent()) {
+            return named.get().controllers().getFirst();
+        }
+
         Settings settings = target(arguments, session).settings();
         return uris(origin(settings), settings.text(Setting.SERVER)).getFirst();
     }

@@ -23,10 +23,15 @@ public final class ClientException extends RuntimeException {
         NO_CONTROLLER,
         /// The controller's TLS certificate cannot be verified.
         UNTRUSTED,
-        FAILED
+        FAILED;
+
+        /// {@return whether no controller gave an answer}
+        public boolean unanswered() {
+            return this == UNAVAILABLE || this == NO_CONTROLLER || this == UNTRUSTED;
+        }
     }
 
-    ClientException(Kind kind, String message) {
+    public ClientException(Kind kind, String message) {
         this(kind, "", message);
     }
 

@@ -72,6 +72,11 @@ public final class ServerClient {
         return new ServerClient(Map.of(server(), Optional.of(token)), transport, warnings);
     }
 
+    /// {@return a client of the same controllers for another thread}
+    public ServerClient copy() {
+        return new ServerClient(servers(), transport, warnings);
+    }
+
     /// {@return the token that opened the cluster, when there is one}
     public Optional<String> token() {
         return tokens.getOrDefault(server(), Optional.empty());

@@ -9,6 +9,7 @@ import io.stoker.cli.core.NamedVerb;
 import io.stoker.cli.core.Options;
 import io.stoker.cli.core.Session;
 import io.stoker.cli.output.Cells;
+import io.stoker.cli.verb.ClusterOption;
 import io.stoker.cli.verb.Servers;
 import io.stoker.client.StokerClient;
 import java.io.IOException;
@@ -42,7 +43,7 @@ public final class DashboardVerb extends NamedVerb {
                         ? "/ui/"
                         : client.createSignInLink().value().path();
         Optional<URI> proxy =
-                arguments.has("--server")
+                arguments.has("--server") || ClusterOption.one(arguments, session).isPresent()
                         ? Optional.empty()
                         : SettingsLoader.loadForClient(arguments, session).publicUrl();
         String link =

@@ -26,10 +26,15 @@ public final class NodeLists {
         return new ListVerb<>(
                 "nodes",
                 "List nodes: their state, GPUs (allocated/idle/faulted/total) and jobs.",
-                List.of("stoker nodes", "stoker nodes -o wide", "stoker nodes -o name"),
+                List.of(
+                        "stoker nodes",
+                        "stoker nodes -o wide",
+                        "stoker nodes -o name",
+                        "stoker nodes --cluster all"),
                 (client, filters, max) -> client.nodes().list(filters, max),
                 NodeLists::nodeColumns,
-                ListVerb.Filter.REALM);
+                ListVerb.Filter.REALM,
+                ListVerb.Filter.CLUSTERS);
     }
 
     public static Verb gpus() {

@@ -1,5 +1,8 @@
 package io.stoker.cli.verb.cluster;
 
+import static io.stoker.cli.output.Listing.Column.left;
+import static io.stoker.cli.output.Listing.Column.right;
+
 import io.stoker.api.cluster.Cluster;
 import io.stoker.api.cluster.ControllerMember;
 import io.stoker.api.cost.ClusterCost;
@@ -12,13 +15,17 @@ import io.stoker.cli.core.Session;
 import io.stoker.cli.output.Cells;
 import io.stoker.cli.output.Listing;
 import io.stoker.cli.output.Spans;
+import io.stoker.cli.verb.AllClusters;
+import io.stoker.cli.verb.ClusterOption;
 import io.stoker.cli.verb.Servers;
+import io.stoker.client.Items;
 import io.stoker.client.RecordJson;
 import io.stoker.client.Reply;
 import io.stoker.client.StokerClient;
 import io.stoker.spec.json.Json;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import picocli.CommandLine.Model.CommandSpec;
 
 /// `stoker status`: the whole cluster in a few lines.
@@ -28,16 +35,34 @@ public final class StatusVerb extends NamedVerb {
                 "status",
                 Group.NODES,
                 "Show the cluster in a few lines.",
-                List.of("stoker status", "stoker status -o json | jq .gpus"));
+                List.of(
+                        "stoker status",
+                        "stoker status -o json | jq .gpus",
+                        "stoker status --cluster all"));
     }
 
     @Override
     public void declare(CommandSpec spec) {
         Options.outputAndServer(spec);
+        ClusterOption.declareTimeout(spec, "all");
     }
 
     @Override
     public int run(Arguments arguments, Session session) {
+        var all = AllClusters.ask(arguments, session, StokerClient::cluster);
+        if (all.isPresent()) {
+            return all.get()
+                    .print(
+                            listing(),
+                            Listing.format(arguments),
+                            reply ->
+                                    new Items<>(
+                                            List.of(reply.value()),
+                                            new Json.Obj(
+                                                    Map.of(
+                                                            "items",
+                                                            new Json.Arr(List.of(reply.json()))))));
+        }
         StokerClient client = Servers.client(arguments, session);
         Reply<Cluster> cluster = client.cluster();
         Listing.printDocument(
@@ -48,9 +73,32 @@ public final class StatusVerb extends NamedVerb {
         return ExitCode.OK;
     }
 
+    private static Listing<Cluster> listing() {
+        return new Listing<>(
+                "cluster",
+                StatusVerb::state,
+                List.of(
+                        left("STATE", StatusVerb::state),
+                        left("VERSION", Cluster::version),
+                        right("NODES", one -> one.nodes().total()),
+                        right("UP", one -> one.nodes().up()),
+                        right("GPUS", one -> one.gpus().total()),
+                        right("ALLOCATED", one -> one.gpus().allocated()),
+                        right("IDLE", one -> one.gpus().idle()),
+                        right("RUNNING", one -> one.jobs().running()),
+                        right("PENDING", one -> one.jobs().pending()),
+                        right("FAULTS", Cluster::openFaults)));
+    }
+
+    private static String state(Cluster cluster) {
+        return cluster.ready() ? "ready" : "not ready";
+    }
+
     private static void print(Cluster cluster, StokerClient client, Session session) {
-        boolean ready = cluster.ready();
-        String state = ready ? session.ink().green("ready") : session.ink().yellow("not ready");
+        String state =
+                cluster.ready()
+                        ? session.ink().green(state(cluster))
+                        : session.ink().yellow(state(cluster));
         session.out()
                 .printf(
                         "Stoker %s at %s  %s, up %s%n",

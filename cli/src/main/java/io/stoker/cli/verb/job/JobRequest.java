@@ -7,6 +7,7 @@ import io.stoker.cli.core.CliFailure;
 import io.stoker.cli.core.Options;
 import io.stoker.cli.core.Session;
 import io.stoker.cli.output.Spans;
+import io.stoker.cli.verb.Destination;
 import io.stoker.cli.verb.files.LocalFiles;
 import io.stoker.client.Reply;
 import io.stoker.client.StokerClient;
@@ -171,30 +172,36 @@ public record JobRequest(
 
     /// Submits the job; see [Jobs#submit] for the reply.
     Reply<? extends Record> submit(
-            StokerClient client, boolean dryRun, String key, Session session) {
+            Destination target, boolean dryRun, String key, Session session) {
         String sent =
-                new LocalFiles(session, dryRun ? Optional.empty() : Optional.of(client))
+                new LocalFiles(session, dryRun ? Optional.empty() : Optional.of(target.client()))
                         .resolve(body);
-        return naming(
-                sent,
-                () -> client.jobs().submit(new Submission(sent, session.user(), dryRun, key)));
+        return naming(sent, () -> target.submit(new Submission(sent, session.user(), dryRun, key)));
     }
 
     /// {@return the id of the job, which is submitted once; empty for a schedule or workflow}
     public String submit(StokerClient client, Session session) {
-        return submit(client, false, ServerClient.newKey(), session).value() instanceof Job job
+        return submit(new Destination(client), session);
+    }
+
+    String submit(Destination target, Session session) {
+        return submit(target, false, ServerClient.newKey(), session).value() instanceof Job job
                 ? Long.toString(job.metadata().id())
                 : "";
     }
 
     Reply<Estimate> estimate(StokerClient client, Session session) {
-        String sent = new LocalFiles(session, Optional.empty()).resolve(body);
-        return naming(
-                sent,
-                () ->
-                        client.estimate(
-                                new Submission(
-                                        sent, session.user(), false, ServerClient.newKey())));
+        Submission job = withoutUpload(session);
+        return naming(job.text(), () -> client.estimate(job));
+    }
+
+    /// {@return the job for an estimate, which sends no folder}
+    Submission withoutUpload(Session session) {
+        return new Submission(
+                new LocalFiles(session, Optional.empty()).resolve(body),
+                session.user(),
+                false,
+                ServerClient.newKey());
     }
 
     /// Puts the file's name before what the server finds wrong with it.

@@ -8,6 +8,8 @@ import io.stoker.cli.core.OutputFormat;
 import io.stoker.cli.core.Session;
 import io.stoker.cli.output.Listing;
 import io.stoker.cli.output.PagedListing;
+import io.stoker.cli.verb.AllClusters;
+import io.stoker.cli.verb.ClusterOption;
 import io.stoker.cli.verb.Servers;
 import io.stoker.client.Query;
 import java.util.ArrayList;
@@ -26,6 +28,7 @@ public final class JobsVerb extends NamedVerb {
                 "List jobs that wait or run; -a shows finished ones too.",
                 List.of(
                         "stoker jobs",
+                        "stoker jobs --cluster all",
                         "stoker jobs -a --queue research/nlp",
                         "stoker jobs --state FAILED,TIMED_OUT -o wide",
                         "stoker jobs -o json | jq '.items[].metadata.id'"));
@@ -57,6 +60,7 @@ public final class JobsVerb extends NamedVerb {
         Options.output(spec);
         Options.flag(spec, "The same as -o wide.", "-w", "--wide");
         Options.server(spec);
+        ClusterOption.declareTimeout(spec, "all");
     }
 
     @Override
@@ -78,12 +82,17 @@ public final class JobsVerb extends NamedVerb {
         int most = arguments.whole("--limit", 1, 1_000_000).orElse(1_000L).intValue();
         OutputFormat format = Listing.format(arguments);
         format = arguments.has("-w") && format == OutputFormat.TABLE ? OutputFormat.WIDE : format;
+        Query sorted = filters.with("sort", "metadata.id");
+        var all = AllClusters.ask(arguments, session, client -> client.jobs().list(sorted, most));
+        if (all.isPresent()) {
+            return AllClusters.printItems(all.get(), JobColumns.listing(session.ink()), format);
+        }
         var list = new PagedListing<>(JobColumns.listing(session.ink()), session, format);
         Map<String, Integer> counts = new LinkedHashMap<>();
         Servers.client(arguments, session)
                 .jobs()
                 .pages(
-                        filters.with("sort", "metadata.id"),
+                        sorted,
                         most,
                         list.andThen(page ->
                                 page.values()

@@ -6,7 +6,8 @@ import io.stoker.cli.core.CliFailure;
 import io.stoker.cli.core.NamedVerb;
 import io.stoker.cli.core.Options;
 import io.stoker.cli.core.Session;
-import io.stoker.cli.verb.Servers;
+import io.stoker.cli.verb.ClusterOption;
+import io.stoker.cli.verb.Destination;
 import io.stoker.cli.verb.attach.JobInput;
 import io.stoker.cli.verb.attach.RemoteCommand;
 import io.stoker.client.Query;
@@ -53,6 +54,7 @@ public final class RunVerb extends NamedVerb {
                 "--pty");
         Options.flag(spec, "Do not pass standard input on.", "--no-stdin");
         Options.server(spec);
+        ClusterOption.declareTimeout(spec, "any");
     }
 
     @Override
@@ -67,9 +69,10 @@ public final class RunVerb extends NamedVerb {
             JobRequest named =
                     JobRequest.ofCommand(
                             command.isEmpty() ? List.of("shell") : command, arguments, session);
+            JobRequest hold = with(named, "run", Json.of(Interactive.HOLD));
             return attach(
-                    Servers.client(arguments, session),
-                    with(named, "run", Json.of(Interactive.HOLD)),
+                    destination(hold, arguments, session),
+                    hold,
                     new RemoteCommand(command, true, true),
                     session);
         }
@@ -81,16 +84,22 @@ public final class RunVerb extends NamedVerb {
         if (arguments.text("--retries").isEmpty()) {
             request = with(request, "retries", Json.of(0));
         }
-        StokerClient client = Servers.client(arguments, session);
+        Destination target = destination(request, arguments, session);
+        StokerClient client = target.client();
         boolean input =
                 !arguments.has("--no-stdin")
                         && !arguments.has("--array")
                         && JobInput.exists(session);
-        String id = (input ? withInput(request) : request).submit(client, session);
+        String id = (input ? withInput(request) : request).submit(target, session);
         if (input) {
-            JobInput.start(Servers.client(arguments, session), id, session);
+            JobInput.start(new StokerClient(client.connection().copy()), id, session);
         }
         return watch(client, id, !arguments.has("--detach-on-interrupt"), false, session);
+    }
+
+    private static Destination destination(
+            JobRequest request, Arguments arguments, Session session) {
+        return Destination.of(arguments, session, () -> request.withoutUpload(session), false);
     }
 
     /// Submits a job of [Interactive#HOLD], and runs a command in it once it has started.
@@ -99,7 +108,14 @@ public final class RunVerb extends NamedVerb {
     public static int attach(
             StokerClient client, JobRequest request, RemoteCommand command, Session session)
             throws IOException {
-        String id = withInput(with(request, "retries", Json.of(0))).submit(client, session);
+        return attach(new Destination(client), request, command, session);
+    }
+
+    private static int attach(
+            Destination target, JobRequest request, RemoteCommand command, Session session)
+            throws IOException {
+        StokerClient client = target.client();
+        String id = withInput(with(request, "retries", Json.of(0))).submit(target, session);
         session.say(session.errInk().dim("job " + id));
         AtomicBoolean over = new AtomicBoolean();
         Runtime.getRuntime().addShutdownHook(new Thread(() -> cancel(client, id, over), "cancel"));
@@ -113,7 +129,7 @@ public final class RunVerb extends NamedVerb {
                             if (System.nanoTime() > tellAt && !told.getAndSet(true)) {
                                 session.say(
                                         "The job waits; `stoker why %s` says why. Ctrl-C cancels it."
-                                                .formatted(id));
+                                                .formatted(id + target.flag()));
                             }
                         });
         int code =

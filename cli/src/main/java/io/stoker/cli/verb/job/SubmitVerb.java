@@ -18,15 +18,20 @@ import io.stoker.cli.core.Session;
 import io.stoker.cli.output.Cells;
 import io.stoker.cli.output.CostText;
 import io.stoker.cli.output.Listing;
-import io.stoker.cli.verb.Servers;
+import io.stoker.cli.verb.AllClusters;
+import io.stoker.cli.verb.ClusterOption;
+import io.stoker.cli.verb.Destination;
 import io.stoker.client.Reply;
 import io.stoker.client.StokerClient;
+import io.stoker.client.clusters.Choice;
 import io.stoker.client.wire.ServerClient;
+import io.stoker.spec.json.Json;
 import io.stoker.spec.sbatch.Manner;
 import io.stoker.spec.sbatch.SlurmScript;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import picocli.CommandLine.Model.CommandSpec;
 
 /// `stoker submit`: hands a job in, from a file or from the command line.
@@ -45,6 +50,7 @@ public final class SubmitVerb extends NamedVerb {
                         "stoker submit workflow.yaml   # a file with `jobs`: all or none",
                         "stoker submit train.sh -- --epochs 3   # a script for Slurm, with its #SBATCH lines",
                         "stoker submit train.sh --explain",
+                        "stoker submit job.yaml --cluster any   # where it would start first",
                         "stoker submit job.yaml --dry-run",
                         "id=$(stoker submit job.yaml --parsable); stoker logs $id -f",
                         "cat job.yaml | stoker submit - --wait"));
@@ -77,6 +83,7 @@ public final class SubmitVerb extends NamedVerb {
         Options.text(
                 spec, "KEY", "Submitting twice with one key makes one job.", "--idempotency-key");
         Options.outputAndServer(spec);
+        ClusterOption.declareTimeout(spec, "any");
     }
 
     @Override
@@ -87,13 +94,15 @@ public final class SubmitVerb extends NamedVerb {
         }
         Manner manner = request.script().map(SlurmScript.Job::manner).orElse(Manner.USUAL);
         request.script().ifPresent(script -> ScriptNotes.tell(script, request.origin(), session));
-        StokerClient client = Servers.client(arguments, session);
+        Destination target =
+                Destination.of(arguments, session, () -> request.withoutUpload(session), true);
+        StokerClient client = target.client();
         if (manner.testOnly()) {
             return EstimateVerb.estimate(client, request, Listing.format(arguments), session);
         }
         boolean dry = arguments.has("--dry-run");
         String key = arguments.text("--idempotency-key").orElseGet(ServerClient::newKey);
-        Reply<? extends Record> reply = request.submit(client, dry, key, session);
+        Reply<? extends Record> reply = request.submit(target, dry, key, session);
         OutputFormat format = Listing.format(arguments);
         if (reply.value() instanceof Schedule schedule) {
             return scheduled(arguments, session, schedule, reply);
@@ -104,8 +113,12 @@ public final class SubmitVerb extends NamedVerb {
         if (reply.value() instanceof SubmittedWorkflow workflow) {
             return workflow(arguments, session, workflow, reply);
         }
+        Optional<String> chosen = target.choice().flatMap(Choice::cluster);
+        Json json =
+                chosen.map(name -> AllClusters.withCluster(name, reply.json()))
+                        .orElse(reply.json());
         if (!(reply.value() instanceof Job job)) {
-            Listing.printDocument(session, format, reply.json(), () -> {});
+            Listing.printDocument(session, format, json, () -> {});
             session.say("The job is valid. Nothing was submitted.");
             if (reply.value() instanceof JobDryRun checked) {
                 CostText.estimate(checked.cost()).ifPresent(session::say);
@@ -114,16 +127,20 @@ public final class SubmitVerb extends NamedVerb {
         }
         String id = Long.toString(job.metadata().id());
         if (arguments.has("--parsable") || manner.parsable()) {
-            session.out().println(id);
+            // As sbatch prints it.
+            session.out().println(id + chosen.map(name -> ";" + name).orElse(""));
         } else if (!manner.quiet() && format.forPeople()) {
             session.out()
                     .println(
                             submitted(
                                     job,
-                                    reply.replayed(),
+                                    target,
+                                    // With `any` the key is new, so a replay is this command's own
+                                    // retry.
+                                    reply.replayed() && chosen.isEmpty(),
                                     arguments.has("-f") || arguments.has("-W")));
         } else if (!manner.quiet()) {
-            JobColumns.listing(session.ink()).printOne(session, format, reply.json(), job);
+            JobColumns.listing(session.ink()).printOne(session, format, json, job);
         }
         session.out().flush();
         if (arguments.has("-f")) {
@@ -239,13 +256,17 @@ public final class SubmitVerb extends NamedVerb {
         return JobRequest.ofFile(file, arguments, session);
     }
 
-    private static String submitted(Job job, boolean replayed, boolean stays) {
-        return "%s %d (%s).%s%s"
+    private static String submitted(Job job, Destination target, boolean replayed, boolean stays) {
+        return "%s %d (%s)%s.%s%s"
                 .formatted(
                         replayed ? "Already submitted as job" : "Submitted job",
                         job.metadata().id(),
                         job.spec().queue(),
-                        stays ? "" : " Follow it: stoker logs %d -f".formatted(job.metadata().id()),
+                        target.name().map(name -> " on cluster " + name).orElse(""),
+                        stays
+                                ? ""
+                                : " Follow it: stoker logs %d -f%s"
+                                        .formatted(job.metadata().id(), target.flag()),
                         OutlookText.deadline(job.status().deadline()));
     }
 }

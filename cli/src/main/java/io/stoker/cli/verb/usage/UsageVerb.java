@@ -11,13 +11,18 @@ import io.stoker.cli.core.Options;
 import io.stoker.cli.core.OutputFormat;
 import io.stoker.cli.core.Session;
 import io.stoker.cli.output.Listing;
+import io.stoker.cli.verb.AllClusters;
+import io.stoker.cli.verb.ClusterOption;
 import io.stoker.cli.verb.Servers;
+import io.stoker.client.Items;
 import io.stoker.client.Query;
 import io.stoker.client.Reply;
+import io.stoker.spec.json.Json;
 import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
@@ -33,7 +38,8 @@ public final class UsageVerb extends NamedVerb {
                 List.of(
                         "stoker usage --since 30d",
                         "stoker usage --by queue --since 2026-11 --until 2026-12",
-                        "stoker usage --by month,user -o csv"));
+                        "stoker usage --by month,user -o csv",
+                        "stoker usage --since 30d --cluster all"));
     }
 
     @Override
@@ -50,54 +56,80 @@ public final class UsageVerb extends NamedVerb {
         Options.text(spec, "USER", "Only this user.", "-u", "--user");
         Options.text(spec, "QUEUE", "Only this queue and those below it.", "-q", "--queue");
         Options.outputAndServer(spec);
+        ClusterOption.declareTimeout(spec, "all");
     }
 
     @Override
     public int run(Arguments arguments, Session session) {
         String by = arguments.text("--by").orElse("user");
-        Reply<UsageReport> reply =
-                Servers.client(arguments, session)
-                        .usage(
-                                Query.NONE
-                                        .with("by", by)
-                                        .with("since", arguments.textOrNull("--since"))
-                                        .with("until", arguments.textOrNull("--until"))
-                                        .with(
-                                                "zone",
-                                                arguments
-                                                        .text("--zone")
-                                                        .orElse(ZoneId.systemDefault().getId()))
-                                        .with("user", arguments.textOrNull("-u"))
-                                        .with("queue", arguments.textOrNull("-q")));
-        UsageReport report = reply.value();
+        Query query =
+                Query.NONE
+                        .with("by", by)
+                        .with("since", arguments.textOrNull("--since"))
+                        .with("until", arguments.textOrNull("--until"))
+                        .with(
+                                "zone",
+                                arguments.text("--zone").orElse(ZoneId.systemDefault().getId()))
+                        .with("user", arguments.textOrNull("-u"))
+                        .with("queue", arguments.textOrNull("-q"));
         OutputFormat format = Listing.format(arguments);
-        List<UsageReport.Item> rows = new ArrayList<>(report.items());
-        if (format.forPeople() && rows.size() > 1) {
-            rows.add(report.total());
+        var all = AllClusters.ask(arguments, session, client -> client.usage(query));
+        if (all.isPresent()) {
+            int code =
+                    all.get()
+                            .print(
+                                    listing(by, format.forPeople()),
+                                    format,
+                                    reply -> rows(reply, format));
+            all.get()
+                    .values()
+                    .forEach((name, reply) ->
+                            notes(reply.value(), "cluster " + name + ": ", format, session));
+            return code;
         }
+        Reply<UsageReport> reply = Servers.client(arguments, session).usage(query);
+        List<UsageReport.Item> rows = rows(reply, format).values();
         if (format.forPeople() && rows.isEmpty()) {
             session.say("Nothing ran in this time.");
         } else {
             listing(by, format.forPeople()).print(session, format, reply.json(), rows);
         }
         session.out().flush();
+        notes(reply.value(), "", format, session);
+        return ExitCode.OK;
+    }
+
+    /// {@return the groups; a table of several ends with their total}
+    private static Items<UsageReport.Item> rows(Reply<UsageReport> reply, OutputFormat format) {
+        List<Json> rows = new ArrayList<>(reply.json().at("items").items());
+        if (format.forPeople() && rows.size() > 1) {
+            rows.add(reply.json().at("total"));
+        }
+        return Items.of(new Json.Obj(Map.of("items", new Json.Arr(rows))), UsageReport.Item.class);
+    }
+
+    private static void notes(
+            UsageReport report, String cluster, OutputFormat format, Session session) {
         for (UsageReport.Gap gap : report.gaps()) {
             session.say(
-                    "warning: the history has a gap: usage may be missing "
+                    "warning: "
+                            + cluster
+                            + "the history has a gap: usage may be missing "
                             + (gap.from() == null ? "before " : "from " + gap.from() + " to ")
                             + gap.until());
         }
         if (format.forPeople() && report.total().costDollars() == null) {
             session.say(
-                    report.total().knownCostDollars() == 0
-                            ? "note: no price was set for this time, so its cost is unknown; `stoker price set` sets prices"
-                            : String.format(
-                                    Locale.ROOT,
-                                    "note: %.3f GPU-hours had no price, so their cost is unknown; the rest cost $%.2f. `stoker price set` sets prices.",
-                                    report.total().unpricedGpuHours(),
-                                    report.total().knownCostDollars()));
+                    "note: "
+                            + cluster
+                            + (report.total().knownCostDollars() == 0
+                                    ? "no price was set for this time, so its cost is unknown; `stoker price set` sets prices"
+                                    : String.format(
+                                            Locale.ROOT,
+                                            "%.3f GPU-hours had no price, so their cost is unknown; the rest cost $%.2f. `stoker price set` sets prices.",
+                                            report.total().unpricedGpuHours(),
+                                            report.total().knownCostDollars())));
         }
-        return ExitCode.OK;
     }
 
     private static Listing<UsageReport.Item> listing(String by, boolean forPeople) {

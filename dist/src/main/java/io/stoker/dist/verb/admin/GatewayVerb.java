@@ -53,7 +53,7 @@ public final class GatewayVerb extends NamedVerb {
     @Override
     public int run(Arguments arguments, Session session) {
         Settings settings = GatewayProcess.checked(SettingsLoader.load(arguments, session));
-        ServerClient controllers = Servers.client(arguments, session).connection();
+        ServerClient controllers = Servers.fromSettings(arguments, session).connection();
         Path log =
                 ProcessLog.start(
                         settings, "gateway-" + settings.address(Setting.GATEWAY).port(), session);
