@@ -40,7 +40,8 @@ public final class CliFailure extends RuntimeException {
                             ExitCode.UNREACHABLE,
                             message
                                     + "\n  If it is yours, name its certificate with --ca FILE or STOKER_CA:"
-                                    + " `stoker certs export-ca` prints it on the controller.");
+                                    + " `stoker certs export-ca` prints it on the controller."
+                                    + "\n  A named cluster takes it from `stoker clusters add --ca FILE` alone.");
         };
     }
 

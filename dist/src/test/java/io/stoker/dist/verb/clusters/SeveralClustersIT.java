@@ -57,14 +57,14 @@ class SeveralClustersIT {
 
     @BeforeAll
     void startControllers(@TempDir Path data) throws InterruptedException {
-        processes.put("east", start(data.resolve("east"), 2));
-        processes.put("west", start(data.resolve("west"), 4));
+        processes.put("east", start(data.resolve("east"), 2, "auto"));
+        processes.put("west", start(data.resolve("west"), 4, "auto"));
         for (String name : processes.keySet()) {
             await(() -> direct(name).cluster().value().gpus().idle() > 0);
         }
     }
 
-    private static ClusterProcess start(Path data, int gpus) {
+    private static ClusterProcess start(Path data, int gpus, String tls) {
         Session session =
                 new Session(
                         InputStream.nullInputStream(),
@@ -78,6 +78,7 @@ class SeveralClustersIT {
                 SettingsLoader.builtIn(session)
                         .with(Setting.DATA_DIR, data.toString(), "test")
                         .with(Setting.GATEWAY, "off", "test")
+                        .with(Setting.TLS, tls, "test")
                         .with(Setting.GPUS, Integer.toString(gpus), "test");
         for (Setting port : List.of(Setting.HTTP, Setting.RAFT, Setting.AGENTS)) {
             settings = settings.with(port, FreePorts.nextAddress(), "test");
@@ -199,6 +200,26 @@ class SeveralClustersIT {
         west.requests.clear();
         assertThat(run("jobs --cluster west").code()).isEqualTo(ExitCode.NOT_ALLOWED);
         assertThat(west.requests).isNotEmpty().noneMatch(head -> head.contains("Bearer"));
+    }
+
+    @Test
+    void aClusterIsTrustedByItsOwnCertificateOnly() {
+        Path data = folder.resolve("north");
+        try (ClusterProcess north = start(data, 1, "on")) {
+            String add =
+                    "clusters add north "
+                            + north.url()
+                            + " --token-file "
+                            + north.token().orElseThrow();
+            shell.set("STOKER_CA", data.resolve("ca/ca.pem").toString());
+            ok(add);
+            assertThat(run("status --cluster north").err())
+                    .contains("is not believed", "stoker clusters add --ca");
+
+            ok("clusters remove north");
+            ok(add + " --ca " + data.resolve("ca/ca.pem"));
+            assertThat(ok("status --cluster north").out()).contains("https://");
+        }
     }
 
     @Test
