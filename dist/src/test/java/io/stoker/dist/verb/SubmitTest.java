@@ -267,7 +267,7 @@ class SubmitTest {
 
         assertThat(ran.out()).startsWith("Submitted job 12");
         assertThat(ran.err())
-                .contains("0 options approximated, 1 ignored: `stoker submit --explain train.sh`");
+                .contains("1 options approximated, 0 ignored: `stoker submit --explain train.sh`");
         assertThat(sent().at("run").text()).isEqualTo(script);
         assertThat(sent().at("args").items())
                 .extracting(Json::text)
@@ -295,10 +295,12 @@ class SubmitTest {
                         #   line 3  --export=NONE    `env`
                         # approximated:
                         #   line 2  --nodes=2-4      `workers`: the least of the range
-                        # ignored:
-                        #   line 2  --mail-type=END  nobody sends mail: `stoker events -f` follows the job
+                        #   line 2  --mail-type=END  `notify.on`, sent by the operator's `notifyCommand` if there is one; nothing is sent before a time limit or for tasks
                         name: train.sh
                         queue: gpu
+                        notify:
+                          "on":
+                            - ended
                         workers: 2
                         cpus: 1
                         workdir: %1$s
