@@ -14,7 +14,7 @@ def gang(name: str, size: int) -> Json:
 
 
 def state(job: object) -> str:
-    return str(k.get(f"jobs/{job}")["state"]).lower()
+    return str(k.get(f"jobs/{job}")["status"]["state"]).lower()
 
 
 def check_missing_rights() -> None:
@@ -176,7 +176,7 @@ def check_kubelet() -> None:
 
 
 def submit(text: str) -> str:
-    return k.stoker("submit", "-q", "-", stdin="image: localhost/busybox:1\n" + text).split()[0]
+    return k.stoker("submit", "--parsable", "-", stdin="image: localhost/busybox:1\n" + text).split()[0]
 
 
 def check_own_jobs() -> None:

@@ -40,7 +40,7 @@ final class Cache {
     final SequencedSet<Long> dirtyJobs = new LinkedHashSet<>();
     final SequencedSet<Gang> dirtyGangs = new LinkedHashSet<>();
 
-    /// The nodes and jobs for which a command is on its way through the journal.
+    /// The nodes, jobs and gangs for which a command is on its way through the journal.
     final Map<Object, Integer> proposing = new LinkedHashMap<>();
 
     final Effects effects;

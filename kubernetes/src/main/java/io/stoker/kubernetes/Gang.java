@@ -22,18 +22,13 @@ final class Gang {
     /// 0 for none.
     long jobId;
 
-    boolean submitting;
     boolean explaining;
 
     /// Why it has no job; empty when it has one, or is about to.
     String problem = "";
 
-    /// The last job that was refused; it is tried again when the cluster has changed.
-    @Nullable JobSpec refused;
-
-    long refusedVersion;
-    long retryAt;
-    int refusals;
+/// The version of nodes and queues that refused its job; -1 when none did.
+long refusedVersion = -1;
 
     Gang(String namespace, String name) {
         this.namespace = namespace;

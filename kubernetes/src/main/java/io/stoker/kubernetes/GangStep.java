@@ -1,6 +1,7 @@
 package io.stoker.kubernetes;
 
 import io.stoker.control.Outcome;
+import io.stoker.control.decide.Decider;
 import io.stoker.control.state.ClusterState;
 import io.stoker.control.state.Job;
 import io.stoker.kubernetes.object.Call;
@@ -12,6 +13,7 @@ import io.stoker.model.PendingReason;
 import io.stoker.model.Rejection;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.LongFunction;
 
 /// Keeps one job in the brain for a gang whose pods are all there, and says on the pods why they
 /// wait.
@@ -36,7 +38,7 @@ final class GangStep {
     }
 
     void step(ClusterState state, Gang gang) {
-        if (gang.submitting || cache.proposing.containsKey(gang.jobId)) {
+        if (cache.proposing.containsKey(gang) || cache.proposing.containsKey(gang.jobId)) {
             return;
         }
         Job job = state.jobs().get(gang.jobId);
@@ -100,40 +102,18 @@ final class GangStep {
             spec = jobs.job(state, gang);
         } catch (GangJobs.Waits waits) {
             gang.problem = waits.why();
-            gang.refused = null;
+            
             return;
         }
-        if (spec.equals(gang.refused)
-                && (gang.refusedVersion == version || cache.now < gang.retryAt)) {
-            return;
-        }
-        long asOf = version;
-        gang.problem = "";
-        gang.submitting = true;
-        cache.proposals++;
-        cache.effects.propose(
-                at -> new Command.SubmitJob(at, spec, Optional.empty()),
-                outcome -> {
-                    cache.proposals--;
-                    Runnable again =
-                            () -> {
-                                gang.submitting = false;
-                                cache.dirtyGangs.add(gang);
-                            };
-                    switch (outcome.orElse(null)) {
-                        case Outcome.Done _ -> again.run();
-                        case Outcome.Refused(Rejection why) -> {
-                            gang.problem = why.message();
-                            gang.refused = spec;
-                            gang.refusedVersion = asOf;
-                            // Each job that is too large stays on record, so tries become rarer.
-                            gang.retryAt = cache.now + (1_000L << Math.min(gang.refusals++, 6));
-                            again.run();
-                        }
-                        case null, default -> cache.at(cache.now + 1_000, again);
-                    }
-                });
-    }
+// Tried first, because a job that is too large would stay on record each time.
+LongFunction<Command> submit = at -> new Command.SubmitJob(at, spec, Optional.empty());
+Optional<Rejection> refusal = Decider.decide(state, submit.apply(cache.now)).rejection();
+gang.problem = refusal.map(Rejection::message).orElse("");
+gang.refusedVersion = refusal.isPresent() ? version : -1;
+if (refusal.isEmpty()) {
+cache.propose(gang, submit, () -> cache.dirtyGangs.add(gang));
+}
+}
 
     private void explainLater(Gang gang, long millis) {
         gang.explaining = true;
@@ -155,7 +135,7 @@ final class GangStep {
                                 "job %d waits (%s): %s"
                                         .formatted(gang.jobId, why.code(), why.message()));
                     }
-                    if (gang.jobId == 0 && gang.refused != null && gang.refusedVersion != version) {
+                    if (gang.jobId == 0 && gang.refusedVersion >= 0 && gang.refusedVersion != version) {
                         cache.dirtyGangs.add(gang);
                     }
                     // At most about 200 gangs a second, however many wait.
