@@ -186,7 +186,8 @@ gpus: 2
 env: {TEXT: "$(RANK) $$"}
 run: |
   echo "rank $RANK of $WORLD_SIZE, $TEXT"
-  if [ $RANK = 0 ]; then nc -l -p $MASTER_PORT; else until echo hello | nc $MASTER_ADDR $MASTER_PORT; do sleep 1; done; fi
+  [ $RANK = 1 ] || exec nc -l -p $MASTER_PORT
+  until echo hello | nc $MASTER_ADDR $MASTER_PORT; do sleep 1; done
 """)
     k.wait("the gang completes", lambda: state(job) not in ("pending", "scheduled", "running"))
     log = k.stoker("logs", job)
@@ -202,8 +203,8 @@ run: |
 
 
 def check_service() -> None:
-    submit("kind: Service\nname: web\ngpus: 1\nrun: mkdir /tmp/v1; echo served >/tmp/v1/page; httpd -f -p $PORT -h /tmp")
-    url = "http://127.0.0.1:7423/s/web/v1/page"
+    submit("kind: Service\nname: web\ngpus: 1\nrun: echo served >/tmp/page; httpd -f -p $PORT -h /tmp")
+    url = "http://127.0.0.1:7423/s/web/page"
     k.wait("the gateway answers", lambda: urllib.request.urlopen(url, timeout=10).read() == b"served\n")
 
 

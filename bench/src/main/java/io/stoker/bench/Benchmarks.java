@@ -6,6 +6,7 @@ import io.stoker.bench.health.IntervalsBenchmark;
 import io.stoker.bench.health.PredictBenchmark;
 import io.stoker.bench.health.WarningsBenchmark;
 import io.stoker.bench.history.HistoryBenchmark;
+import io.stoker.bench.kubernetes.KubernetesBenchmark;
 import io.stoker.bench.recovery.ChaosBenchmark;
 import io.stoker.bench.recovery.FailoverBenchmark;
 import io.stoker.bench.recovery.RecoverBenchmark;
@@ -52,7 +53,7 @@ final class Benchmarks {
                     new ArrayBenchmark(),
                     new LatencyBenchmark(),
                     new GatewayBenchmark(),
-                    new HistoryBenchmark(),
+                    new HistoryBenchmark(), new KubernetesBenchmark(),
                     new JournalBenchmark(),
                     new CheckpointBenchmark(),
                     new SimulateBenchmark(),

@@ -196,7 +196,7 @@ public final class Reconciler {
         }
     }
 
-    /// Acts on what has changed. Call it after every input, and about every 100 ms.
+    /// Acts on what has changed. Call it at least every 100 ms.
     ///
     /// @param current whether the watches have listed everything and are connected; while they are
     ///   not, nothing is bound and nothing is given up

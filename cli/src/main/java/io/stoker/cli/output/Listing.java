@@ -11,6 +11,7 @@ import io.stoker.spec.json.JsonWriter;
 import io.stoker.spec.json.YamlWriter;
 import io.stoker.spec.text.CsvText;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.Function;
@@ -30,11 +31,11 @@ public record Listing<T>(String kind, Function<T, Object> name, List<Column<T>> 
     /// One column.
     ///
     /// @param wide whether only `-o wide` shows it
+/// @param added whether it is newer than the others: CSV has it last, so that no column moves
     public record Column<T>(
             String title,
             boolean right,
-            boolean wide,
-            UnaryOperator<String> paint,
+            boolean wide, boolean added, UnaryOperator<String> paint,
             Function<T, @Nullable Object> cell) {
 
         String text(T item) {
@@ -43,22 +44,24 @@ public record Listing<T>(String kind, Function<T, Object> name, List<Column<T>> 
 
         /// {@return a column of text}
         public static <T> Column<T> left(String title, Function<T, @Nullable Object> cell) {
-            return new Column<>(title, false, false, UnaryOperator.identity(), cell);
+            return new Column<>(title, false, false, false, UnaryOperator.identity(), cell);
         }
 
         /// {@return a column of numbers}
         public static <T> Column<T> right(String title, Function<T, @Nullable Object> cell) {
-            return new Column<>(title, true, false, UnaryOperator.identity(), cell);
+            return new Column<>(title, true, false, false, UnaryOperator.identity(), cell);
         }
 
         /// {@return the same column, only shown by `-o wide`}
         public Column<T> onlyWide() {
-            return new Column<>(title, right, true, paint, cell);
+            return new Column<>(title, right, true, added, paint, cell);
         }
 
-        /// {@return the same column, its cells coloured}
+        public Column<T> lastInCsv() { return new Column<>(title, right, wide, true, paint, cell); }
+
+/// {@return the same column, its cells coloured}
         public Column<T> painted(UnaryOperator<String> newPaint) {
-            return new Column<>(title, right, wide, newPaint, cell);
+            return new Column<>(title, right, wide, added, newPaint, cell);
         }
     }
 
@@ -135,8 +138,8 @@ public record Listing<T>(String kind, Function<T, Object> name, List<Column<T>> 
     }
 
     void csv(Session session, List<T> items, boolean header) {
-        List<String> titles = new ArrayList<>();
-        columns.forEach(
+        List<Column<T>> ordered = columns.stream().sorted(Comparator.comparing(Column::added)).toList();
+List<String> titles = new ArrayList<>(); ordered.forEach(
                 column -> titles.add(CsvText.field(column.title().toLowerCase(Locale.ROOT))));
         if (header) {
             session.out().println(String.join(",", titles));
@@ -145,9 +148,7 @@ public record Listing<T>(String kind, Function<T, Object> name, List<Column<T>> 
             session.out()
                     .println(
                             String.join(
-                                    ",",
-                                    columns.stream()
-                                            .map(column -> CsvText.field(column.text(item)))
+                                    ",", ordered.stream() .map(column -> CsvText.field(column.text(item)))
                                             .toList()));
         }
     }

@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
 /// The nodes of a Kubernetes cluster as a fleet. Only the leader talks to the apiserver.
 public final class KubernetesFleet implements Fleet, NodeLogs {
     private static final Logger LOG = LoggerFactory.getLogger(KubernetesFleet.class);
-    private static final long TICK_MILLIS = 100;
+    private static final long TICK_MILLIS = 50;
     private static final long RESTART_MILLIS = 10_000;
 
     private final LiveShell shell;
@@ -35,7 +35,8 @@ public final class KubernetesFleet implements Fleet, NodeLogs {
     private final ScheduledExecutorService ticks =
             new ScheduledThreadPoolExecutor(
                     1, Thread.ofPlatform().daemon().name("kubernetes-tick").factory());
-    private volatile @Nullable Leadership leadership;
+    private final AtomicBoolean ticking = new AtomicBoolean();
+private volatile @Nullable Leadership leadership;
 
     // Owned by the brain's thread.
     private long term;
@@ -67,14 +68,24 @@ public final class KubernetesFleet implements Fleet, NodeLogs {
                 .subscribe(
                         recorded -> fleet.post((to, state) -> to.event(state, recorded.event())));
         fleet.ticks.scheduleWithFixedDelay(
-                () -> shell.read(_ -> fleet.followTerm()), 0, TICK_MILLIS, TimeUnit.MILLISECONDS);
+                fleet::tick, 0, TICK_MILLIS, TimeUnit.MILLISECONDS);
         LOG.info(
                 "Kubernetes: scheduling pods with schedulerName {}; jobs with an image run in namespace {}",
                 PodReader.SCHEDULER,
                 fleet.namespace);
     }
 
-    private void followTerm() {
+    private void tick() {
+if (ticking.compareAndSet(false, true)) {
+shell.read(state -> {
+ticking.set(false);
+followTerm();
+if (leadership instanceof Leadership current) { current.step(state); }
+});
+}
+}
+
+private void followTerm() {
         Leadership before = leadership;
         boolean failed =
                 before != null && before.closed() && shell.now() - startedAt >= RESTART_MILLIS;
@@ -86,7 +97,7 @@ public final class KubernetesFleet implements Fleet, NodeLogs {
             startedAt = shell.now();
             leadership = term == 0 ? null : new Leadership(shell, api, namespace);
         }
-        post((_, _) -> {});
+        
     }
 
     private void post(BiConsumer<Reconciler, ClusterState> input) {

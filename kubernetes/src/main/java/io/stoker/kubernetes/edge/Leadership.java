@@ -38,7 +38,7 @@ final class Leadership implements Effects, AutoCloseable {
     private final Requests requests;
     private final List<Watch<?>> watches = new ArrayList<>();
     private final Queue<BiConsumer<Reconciler, ClusterState>> inbox = new ConcurrentLinkedQueue<>();
-    private final AtomicBoolean scheduled = new AtomicBoolean();
+    
     private volatile boolean closed;
 
     // Owned by the brain's thread.
@@ -168,14 +168,11 @@ final class Leadership implements Effects, AutoCloseable {
     void post(BiConsumer<Reconciler, ClusterState> input) {
         if (!closed) {
             inbox.add(input);
-            if (scheduled.compareAndSet(false, true)) {
-                shell.read(this::step);
-            }
         }
     }
 
-    private void step(ClusterState state) {
-        scheduled.set(false);
+    /// Takes all that has come since the last step; commands of one step share a journal entry.
+void step(ClusterState state) {
         if (closed) {
             return;
         }

@@ -8,7 +8,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
 
-/// What the apiserver does with the calls for pods. `ApiContractIT` holds it to the real one.
+/// What the apiserver does with the calls for pods. `ApiContractTest` holds it to the real one.
 public final class ApiModel {
     private final Map<String, Pod> pods = new TreeMap<>();
     private final BiConsumer<Pod, Boolean> watch;

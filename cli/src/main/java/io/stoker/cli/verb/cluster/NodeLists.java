@@ -69,28 +69,16 @@ public final class NodeLists {
                         right("MEMORY", (Node node) -> size(node.spec().memoryMib())).onlyWide(),
                         right("HEARD", NodeLists::heard).onlyWide(),
                         left("ADDRESS", (Node node) -> node.spec().address()).onlyWide(),
-                        left(
-                                        "LABELS",
-                                        (Node node) ->
-                                                new TreeMap<>(node.metadata().labels())
-                                                        .entrySet().stream()
-                                                                .filter(one ->
-                                                                        !one.getKey()
-                                                                                .equals("limits"))
-                                                                .map(one ->
-                                                                        one.getKey()
-                                                                                + (one.getValue()
-                                                                                                .isEmpty()
-                                                                                        ? ""
-                                                                                        : "="
-                                                                                                + one
-                                                                                                        .getValue()))
-                                                                .collect(Collectors.joining(",")))
-                                .onlyWide(),
-                        left("REASON", node -> node.status().drainReason())));
+                        left("LABELS", NodeLists::labels).onlyWide().lastInCsv(),
+left("REASON", node -> node.status().drainReason())));
     }
 
-    private static Listing<Gpu> gpuColumns(Ink ink) {
+    private static String labels(Node node) {
+return new TreeMap<>(node.metadata().labels()).entrySet().stream().filter(one -> !one.getKey().equals("limits"))
+.map(one -> one.getKey() + (one.getValue().isEmpty() ? "" : "=" + one.getValue())).collect(Collectors.joining(","));
+}
+
+private static Listing<Gpu> gpuColumns(Ink ink) {
         return new Listing<>(
                 "gpu",
                 gpu -> gpu.node() + "/" + gpu.index(),

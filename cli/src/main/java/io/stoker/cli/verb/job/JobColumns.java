@@ -46,7 +46,7 @@ final class JobColumns {
                         right("WAIT", (Job job) -> Spans.age((long) job.status().waitSeconds()))
                                 .onlyWide(),
                         right("EXIT", (Job job) -> job.status().exitCode()).onlyWide(),
-                        right("COST", JobColumns::cost).onlyWide(),
+                        right("COST", JobColumns::cost).onlyWide().lastInCsv(),
                         left("NODES (REASON)", job -> nodesOrReason(job.status()))));
     }
 

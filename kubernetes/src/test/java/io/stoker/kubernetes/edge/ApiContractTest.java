@@ -17,7 +17,7 @@ import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
 /// Sends the same seeded calls to a real apiserver and to its model.
-class ApiContractIT {
+class ApiContractTest {
     @Test
     void theModelAnswersAsTheApiserverDoes() throws Exception {
         String kubeconfig = System.getenv("STOKER_TEST_KUBECONFIG");

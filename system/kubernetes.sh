@@ -1,0 +1,28 @@
+#!/bin/bash
+# Stoker as the scheduler of a real Kubernetes control plane, with fake GPU nodes and with one real kubelet.
+# needs: python3 python3
+# needs: openssl openssl
+# needs: ip iproute2
+# needs: containerd containerd
+# needs: /usr/lib/cni/bridge containernetworking-plugins
+# needs: catatonit catatonit
+# needs: busybox busybox-static
+set -uo pipefail
+cd "$(dirname "${BASH_SOURCE[0]}")/.." || exit 2
+tools=$(system/kubernetes/tools) || { echo "$tools"; exit 77; }
+export PATH=$tools:$PATH PYTHONDONTWRITEBYTECODE=1 STOKER_LAUNCHER=${STOKER_LAUNCHER:-$PWD/stoker}
+
+plane=$(mktemp -d)
+trap 'system/kubernetes/control-plane "$plane" down; rm -rf "$plane"' EXIT
+system/kubernetes/control-plane "$plane" up &&
+  STOKER_TEST_KUBECONFIG=$plane/admin.conf mvn -B -q -Dfast -pl kubernetes -am test -Dtest=ApiContractTest \
+    -Dsurefire.failIfNoSpecifiedTests=false &&
+  system/kubernetes/control-plane "$plane" down || exit 1
+"$STOKER_LAUNCHER" bench kubernetes --set "stoker=$STOKER_LAUNCHER" --set pods=0 --set gangs=40 --set kills=2 || exit 1
+
+system/test-host --check || exit 0
+if ! command -v containerd >/dev/null || [[ ! -x /usr/lib/cni/bridge ]]; then
+  echo "skipped: the checks in the test host need containerd and the CNI plugins"
+  exit 0
+fi
+system/test-host python3 system/kubernetes/check.py
