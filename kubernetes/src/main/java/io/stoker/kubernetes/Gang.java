@@ -1,11 +1,9 @@
 package io.stoker.kubernetes;
 
-import io.stoker.model.JobSpec;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
-import org.jspecify.annotations.Nullable;
 
 /// The waiting pods that start together, and their job.
 final class Gang {
@@ -27,8 +25,8 @@ final class Gang {
     /// Why it has no job; empty when it has one, or is about to.
     String problem = "";
 
-/// The version of nodes and queues that refused its job; -1 when none did.
-long refusedVersion = -1;
+    /// The version of nodes and queues that refused its job; -1 when none did.
+    long refusedVersion = -1;
 
     Gang(String namespace, String name) {
         this.namespace = namespace;

@@ -1,6 +1,5 @@
 package io.stoker.kubernetes;
 
-import io.stoker.control.Outcome;
 import io.stoker.control.decide.Decider;
 import io.stoker.control.state.ClusterState;
 import io.stoker.control.state.Job;
@@ -102,18 +101,18 @@ final class GangStep {
             spec = jobs.job(state, gang);
         } catch (GangJobs.Waits waits) {
             gang.problem = waits.why();
-            
+
             return;
         }
-// Tried first, because a job that is too large would stay on record each time.
-LongFunction<Command> submit = at -> new Command.SubmitJob(at, spec, Optional.empty());
-Optional<Rejection> refusal = Decider.decide(state, submit.apply(cache.now)).rejection();
-gang.problem = refusal.map(Rejection::message).orElse("");
-gang.refusedVersion = refusal.isPresent() ? version : -1;
-if (refusal.isEmpty()) {
-cache.propose(gang, submit, () -> cache.dirtyGangs.add(gang));
-}
-}
+        // Tried first, because a job that is too large would stay on record each time.
+        LongFunction<Command> submit = at -> new Command.SubmitJob(at, spec, Optional.empty());
+        Optional<Rejection> refusal = Decider.decide(state, submit.apply(cache.now)).rejection();
+        gang.problem = refusal.map(Rejection::message).orElse("");
+        gang.refusedVersion = refusal.isPresent() ? version : -1;
+        if (refusal.isEmpty()) {
+            cache.propose(gang, submit, () -> cache.dirtyGangs.add(gang));
+        }
+    }
 
     private void explainLater(Gang gang, long millis) {
         gang.explaining = true;
@@ -135,7 +134,9 @@ cache.propose(gang, submit, () -> cache.dirtyGangs.add(gang));
                                 "job %d waits (%s): %s"
                                         .formatted(gang.jobId, why.code(), why.message()));
                     }
-                    if (gang.jobId == 0 && gang.refusedVersion >= 0 && gang.refusedVersion != version) {
+                    if (gang.jobId == 0
+                            && gang.refusedVersion >= 0
+                            && gang.refusedVersion != version) {
                         cache.dirtyGangs.add(gang);
                     }
                     // At most about 200 gangs a second, however many wait.

@@ -27,7 +27,10 @@ final class ControlPlane implements AutoCloseable {
 
     ControlPlane(Path scripts) throws IOException {
         this.scripts = scripts;
-        tools = output(new ProcessBuilder(scripts.resolve("tools").toString())).lines().reduce("", (_, last) -> last);
+        tools =
+                output(new ProcessBuilder(scripts.resolve("tools").toString()))
+                        .lines()
+                        .reduce("", (_, last) -> last);
         try {
             script("up");
             api = new ApiServer(kubeconfig());
@@ -47,7 +50,9 @@ final class ControlPlane implements AutoCloseable {
     }
 
     void script(String verb) throws IOException {
-        var command = new ProcessBuilder(scripts.resolve("control-plane").toString(), folder.toString(), verb);
+        var command =
+                new ProcessBuilder(
+                        scripts.resolve("control-plane").toString(), folder.toString(), verb);
         command.environment().merge("PATH", tools, (path, own) -> own + ":" + path);
         output(command);
     }
@@ -69,7 +74,8 @@ final class ControlPlane implements AutoCloseable {
     }
 
     /// @param json with single quotes
-    CompletableFuture<ApiServer.Response> send(String method, String path, String json) throws IOException {
+    CompletableFuture<ApiServer.Response> send(String method, String path, String json)
+            throws IOException {
         return api.send(method, path, JSON.readTree(json.replace('\'', '"')));
     }
 
@@ -79,16 +85,24 @@ final class ControlPlane implements AutoCloseable {
             if (i < count) {
                 sent.add(send("POST", path, json.apply(i)));
             }
-            if ((i >= count || sent.size() == AT_ONCE) && sent.remove().join() instanceof ApiServer.Response response && response.status() != 201) {
+            if ((i >= count || sent.size() == AT_ONCE)
+                    && sent.remove().join() instanceof ApiServer.Response response
+                    && response.status() != 201) {
                 throw new IOException("POST %s: %s".formatted(path, response.reply()));
             }
         }
     }
 
     void createNodes(int count) throws IOException {
-        String size = "{'cpu': '64', 'memory': '512Gi', 'pods': '110', 'nvidia.com/gpu': '%d'}".formatted(GPUS);
-        create("/api/v1/nodes", count, i ->
-                "{'metadata': {'name': 'n%d'}, 'status': {'capacity': %s, 'allocatable': %s, 'conditions': [{'type': 'Ready', 'status': 'True'}]}}".formatted(i, size, size));
+        String size =
+                "{'cpu': '64', 'memory': '512Gi', 'pods': '110', 'nvidia.com/gpu': '%d'}"
+                        .formatted(GPUS);
+        create(
+                "/api/v1/nodes",
+                count,
+                i ->
+                        "{'metadata': {'name': 'n%d'}, 'status': {'capacity': %s, 'allocatable': %s, 'conditions': [{'type': 'Ready', 'status': 'True'}]}}"
+                                .formatted(i, size, size));
     }
 
     static String pod(String name, String labels, int gpus) {

@@ -38,10 +38,12 @@ final class GangKills {
     }
 
     /// @throws IllegalStateException when a node is overbooked, or a gang never runs whole
-    static Map<String, Object> run(ControlPlane plane, String stoker, int gangs, int kills) throws IOException, InterruptedException {
+    static Map<String, Object> run(ControlPlane plane, String stoker, int gangs, int kills)
+            throws IOException, InterruptedException {
         plane.createNodes(NODES);
         var run = new GangKills(plane, gangs);
-        try (LiveControllers controllers = LiveControllers.start(stoker, List.of("--kubeconfig", plane.kubeconfig()));
+        try (LiveControllers controllers =
+                        LiveControllers.start(stoker, List.of("--kubeconfig", plane.kubeconfig()));
                 WriteProbe probe = new WriteProbe(controllers)) {
             var faults = new LeaderFaults(controllers, probe, Optional.empty());
             int killed = 0;
@@ -51,10 +53,14 @@ final class GangKills {
                 run.madeAgain += run.round();
                 progressAt = run.done.size() > before ? System.nanoTime() : progressAt;
                 if (System.nanoTime() - progressAt > TIMEOUT_NANOS) {
-                    throw new IllegalStateException("expected %d gangs to run whole, found %d; see %s".formatted(gangs, before, controllers.keepLog()));
+                    throw new IllegalStateException(
+                            "expected %d gangs to run whole, found %d; see %s"
+                                    .formatted(gangs, before, controllers.keepLog()));
                 }
                 // GPUs have just become free, so binds are under way.
-                if (run.done.size() > before && killed < kills && run.done.size() >= (killed + 1L) * gangs / (kills + 2)) {
+                if (run.done.size() > before
+                        && killed < kills
+                        && run.done.size() >= (killed + 1L) * gangs / (kills + 2)) {
                     Thread.sleep(13L * killed % 50);
                     if (killed++ % 2 == 0) {
                         faults.strike(LeaderFaults.Kind.KILLED);
@@ -64,7 +70,17 @@ final class GangKills {
                 }
                 Thread.sleep(200);
             }
-            return BenchResult.row("gangs", gangs, "pods", made, "leaderKills", (killed + 1) / 2, "apiserverKills", killed / 2, "podsMadeAgain", run.madeAgain);
+            return BenchResult.row(
+                    "gangs",
+                    gangs,
+                    "pods",
+                    made,
+                    "leaderKills",
+                    (killed + 1) / 2,
+                    "apiserverKills",
+                    killed / 2,
+                    "podsMadeAgain",
+                    run.madeAgain);
         }
     }
 
@@ -75,8 +91,14 @@ final class GangKills {
         for (JsonNode pod : plane.get(ControlPlane.PODS).path("items")) {
             pods.put(pod.at("/metadata/name").asText(), pod);
             String node = pod.at("/spec/nodeName").asText();
-            if (!node.isEmpty() && !pod.at("/status/phase").asText().equals("Succeeded")
-                    && used.merge(node, pod.at("/spec/containers/0/resources/limits/nvidia.com~1gpu").asInt(), Integer::sum) > ControlPlane.GPUS) {
+            if (!node.isEmpty()
+                    && !pod.at("/status/phase").asText().equals("Succeeded")
+                    && used.merge(
+                                    node,
+                                    pod.at("/spec/containers/0/resources/limits/nvidia.com~1gpu")
+                                            .asInt(),
+                                    Integer::sum)
+                            > ControlPlane.GPUS) {
                 throw new IllegalStateException("node %s is overbooked".formatted(node));
             }
         }
@@ -90,15 +112,22 @@ final class GangKills {
         return missing.size();
     }
 
-    private void own(int gang, Map<String, JsonNode> pods, List<String> missing) throws IOException {
+    private void own(int gang, Map<String, JsonNode> pods, List<String> missing)
+            throws IOException {
         List<String> running = new ArrayList<>();
         for (int rank = 0; rank < size(gang); rank++) {
             String name = "g%d-%d".formatted(gang, rank);
             JsonNode pod = pods.get(name);
             if (pod == null) {
-                missing.add(ControlPlane.pod(name, "'stoker.io/gang': 'g%d', 'stoker.io/gang-size': '%d'".formatted(gang, size(gang)), 1 << gang % 4));
+                missing.add(
+                        ControlPlane.pod(
+                                name,
+                                "'stoker.io/gang': 'g%d', 'stoker.io/gang-size': '%d'"
+                                        .formatted(gang, size(gang)),
+                                1 << gang % 4));
             } else if (pod.path("metadata").has("deletionTimestamp")) {
-                plane.send("DELETE", ControlPlane.PODS + "/" + name, "{'gracePeriodSeconds': 0}").join();
+                plane.send("DELETE", ControlPlane.PODS + "/" + name, "{'gracePeriodSeconds': 0}")
+                        .join();
             } else if (pod.at("/status/phase").asText().equals("Running")) {
                 running.add(name);
             } else if (pod.path("spec").has("nodeName")) {
@@ -107,7 +136,8 @@ final class GangKills {
         }
         if (running.size() < size(gang)) {
             wholeSince.remove(gang);
-        } else if (System.nanoTime() - wholeSince.computeIfAbsent(gang, _ -> System.nanoTime()) > RUN_NANOS) {
+        } else if (System.nanoTime() - wholeSince.computeIfAbsent(gang, _ -> System.nanoTime())
+                > RUN_NANOS) {
             done.add(gang);
             for (String name : running) {
                 phase(name, "Succeeded");
@@ -116,6 +146,10 @@ final class GangKills {
     }
 
     private void phase(String pod, String phase) throws IOException {
-        plane.send("PATCH", ControlPlane.PODS + "/" + pod + "/status", "{'status': {'phase': '%s'}}".formatted(phase)).join();
+        plane.send(
+                        "PATCH",
+                        ControlPlane.PODS + "/" + pod + "/status",
+                        "{'status': {'phase': '%s'}}".formatted(phase))
+                .join();
     }
 }

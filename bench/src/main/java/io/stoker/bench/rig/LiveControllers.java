@@ -35,7 +35,7 @@ public final class LiveControllers implements AutoCloseable {
     private final List<LoopDisk> disks = new ArrayList<>();
 
     private final List<String> flags = new ArrayList<>();
-private double killedCpuSeconds;
+    private double killedCpuSeconds;
 
     /// One process and its ports.
     private static final class One {
@@ -68,16 +68,18 @@ private double killedCpuSeconds;
             String stoker, int count, Optional<PretendMachines> machines, boolean ownDisks)
             throws IOException, InterruptedException {
         return start(new LiveControllers(stoker, machines), count, ownDisks);
-}
+    }
 
-/// Starts three controllers on loopback, each with these flags.
-public static LiveControllers start(String stoker, List<String> flags) throws IOException, InterruptedException {
-LiveControllers three = new LiveControllers(stoker, Optional.empty());
-three.flags.addAll(flags);
-return start(three, 3, false);
-}
+    /// Starts three controllers on loopback, each with these flags.
+    public static LiveControllers start(String stoker, List<String> flags)
+            throws IOException, InterruptedException {
+        LiveControllers three = new LiveControllers(stoker, Optional.empty());
+        three.flags.addAll(flags);
+        return start(three, 3, false);
+    }
 
-private static LiveControllers start(LiveControllers started, int count, boolean ownDisks) throws IOException, InterruptedException {
+    private static LiveControllers start(LiveControllers started, int count, boolean ownDisks)
+            throws IOException, InterruptedException {
         try {
             for (int i = 0; i < count; i++) {
                 if (ownDisks) {
@@ -96,7 +98,7 @@ private static LiveControllers start(LiveControllers started, int count, boolean
     private void add(int number) throws IOException, InterruptedException {
         List<String> command = new ArrayList<>(List.of(stoker, "controller"));
         command.addAll(List.of("--name", "c" + number, "--data-dir", data(number).toString()));
-command.addAll(flags);
+        command.addAll(flags);
         One one =
                 machines.isPresent()
                         ? onItsOwnMachine(machines.get(), number, command)

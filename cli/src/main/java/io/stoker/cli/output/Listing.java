@@ -31,11 +31,13 @@ public record Listing<T>(String kind, Function<T, Object> name, List<Column<T>> 
     /// One column.
     ///
     /// @param wide whether only `-o wide` shows it
-/// @param added whether it is newer than the others: CSV has it last, so that no column moves
+    /// @param added whether it is newer than the others: CSV has it last, so that no column moves
     public record Column<T>(
             String title,
             boolean right,
-            boolean wide, boolean added, UnaryOperator<String> paint,
+            boolean wide,
+            boolean added,
+            UnaryOperator<String> paint,
             Function<T, @Nullable Object> cell) {
 
         String text(T item) {
@@ -57,9 +59,11 @@ public record Listing<T>(String kind, Function<T, Object> name, List<Column<T>> 
             return new Column<>(title, right, true, added, paint, cell);
         }
 
-        public Column<T> lastInCsv() { return new Column<>(title, right, wide, true, paint, cell); }
+        public Column<T> lastInCsv() {
+            return new Column<>(title, right, wide, true, paint, cell);
+        }
 
-/// {@return the same column, its cells coloured}
+        /// {@return the same column, its cells coloured}
         public Column<T> painted(UnaryOperator<String> newPaint) {
             return new Column<>(title, right, wide, added, newPaint, cell);
         }
@@ -138,8 +142,10 @@ public record Listing<T>(String kind, Function<T, Object> name, List<Column<T>> 
     }
 
     void csv(Session session, List<T> items, boolean header) {
-        List<Column<T>> ordered = columns.stream().sorted(Comparator.comparing(Column::added)).toList();
-List<String> titles = new ArrayList<>(); ordered.forEach(
+        List<Column<T>> ordered =
+                columns.stream().sorted(Comparator.comparing(Column::added)).toList();
+        List<String> titles = new ArrayList<>();
+        ordered.forEach(
                 column -> titles.add(CsvText.field(column.title().toLowerCase(Locale.ROOT))));
         if (header) {
             session.out().println(String.join(",", titles));
@@ -148,7 +154,9 @@ List<String> titles = new ArrayList<>(); ordered.forEach(
             session.out()
                     .println(
                             String.join(
-                                    ",", ordered.stream() .map(column -> CsvText.field(column.text(item)))
+                                    ",",
+                                    ordered.stream()
+                                            .map(column -> CsvText.field(column.text(item)))
                                             .toList()));
         }
     }

@@ -133,7 +133,8 @@ public final class AllClusters<R> {
                     new Listing.Column<>(
                             column.title(),
                             column.right(),
-                            column.wide(), column.added(),
+                            column.wide(),
+                            column.added(),
                             column.paint(),
                             row -> column.cell().apply(row.value())));
         }

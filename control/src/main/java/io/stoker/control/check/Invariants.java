@@ -87,7 +87,7 @@ public final class Invariants {
                 Arrays.setAll(held, gpu -> (use.held().gpuMask() >>> gpu & 1) * 1_000);
                 cpu = use.held().cpuMilli();
                 memory = use.held().memoryMib();
-extra.add(use.held());
+                extra.add(use.held());
             }
             for (Worker worker : node.holders()) {
                 require(

@@ -41,6 +41,7 @@ final class Transcript {
                     Map.entry("expected start TIME .*|no start is expected .*", "FORECAST"),
                     Map.entry(
                             "forecast of SECONDS ago, (from \\d+ simulations); .*", "forecast $1"),
+                    Map.entry("[\\d.]+ GPU-hours, about [\\d.]+ kWh", "USE"),
                     Map.entry("rank \\d of job 3", "rank N of job 3"),
                     Map.entry("(?<=\\S) {2,}", "  "));
 

@@ -18,6 +18,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -36,7 +37,7 @@ public final class KubernetesFleet implements Fleet, NodeLogs {
             new ScheduledThreadPoolExecutor(
                     1, Thread.ofPlatform().daemon().name("kubernetes-tick").factory());
     private final AtomicBoolean ticking = new AtomicBoolean();
-private volatile @Nullable Leadership leadership;
+    private volatile @Nullable Leadership leadership;
 
     // Owned by the brain's thread.
     private long term;
@@ -67,8 +68,7 @@ private volatile @Nullable Leadership leadership;
         shell.views()
                 .subscribe(
                         recorded -> fleet.post((to, state) -> to.event(state, recorded.event())));
-        fleet.ticks.scheduleWithFixedDelay(
-                fleet::tick, 0, TICK_MILLIS, TimeUnit.MILLISECONDS);
+        fleet.ticks.scheduleWithFixedDelay(fleet::tick, 0, TICK_MILLIS, TimeUnit.MILLISECONDS);
         LOG.info(
                 "Kubernetes: scheduling pods with schedulerName {}; jobs with an image run in namespace {}",
                 PodReader.SCHEDULER,
@@ -76,16 +76,18 @@ private volatile @Nullable Leadership leadership;
     }
 
     private void tick() {
-if (ticking.compareAndSet(false, true)) {
-shell.read(state -> {
-ticking.set(false);
-followTerm();
-if (leadership instanceof Leadership current) { current.step(state); }
-});
-}
-}
+        if (ticking.compareAndSet(false, true)) {
+            shell.read(state -> {
+                ticking.set(false);
+                followTerm();
+                if (leadership instanceof Leadership current) {
+                    current.step(state);
+                }
+            });
+        }
+    }
 
-private void followTerm() {
+    private void followTerm() {
         Leadership before = leadership;
         boolean failed =
                 before != null && before.closed() && shell.now() - startedAt >= RESTART_MILLIS;
@@ -97,7 +99,6 @@ private void followTerm() {
             startedAt = shell.now();
             leadership = term == 0 ? null : new Leadership(shell, api, namespace);
         }
-        
     }
 
     private void post(BiConsumer<Reconciler, ClusterState> input) {

@@ -19,7 +19,6 @@ import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -38,7 +37,7 @@ final class Leadership implements Effects, AutoCloseable {
     private final Requests requests;
     private final List<Watch<?>> watches = new ArrayList<>();
     private final Queue<BiConsumer<Reconciler, ClusterState>> inbox = new ConcurrentLinkedQueue<>();
-    
+
     private volatile boolean closed;
 
     // Owned by the brain's thread.
@@ -172,7 +171,7 @@ final class Leadership implements Effects, AutoCloseable {
     }
 
     /// Takes all that has come since the last step; commands of one step share a journal entry.
-void step(ClusterState state) {
+    void step(ClusterState state) {
         if (closed) {
             return;
         }

@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
 /// every object whole.
 final class Watch<T> implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Watch.class);
-    private static final int WATCH_SECONDS = 300;
+    private static final int WATCH_SECONDS = 60;
     private static final long ABSENT_MILLIS = 15_000;
 
     private final ApiServer api;

@@ -45,7 +45,17 @@ public final class ApiModel {
                 return 409;
             }
             Pod made = call.pod();
-            put(new Pod(made.namespace(), made.name(), "uid-" + made.name(), made.requests(), made.node(), false, made.needs(), made.placement(), made.status()));
+            put(
+                    new Pod(
+                            made.namespace(),
+                            made.name(),
+                            "uid-" + made.name(),
+                            made.requests(),
+                            made.node(),
+                            false,
+                            made.needs(),
+                            made.placement(),
+                            made.status()));
             return 201;
         }
         if (pod == null) {

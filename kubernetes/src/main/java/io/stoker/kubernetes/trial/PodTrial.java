@@ -54,7 +54,7 @@ public final class PodTrial {
     private long disturbedAt;
     private int uids;
     private int binds;
-private boolean ended;
+    private boolean ended;
 
     /// @param violation the first rule that was broken
     public record Result(Optional<String> violation, int binds, String digest) {}
@@ -86,19 +86,47 @@ private boolean ended;
         } catch (RuntimeException bug) {
             trial.violate(bug.toString());
         }
-        trial.owners.stream().filter(owner -> !owner.done).findFirst().ifPresent(owner -> trial.violate("gang %s never ran".formatted(owner.name)));
+        trial.owners.stream()
+                .filter(owner -> !owner.done)
+                .findFirst()
+                .ifPresent(owner -> trial.violate("gang %s never ran".formatted(owner.name)));
         if (trial.now >= END) {
             ClusterState state = trial.leader.state();
-trial.violate("left over: jobs %s, other pods %s, nodes %s".formatted(state.image().jobs().stream().filter(job -> !job.state().terminal()).map(job -> job.id() + " " + job.state()).toList(),
-state.foreign().values().stream().filter(use -> use.gpus() > 0).toList(), state.nodes().stream().map(node -> "%s %s %s with %d workers".formatted(node.spec().name(), node.state(), node.drainReason(), node.holders().size())).toList()));
+            trial.violate(
+                    "left over: jobs %s, other pods %s, nodes %s"
+                            .formatted(
+                                    state.image().jobs().stream()
+                                            .filter(job -> !job.state().terminal())
+                                            .map(job -> job.id() + " " + job.state())
+                                            .toList(),
+                                    state.foreign().values().stream()
+                                            .filter(use -> use.gpus() > 0)
+                                            .toList(),
+                                    state.nodes().stream()
+                                            .map(node ->
+                                                    "%s %s %s with %d workers"
+                                                            .formatted(
+                                                                    node.spec().name(),
+                                                                    node.state(),
+                                                                    node.drainReason(),
+                                                                    node.holders().size()))
+                                            .toList()));
         }
         return new Result(trial.violation, trial.binds, trial.leader.state().digest());
     }
 
     private void begin(int gangs) {
         leader.tell(new Input.Request(0, new Command.RaiseFeatureLevel(now, FeatureLevel.NEWEST)));
-        leader.tell(new Input.Request(0, new Command.SetPolicy(now, PolicySpec.DEFAULT.withOrder("priority")
-                .withBackfill(draws.happens(0.5) ? "easy" : "off").withPreemption(draws.happens(0.7) ? "priority" : "off"), "trial")));
+        leader.tell(
+                new Input.Request(
+                        0,
+                        new Command.SetPolicy(
+                                now,
+                                PolicySpec.DEFAULT
+                                        .withOrder("priority")
+                                        .withBackfill(draws.happens(0.5) ? "easy" : "off")
+                                        .withPreemption(draws.happens(0.7) ? "priority" : "off"),
+                                "trial")));
         for (int i = 4 + draws.below(5); i > 0; i--) {
             addNode("n" + i);
         }
@@ -117,7 +145,10 @@ state.foreign().values().stream().filter(use -> use.gpus() > 0).toList(), state.
     }
 
     private void addNode(String name) {
-        NodeSpec spec = NodeSpec.simulated(name, GPUS, "H100").toBuilder().labels(new TreeMap<>(Map.of("v", "" + now))).build();
+        NodeSpec spec =
+                NodeSpec.simulated(name, GPUS, "H100").toBuilder()
+                        .labels(new TreeMap<>(Map.of("v", "" + now)))
+                        .build();
         KubeNode node = KubeNode.of(spec, Amounts.of(GPUS, 64_000, 65_536, 110), List.of(), "");
         knownNodes.add(name);
         nodes.put(name, node);
@@ -148,11 +179,15 @@ state.foreign().values().stream().filter(use -> use.gpus() > 0).toList(), state.
             case 0 -> {
                 SimulatedLeader old = leader;
                 old.kill();
-                after(draws.between(300, 3_000), () -> {
-                    if (leader == old) {
-                        leader = new SimulatedLeader(this, StateRestorer.restore(old.state().image()));
-                    }
-                });
+                after(
+                        draws.between(300, 3_000),
+                        () -> {
+                            if (leader == old) {
+                                leader =
+                                        new SimulatedLeader(
+                                                this, StateRestorer.restore(old.state().image()));
+                            }
+                        });
             }
             case 1 -> {
                 apiserverAt = now + draws.between(500, 5_000);
@@ -162,15 +197,34 @@ state.foreign().values().stream().filter(use -> use.gpus() > 0).toList(), state.
             case 3 -> {
                 nodes.remove(node);
                 leader.watch(to -> to.node(node, null));
-                after(2_000, () -> api.pods().stream().filter(pod -> pod.node().equals(node)).forEach(api::remove));
+                after(
+                        2_000,
+                        () ->
+                                api.pods().stream()
+                                        .filter(pod -> pod.node().equals(node))
+                                        .forEach(api::remove));
                 after(5_000, () -> addNode(node));
             }
-            case 4 -> pods.stream().skip(draws.below(pods.size() + 1)).findFirst().ifPresent(api::remove);
+            case 4 ->
+                    pods.stream()
+                            .skip(draws.below(pods.size() + 1))
+                            .findFirst()
+                            .ifPresent(api::remove);
             case 5 -> addNode(node);
             default -> {
                 int gpus = 1 + draws.below(4);
                 if (used(node, true) + gpus <= GPUS) {
-                    var pod = new Pod("other", "p" + ++uids, "" + uids, Amounts.of(gpus, 100, 64, 1), node, false, Optional.empty(), Optional.empty(), Pod.Status.PENDING);
+                    var pod =
+                            new Pod(
+                                    "other",
+                                    "p" + ++uids,
+                                    "" + uids,
+                                    Amounts.of(gpus, 100, 64, 1),
+                                    node,
+                                    false,
+                                    Optional.empty(),
+                                    Optional.empty(),
+                                    Pod.Status.PENDING);
                     api.put(pod);
                     after(draws.between(1_000, 20_000), () -> api.remove(pod));
                 }
@@ -181,9 +235,14 @@ state.foreign().values().stream().filter(use -> use.gpus() > 0).toList(), state.
     /// @param recent whether the pods count that another scheduler has just bound: Kubernetes gives
     ///   two schedulers no way to avoid that race
     private long used(String node, boolean recent) {
-        return api.pods().stream().filter(pod -> pod.node().equals(node) && !pod.finished())
-                .filter(pod -> recent || pod.placement().isPresent() || now > boundAt.getOrDefault(pod.uid(), 0L) + 10_000)
-                .mapToLong(pod -> pod.requests().get(Amounts.GPU)).sum();
+        return api.pods().stream()
+                .filter(pod -> pod.node().equals(node) && !pod.finished())
+                .filter(pod ->
+                        recent
+                                || pod.placement().isPresent()
+                                || now > boundAt.getOrDefault(pod.uid(), 0L) + 10_000)
+                .mapToLong(pod -> pod.requests().get(Amounts.GPU))
+                .sum();
     }
 
     int apply(Call call) {
@@ -191,7 +250,9 @@ state.foreign().values().stream().filter(use -> use.gpus() > 0).toList(), state.
         if (call instanceof Call.Bind && status == 201) {
             binds++;
             if (used(call.pod().node(), false) > GPUS) {
-                violate("node %s is overbooked by pod %s".formatted(call.pod().node(), call.pod().name()));
+                violate(
+                        "node %s is overbooked by pod %s"
+                                .formatted(call.pod().node(), call.pod().name()));
             }
         }
         return status;
@@ -212,18 +273,34 @@ state.foreign().values().stream().filter(use -> use.gpus() > 0).toList(), state.
         boundAt.putIfAbsent(pod.uid(), now);
         boolean first = started.add(pod.uid());
         if (first || pod.deleting()) {
-            after(draws.between(10, 2_000), () -> api.pod(pod.key()).filter(same -> same.uid().equals(pod.uid())).ifPresent(same -> {
-                if (same.deleting()) {
-                    api.remove(same);
-                } else if (!same.finished()) {
-                    api.put(same.with(false, phase(used(same.node(), true) > GPUS ? Pod.Phase.FAILED : Pod.Phase.RUNNING)));
-                }
-            }));
+            after(
+                    draws.between(10, 2_000),
+                    () ->
+                            api.pod(pod.key())
+                                    .filter(same -> same.uid().equals(pod.uid()))
+                                    .ifPresent(same -> {
+                                        if (same.deleting()) {
+                                            api.remove(same);
+                                        } else if (!same.finished()) {
+                                            api.put(
+                                                    same.with(
+                                                            false,
+                                                            phase(
+                                                                    used(same.node(), true) > GPUS
+                                                                            ? Pod.Phase.FAILED
+                                                                            : Pod.Phase.RUNNING)));
+                                        }
+                                    }));
         }
     }
 
     private static Pod.Status phase(Pod.Phase phase) {
-        return new Pod.Status(phase, Optional.of(new WorkerExit(137, Cause.NODE, "refused")).filter(_ -> phase == Pod.Phase.FAILED), "", true);
+        return new Pod.Status(
+                phase,
+                Optional.of(new WorkerExit(137, Cause.NODE, "refused"))
+                        .filter(_ -> phase == Pod.Phase.FAILED),
+                "",
+                true);
     }
 
     private void tick() {
@@ -232,7 +309,9 @@ state.foreign().values().stream().filter(use -> use.gpus() > 0).toList(), state.
         if (now % 2_000 == 0) {
             Invariants.check(state).forEach(this::violate);
         }
-        if (now > FAULTS_UNTIL && state.finishedCount() == state.jobCount() && owners.stream().allMatch(owner -> owner.done)
+        if (now > FAULTS_UNTIL
+                && state.finishedCount() == state.jobCount()
+                && owners.stream().allMatch(owner -> owner.done)
                 && state.free().freeGpuMilli(Realm.REAL) == 1_000L * GPUS * knownNodes.size()) {
             ended = true;
         } else {
@@ -247,12 +326,31 @@ state.foreign().values().stream().filter(use -> use.gpus() > 0).toList(), state.
             Optional<Pod> pod = api.pod("ml/" + name);
             pod.filter(Pod::finished).ifPresentOrElse(api::remove, () -> pod.ifPresent(pods::add));
             if (pod.isEmpty()) {
-                api.put(new Pod("ml", name, "" + ++uids, Amounts.of(owner.gpus, 1_000, 1_024, 1), "", false,
-                        Optional.of(Needs.of(new Needs.Member(owner.name, owner.size, ""), owner.priority)), Optional.empty(), Pod.Status.PENDING));
+                api.put(
+                        new Pod(
+                                "ml",
+                                name,
+                                "" + ++uids,
+                                Amounts.of(owner.gpus, 1_000, 1_024, 1),
+                                "",
+                                false,
+                                Optional.of(
+                                        Needs.of(
+                                                new Needs.Member(owner.name, owner.size, ""),
+                                                owner.priority)),
+                                Optional.empty(),
+                                Pod.Status.PENDING));
             }
         }
-        List<Pod> bound = pods.stream().filter(pod -> !pod.node().isEmpty() && !pod.deleting()).toList();
-        boolean whole = bound.size() == owner.size && bound.stream().map(pod -> pod.placement().orElseThrow().epoch()).distinct().count() == 1;
+        List<Pod> bound =
+                pods.stream().filter(pod -> !pod.node().isEmpty() && !pod.deleting()).toList();
+        boolean whole =
+                bound.size() == owner.size
+                        && bound.stream()
+                                        .map(pod -> pod.placement().orElseThrow().epoch())
+                                        .distinct()
+                                        .count()
+                                == 1;
         owner.partlySince = bound.isEmpty() || whole ? now : owner.partlySince;
         if (now > Math.max(owner.partlySince, disturbedAt) + PARTLY_MILLIS) {
             violate("gang %s stays partly bound".formatted(owner.name));

@@ -19,8 +19,8 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
 
-/// One term of a leader: the brain over a journal in memory, and the reconciler over a network
-/// that delays, throttles and loses.
+/// One term of a leader: the brain over a journal in memory, and the reconciler over a network that
+/// delays, throttles and loses.
 final class SimulatedLeader implements Effects {
     private final PodTrial trial;
     private final Brain brain;
@@ -57,43 +57,50 @@ final class SimulatedLeader implements Effects {
     }
 
     private void later(long millis, Runnable work) {
-        trial.after(millis, () -> {
-            if (!dead) {
-                work.run();
-                do {
-                    while (!inbox.isEmpty()) {
-                        inbox.removeFirst().run();
+        trial.after(
+                millis,
+                () -> {
+                    if (!dead) {
+                        work.run();
+                        do {
+                            while (!inbox.isEmpty()) {
+                                inbox.removeFirst().run();
+                            }
+                            reconciler.step(trial.now, state(), current);
+                        } while (!inbox.isEmpty());
                     }
-                    reconciler.step(trial.now, state(), current);
-                } while (!inbox.isEmpty());
-            }
-        });
+                });
     }
 
     /// The watch breaks, with all that it had not delivered yet.
     void list() {
         int own = ++watch;
         current = false;
-        later(trial.draws.between(50, 1_500), () -> {
-            if (own == watch && trial.apiserverUp()) {
-                trial.knownNodes.forEach(name -> reconciler.node(name, trial.nodes.get(name)));
-                reconciler.pods(trial.api.pods());
-                current = true;
-            } else if (own == watch) {
-                list();
-            }
-        });
+        later(
+                trial.draws.between(50, 1_500),
+                () -> {
+                    if (own == watch && trial.apiserverUp()) {
+                        trial.knownNodes.forEach(
+                                name -> reconciler.node(name, trial.nodes.get(name)));
+                        reconciler.pods(trial.api.pods());
+                        current = true;
+                    } else if (own == watch) {
+                        list();
+                    }
+                });
     }
 
     void watch(Consumer<Reconciler> change) {
         int own = watch;
         if (current) {
             watchedAt = Math.max(watchedAt, trial.now + trial.draws.between(1, 80));
-            later(watchedAt - trial.now, () -> {
-                if (own == watch) {
-                    change.accept(reconciler);
-                }
-            });
+            later(
+                    watchedAt - trial.now,
+                    () -> {
+                        if (own == watch) {
+                            change.accept(reconciler);
+                        }
+                    });
         }
     }
 
@@ -106,12 +113,27 @@ final class SimulatedLeader implements Effects {
         switch (effect) {
             case Effect.Propose e -> {
                 committedAt = Math.max(committedAt, trial.now + trial.draws.between(1, 30));
-                later(committedAt - trial.now, () -> brain.step(trial.now, new Input.Committed(state().appliedIndex() + 1, e.command(), e.requestId()), this::effect));
+                later(
+                        committedAt - trial.now,
+                        () ->
+                                brain.step(
+                                        trial.now,
+                                        new Input.Committed(
+                                                state().appliedIndex() + 1,
+                                                e.command(),
+                                                e.requestId()),
+                                        this::effect));
             }
-            case Effect.Answer e -> inbox.add(() -> Objects.requireNonNull(requests.remove(e.requestId())).accept(Optional.of(e.outcome())));
+            case Effect.Answer e ->
+                    inbox.add(() ->
+                            Objects.requireNonNull(requests.remove(e.requestId()))
+                                    .accept(Optional.of(e.outcome())));
             case Effect.Publish e -> inbox.add(() -> reconciler.event(state(), e.event()));
             case Effect.Send e -> inbox.add(() -> reconciler.order(state(), e.order()));
-            case Effect.WakeAt e -> later(Math.max(0, e.at() - trial.now), () -> brain.step(trial.now, new Input.Wake(), this::effect));
+            case Effect.WakeAt e ->
+                    later(
+                            Math.max(0, e.at() - trial.now),
+                            () -> brain.step(trial.now, new Input.Wake(), this::effect));
             case Effect.Explain _, Effect.Recorded _ -> {}
         }
     }
@@ -124,11 +146,14 @@ final class SimulatedLeader implements Effects {
 
     @Override
     public void call(Call call, Consumer<Call.Reply> done) {
-        trial.after(trial.draws.between(1, 150), () -> {
-            int status = !trial.apiserverUp() ? 0 : trial.faulty(0.05) ? 429 : trial.apply(call);
-            var reply = new Call.Reply(trial.faulty(0.05) ? 0 : status, "");
-            later(trial.draws.between(1, 50), () -> done.accept(reply));
-        });
+        trial.after(
+                trial.draws.between(1, 150),
+                () -> {
+                    int status =
+                            !trial.apiserverUp() ? 0 : trial.faulty(0.05) ? 429 : trial.apply(call);
+                    var reply = new Call.Reply(trial.faulty(0.05) ? 0 : status, "");
+                    later(trial.draws.between(1, 50), () -> done.accept(reply));
+                });
     }
 
     @Override

@@ -15,9 +15,11 @@ import org.junit.jupiter.api.Test;
 
 class PodReaderTest {
     private static Pod pod(String metadata, String spec, String status) throws IOException {
-        return PodReader.read(ApiServer.JSON.readTree(
-                "{'metadata': {'name': 'p', 'namespace': 'ml' %s}, 'spec': {'schedulerName': 'stoker' %s}, 'status': {%s}}"
-                        .formatted(metadata, spec, status).replace('\'', '"')));
+        return PodReader.read(
+                ApiServer.JSON.readTree(
+                        "{'metadata': {'name': 'p', 'namespace': 'ml' %s}, 'spec': {'schedulerName': 'stoker' %s}, 'status': {%s}}"
+                                .formatted(metadata, spec, status)
+                                .replace('\'', '"')));
     }
 
     private static String problem(String metadata, String spec) throws IOException {
@@ -26,12 +28,17 @@ class PodReaderTest {
 
     @Test
     void requestsAreCountedAsAKubeletCountsThem() throws IOException {
-        Pod pod = pod("", """
-            , 'overhead': {'cpu': '10m'},
-            'initContainers': [{'restartPolicy': 'Always', 'resources': {'requests': {'cpu': '0.5', 'memory': '1M'}}},
-                               {'resources': {'requests': {'cpu': '4'}}}],
-            'containers': [{'resources': {'requests': {'cpu': '1', 'memory': '2Gi', 'nvidia.com/gpu': '2'}}},
-                           {'resources': {'requests': {'cpu': '1e0'}}}]""", "");
+        Pod pod =
+                pod(
+                        "",
+                        """
+                        , 'overhead': {'cpu': '10m'},
+                        'initContainers': [{'restartPolicy': 'Always', 'resources': {'requests': {'cpu': '0.5', 'memory': '1M'}}},
+                                           {'resources': {'requests': {'cpu': '4'}}}],
+                        'containers': [{'resources': {'requests': {'cpu': '1', 'memory': '2Gi', 'nvidia.com/gpu': '2'}}},
+                                       {'resources': {'requests': {'cpu': '1e0'}}}]\
+                        """,
+                        "");
         assertThat(pod.requests()).isEqualTo(Amounts.of(2, 4_510, 2_049, 1));
     }
 
@@ -42,44 +49,94 @@ class PodReaderTest {
         List<String> values = List.of("a", "b", "");
         for (int round = 0; round < 500; round++) {
             ObjectNode node = ApiServer.JSON.createObjectNode();
-            ObjectNode labels = node.putObject("metadata").put("name", "n").putObject("labels").put("stoker.io/rack", "a");
-            keys.stream().filter(_ -> draws.happens(0.6)).forEach(key -> labels.put(key, values.get(draws.below(3))));
+            ObjectNode labels =
+                    node.putObject("metadata")
+                            .put("name", "n")
+                            .putObject("labels")
+                            .put("stoker.io/rack", "a");
+            keys.stream()
+                    .filter(_ -> draws.happens(0.6))
+                    .forEach(key -> labels.put(key, values.get(draws.below(3))));
             ObjectNode selector = ApiServer.JSON.createObjectNode();
             boolean any = false;
             for (int term = draws.below(3); term >= 0; term--) {
-                ArrayNode expressions = selector.withArrayProperty("nodeSelectorTerms").addObject().putArray("matchExpressions");
+                ArrayNode expressions =
+                        selector.withArrayProperty("nodeSelectorTerms")
+                                .addObject()
+                                .putArray("matchExpressions");
                 boolean all = true;
                 for (int i = draws.below(2); i >= 0; i--) {
                     String key = keys.get(draws.below(3));
                     List<String> listed = values.subList(draws.below(3), 3);
                     int operator = draws.below(4);
-                    ObjectNode expression = expressions.addObject().put("key", key).put("operator", List.of("In", "NotIn", "Exists", "DoesNotExist").get(operator));
+                    ObjectNode expression =
+                            expressions
+                                    .addObject()
+                                    .put("key", key)
+                                    .put(
+                                            "operator",
+                                            List.of("In", "NotIn", "Exists", "DoesNotExist")
+                                                    .get(operator));
                     listed.forEach(expression.putArray("values")::add);
-                    all &= operator % 2 == 0 == (labels.has(key) && (operator > 1 || listed.contains(labels.get(key).asText())));
+                    all &=
+                            operator % 2
+                                    == 0
+                                    == (labels.has(key)
+                                            && (operator > 1
+                                                    || listed.contains(labels.get(key).asText())));
                 }
                 any |= all;
             }
-            assertThat(NodeSelector.parse(String.join(",", Constraints.of(selector))).matches(ObjectReader.node(node).orElseThrow().spec()))
-                    .as("%s on %s", selector, labels).isEqualTo(any);
+            assertThat(
+                            NodeSelector.parse(String.join(",", Constraints.of(selector)))
+                                    .matches(ObjectReader.node(node).orElseThrow().spec()))
+                    .as("%s on %s", selector, labels)
+                    .isEqualTo(any);
         }
     }
 
     @Test
     void whatCannotBeHonouredIsNamed() throws IOException {
         assertThat(problem("", "")).isEmpty();
-        assertThat(problem("", ", 'containers': [{'ports': [{'hostPort': 80}]}]")).contains("a host port");
+        assertThat(problem("", ", 'containers': [{'ports': [{'hostPort': 80}]}]"))
+                .contains("a host port");
         assertThat(problem("", ", 'resourceClaims': [{}]")).contains("DRA");
-        assertThat(problem("", ", 'topologySpreadConstraints': [{'whenUnsatisfiable': 'DoNotSchedule'}]")).contains("spread");
-        assertThat(problem(", 'annotations': {'stoker.io/topology': 'moon'}", "")).contains("found moon");
+        assertThat(
+                        problem(
+                                "",
+                                ", 'topologySpreadConstraints': [{'whenUnsatisfiable': 'DoNotSchedule'}]"))
+                .contains("spread");
+        assertThat(problem(", 'annotations': {'stoker.io/topology': 'moon'}", ""))
+                .contains("found moon");
         for (String size : List.of("", "0", "-1", "two", "99999999999999999999", "100001")) {
-            assertThat(problem(", 'labels': {'stoker.io/gang': 'g', 'stoker.io/gang-size': '%s'}".formatted(size), "")).as(size).contains("stoker.io/gang-size");
+            assertThat(
+                            problem(
+                                    ", 'labels': {'stoker.io/gang': 'g', 'stoker.io/gang-size': '%s'}"
+                                            .formatted(size),
+                                    ""))
+                    .as(size)
+                    .contains("stoker.io/gang-size");
         }
     }
 
     @Test
     void aKubeletsRefusalIsNotTheJobsFault() throws IOException {
-        assertThat(pod("", "", "'phase': 'Failed', 'reason': 'OutOfnvidia.com/gpu'").status().exit().orElseThrow().cause()).isEqualTo(Cause.NODE);
-        assertThat(pod("", "", "'phase': 'Failed', 'containerStatuses': [{'state': {'terminated': {'exitCode': 137, 'reason': 'OOMKilled'}}}]")
-                .status().exit().orElseThrow().cause()).isEqualTo(Cause.OUT_OF_MEMORY);
+        assertThat(
+                        pod("", "", "'phase': 'Failed', 'reason': 'OutOfnvidia.com/gpu'")
+                                .status()
+                                .exit()
+                                .orElseThrow()
+                                .cause())
+                .isEqualTo(Cause.NODE);
+        assertThat(
+                        pod(
+                                        "",
+                                        "",
+                                        "'phase': 'Failed', 'containerStatuses': [{'state': {'terminated': {'exitCode': 137, 'reason': 'OOMKilled'}}}]")
+                                .status()
+                                .exit()
+                                .orElseThrow()
+                                .cause())
+                .isEqualTo(Cause.OUT_OF_MEMORY);
     }
 }

@@ -1,6 +1,7 @@
 package io.stoker.kubernetes.trial;
 
 import static org.assertj.core.api.Assertions.assertThat;
+
 import org.junit.jupiter.api.Test;
 
 class PodTrialTest {

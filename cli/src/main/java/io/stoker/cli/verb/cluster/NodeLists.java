@@ -70,15 +70,20 @@ public final class NodeLists {
                         right("HEARD", NodeLists::heard).onlyWide(),
                         left("ADDRESS", (Node node) -> node.spec().address()).onlyWide(),
                         left("LABELS", NodeLists::labels).onlyWide().lastInCsv(),
-left("REASON", node -> node.status().drainReason())));
+                        left("REASON", node -> node.status().drainReason())));
     }
 
     private static String labels(Node node) {
-return new TreeMap<>(node.metadata().labels()).entrySet().stream().filter(one -> !one.getKey().equals("limits"))
-.map(one -> one.getKey() + (one.getValue().isEmpty() ? "" : "=" + one.getValue())).collect(Collectors.joining(","));
-}
+        return new TreeMap<>(node.metadata().labels())
+                .entrySet().stream()
+                        .filter(one -> !one.getKey().equals("limits"))
+                        .map(one ->
+                                one.getKey()
+                                        + (one.getValue().isEmpty() ? "" : "=" + one.getValue()))
+                        .collect(Collectors.joining(","));
+    }
 
-private static Listing<Gpu> gpuColumns(Ink ink) {
+    private static Listing<Gpu> gpuColumns(Ink ink) {
         return new Listing<>(
                 "gpu",
                 gpu -> gpu.node() + "/" + gpu.index(),

@@ -39,7 +39,7 @@ public final class ChaosVerb extends NamedVerb {
                         "stoker chaos --seeds 1..100",
                         "stoker chaos --seed 17",
                         "stoker chaos --bug-bank",
-"stoker chaos --kubernetes",
+                        "stoker chaos --kubernetes",
                         "stoker chaos --seeds 1..1000 -o json"));
     }
 
@@ -53,8 +53,9 @@ public final class ChaosVerb extends NamedVerb {
                 spec,
                 "Plant known bugs, one after the other, and see whether trials find them.",
                 "--bug-bank");
-        Options.flag(spec, "Gangs of pods against a model of the Kubernetes apiserver.", "--kubernetes");
-Options.output(spec);
+        Options.flag(
+                spec, "Gangs of pods against a model of the Kubernetes apiserver.", "--kubernetes");
+        Options.output(spec);
         Options.flag(spec, "No progress.", "-q", "--quiet");
     }
 
@@ -64,21 +65,27 @@ Options.output(spec);
             throw CliFailure.usage("--seed: expected neither --seeds nor --bug-bank beside it");
         }
         boolean pods = arguments.has("--kubernetes");
-if (pods && arguments.has("--bug-bank")) {
-throw CliFailure.usage("--kubernetes: expected no --bug-bank beside it");
-}
-if (arguments.has("--seed")) {
-long seed = arguments.whole("--seed", 0, Long.MAX_VALUE).orElseThrow();
-return pods ? pods(seed, seed, arguments, session) : replay(seed, session);
-}
+        if (pods && arguments.has("--bug-bank")) {
+            throw CliFailure.usage("--kubernetes: expected no --bug-bank beside it");
+        }
+        if (arguments.has("--seed")) {
+            long seed = arguments.whole("--seed", 0, Long.MAX_VALUE).orElseThrow();
+            return pods ? pods(seed, seed, arguments, session) : replay(seed, session);
+        }
         Matcher range = RANGE.matcher(arguments.text("--seeds").orElse("1..100"));
         if (!range.matches() || Long.parseLong(range.group(1)) > Long.parseLong(range.group(2))) {
             throw CliFailure.usage(
                     "--seeds: expected A..B with A not above B, such as 1..100, found "
                             + arguments.text("--seeds").orElse(""));
         }
-        if (pods) { return pods(Long.parseLong(range.group(1)), Long.parseLong(range.group(2)), arguments, session); }
-int processors = Runtime.getRuntime().availableProcessors();
+        if (pods) {
+            return pods(
+                    Long.parseLong(range.group(1)),
+                    Long.parseLong(range.group(2)),
+                    arguments,
+                    session);
+        }
+        int processors = Runtime.getRuntime().availableProcessors();
         int threads = arguments.whole("--threads", 1, 1_024).orElse((long) processors).intValue();
         OutputFormat format = Listing.format(arguments);
         boolean shows = session.terminal().errInteractive() && !arguments.has("-q");
@@ -114,24 +121,28 @@ int processors = Runtime.getRuntime().availableProcessors();
     }
 
     private static int pods(long first, long last, Arguments arguments, Session session) {
-if (arguments.has("-o")) {
-throw CliFailure.usage("--kubernetes: expected no --output beside it; it prints a line for each violation");
-}
-long binds = 0;
-long violations = 0;
-for (long trial = 0; trial <= last - first; trial++) {
-PodTrial.Result result = PodTrial.run(first + trial, 20);
-binds += result.binds();
-if (result.violation().isPresent()) {
-violations++;
-session.out().printf("trial %d: %s%n", first + trial, result.violation().get());
-}
-}
-session.out().printf("%d trials, %d pods bound, %d violations%n", last - first + 1, binds, violations);
-return violations == 0 ? ExitCode.OK : ExitCode.FAILURE;
-}
+        if (arguments.has("-o")) {
+            throw CliFailure.usage(
+                    "--kubernetes: expected no --output beside it; it prints a line for each violation");
+        }
+        long binds = 0;
+        long violations = 0;
+        for (long trial = 0; trial <= last - first; trial++) {
+            PodTrial.Result result = PodTrial.run(first + trial, 20);
+            binds += result.binds();
+            if (result.violation().isPresent()) {
+                violations++;
+                session.out().printf("trial %d: %s%n", first + trial, result.violation().get());
+            }
+        }
+        session.out()
+                .printf(
+                        "%d trials, %d pods bound, %d violations%n",
+                        last - first + 1, binds, violations);
+        return violations == 0 ? ExitCode.OK : ExitCode.FAILURE;
+    }
 
-/// Shows how far it is.
+    /// Shows how far it is.
     private record Watch(
             long all, boolean shows, Interruption interruption, Session session, AtomicLong done)
             implements Campaign.Listener {
