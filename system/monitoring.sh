@@ -36,12 +36,5 @@ if has "the demo" gcc; then system/monitoring/demo.sh "$archive"; fi
 
 has compose podman podman-compose runc catatonit iptables /usr/lib/podman/{netavark,aardvark-dns} mmdebstrap || exit 0
 system/test-host --check || exit 0
-debian=target/system/debian.tar
-if [[ ! -f $debian ]]; then
-  mkdir -p "${debian%/*}"
-  mmdebstrap --quiet --variant=essential --format=tar bookworm "$debian.new" \
-    --dpkgopt='path-exclude=/usr/share/doc/*' --dpkgopt='path-exclude=/usr/share/locale/*' ||
-    { echo "skipped: compose: mmdebstrap made no Debian root file system"; exit 0; }
-  mv "$debian.new" "$debian"
-fi
+debian=$(system/debian-root) || { echo "$debian"; exit 0; }
 system/test-host system/monitoring/compose.sh "$debian"

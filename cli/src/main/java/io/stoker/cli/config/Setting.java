@@ -48,6 +48,11 @@ public enum Setting {
             "",
             Kind.TEXT,
             "namespace for the pods of jobs with an image; default that of the kubeconfig"),
+    KUBE_RELEASE(
+            "kubeRelease",
+            "",
+            Kind.TEXT,
+            "Helm release in this pod's namespace whose Secrets the leader fills with tokens; the chart sets it"),
     NOTIFY_COMMAND(
             "notifyCommand",
             "",

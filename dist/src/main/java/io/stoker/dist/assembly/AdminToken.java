@@ -60,8 +60,17 @@ final class AdminToken {
         if (SecretFile.read(file(data)).filter(text -> known(text, shell)).isPresent()) {
             return;
         }
-        TokenText made = TokenText.made(new SecureRandom());
         String user = System.getProperty("user.name", "admin");
+        Optional<String> made = create(shell, user, AccessRole.ADMIN, "of " + data);
+        if (made.isPresent()) {
+            SecretFile.write(file(data), made.get());
+        }
+    }
+
+    /// {@return a new token that never expires; empty unless this controller leads}
+    static Optional<String> create(LiveShell shell, String user, AccessRole role, String note)
+            throws IOException {
+        TokenText made = TokenText.made(new SecureRandom());
         Outcome outcome =
                 ask(
                         shell,
@@ -72,18 +81,16 @@ final class AdminToken {
                                                 made.id(),
                                                 made.hash(),
                                                 user,
-                                                AccessRole.ADMIN,
+                                                role,
                                                 List.of(),
-                                                "of " + data,
+                                                note,
                                                 at,
                                                 0),
                                         "first start"));
-        if (outcome instanceof Outcome.Done) {
-            SecretFile.write(file(data), made.text());
-        }
+        return outcome instanceof Outcome.Done ? Optional.of(made.text()) : Optional.empty();
     }
 
-    private static boolean known(String text, LiveShell shell) {
+    static boolean known(String text, LiveShell shell) {
         try {
             TokenText token = TokenText.parse(text);
             Optional<AccessToken> kept = shell.views().access().token(token.id());

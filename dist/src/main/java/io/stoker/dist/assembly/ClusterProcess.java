@@ -125,6 +125,10 @@ public final class ClusterProcess implements AutoCloseable {
                                 Optional.of(uploads.store())));
         this.http = PortGuard.advertised(settings, new Address(wanted.host(), faces.port()));
         guard.tell(agentsPort, http.port());
+        if (!settings.text(Setting.KUBE_RELEASE).isEmpty()) {
+            parts.keep(
+                    ReleaseSecrets.start(shell, plan.data(), settings.text(Setting.KUBE_RELEASE)));
+        }
         if (!open && !settings.text(Setting.SIGN_IN_SOCKET).isEmpty()) {
             parts.keep(
                     SignInSocket.open(

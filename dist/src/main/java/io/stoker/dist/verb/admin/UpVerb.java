@@ -155,6 +155,7 @@ public record UpVerb(Kind kind) implements Verb {
                 Setting.NOTIFY_COMMAND,
                 Setting.KUBECONFIG,
                 Setting.KUBE_NAMESPACE,
+                Setting.KUBE_RELEASE,
                 Setting.HISTORY_RETENTION,
                 Setting.POLICY_ORDER,
                 Setting.POLICY_PLACE,

@@ -1,0 +1,211 @@
+"""Installs the chart and uses it. Runs inside system/test-host. usage: check.py DEBIAN_TAR STOKER_ARCHIVE"""
+
+import base64
+import http.client
+import json
+import socket
+import ssl
+import sys
+import time
+from pathlib import Path
+
+import host
+from cluster import FOLDER, HERE, Json, api, bound, kubectl, make, path, run, wait
+
+CHART = HERE.parent.parent / "deploy/helm/stoker"
+NAMESPACE = "/api/v1/namespaces/stoker"
+RELEASE = ["s", CHART, "--namespace", "stoker"]
+EVERYTHING = ["--set", "controllers.replicas=3,gateways.enabled=true,agents.enabled=true,serviceMonitor.enabled=true"]
+SMALL = {"resources": {"requests": {"cpu": "100m", "memory": "128Mi"}}}
+QUICK_START = {"STOKER_JAVA_OPTS": "-XX:TieredStopAtLevel=1"}
+VALUES = {
+    "image": {"pullPolicy": "Never"},
+    "controllers": {**SMALL, "env": QUICK_START},
+    "agents": {"env": {**QUICK_START, "STOKER_VIRTUAL_GPUS": "2"}, "hostPath": str(FOLDER / "agents")},
+    "gateways": {
+        **SMALL,
+        "env": QUICK_START,
+        "autoscaling": {"minReplicas": 1, "behavior": {"scaleDown": {"stabilizationWindowSeconds": 0}}},
+    },
+}
+
+
+def deploy(verb: str, *more: str, check: bool = True) -> str:
+    return str(run("helm", verb, *RELEASE, "--values", "-", *more, stdin=json.dumps(VALUES), check=check))
+
+
+def pods(component: str) -> list[Json]:
+    return list(api("GET", f"{NAMESPACE}/pods?labelSelector=app.kubernetes.io/component={component}")["items"])
+
+
+def ready(component: str) -> list[Json]:
+    staying = [pod for pod in pods(component) if "deletionTimestamp" not in pod["metadata"]]
+    return [pod for pod in staying if any(one["ready"] for one in pod["status"].get("containerStatuses", []))]
+
+
+def secret(name: str, key: str) -> str:
+    return base64.b64decode(api("GET", f"{NAMESPACE}/secrets/{name}").get("data", {}).get(key, "")).decode()
+
+
+def stoker(*words: str, pod: int = 0) -> str:
+    return str(kubectl("-n", "stoker", "exec", f"s-controller-{pod}", "--", "stoker", *words))
+
+
+def scrape(component: str, route: str = "/metrics") -> tuple[int, str]:
+    """With the names and credentials that the ServiceMonitor gives to Prometheus."""
+    monitor = api("GET", f"/apis/monitoring.coreos.com/v1/namespaces/stoker/servicemonitors/s-{component}")
+    endpoint = monitor["spec"]["endpoints"][0]
+    pod = ready(component)[0]
+    port = next(one for one in pod["spec"]["containers"][0]["ports"] if one["name"] == endpoint["port"])
+    context = ssl.create_default_context(cadata=secret(**endpoint["tlsConfig"]["ca"]["secret"]))
+    connection = http.client.HTTPConnection(endpoint["tlsConfig"]["serverName"])
+    plain = socket.create_connection((pod["status"]["podIP"], port["containerPort"]), 30)
+    connection.sock = context.wrap_socket(plain, server_hostname=connection.host)
+    token = secret(**endpoint["authorization"]["credentials"])
+    connection.request("GET", route, headers={"Authorization": "Bearer " + token})
+    response = connection.getresponse()
+    return response.status, response.read().decode()
+
+
+def runs_pod(name: str) -> None:
+    make(name, 1, script="true")
+    bound(name)
+    wait(f"{name} succeeds", lambda: api("GET", path(name))["status"]["phase"] == "Succeeded")
+
+
+def wrong_values_are_refused() -> None:
+    run("helm", "lint", "--strict", CHART)
+    run("helm", "lint", "--strict", CHART, *EVERYTHING)
+    for wrong, words in {
+        "controllers.replicas=2": "replicas",
+        "controller.replicas=3": "controller",
+        "controllers.heap=1Gi": "heap",
+        "controllers.storage.size=10": "size",
+        "agents.hostPath=/": "hostPath",
+        "gateways.autoscaling.minReplicas=11": "at most maxReplicas (10), found 11",
+        "jobs.namespace=stoker": "expected another namespace",
+    }.items():
+        answer = run("helm", "template", *RELEASE, "--set", wrong, check=False)
+        assert answer.startswith("Error") and words in answer, f"{wrong}: {answer[:500]}"
+
+
+def apiserver_accepts_every_object() -> None:
+    host.define_service_monitor()
+    other = "jobs.namespace=default,jobs.createNamespace=false,history.secretName=db,image.pullSecrets={registry}"
+    for more in [], ["--set", "gateways.autoscaling.enabled=false,gateways.tlsSecret=own,serviceMonitor.labels.a=b"]:
+        objects = run("helm", "template", *RELEASE, *EVERYTHING, "--set", other, *more)
+        kubectl("apply", "--dry-run=server", "--validate=strict", "-f-", stdin=objects)
+
+
+def one_controller_binds_a_pod() -> None:
+    kubectl("label", "namespace", "stoker", "pod-security.kubernetes.io/enforce=restricted")
+    assert "stoker token create" in deploy("install")
+    wait("the controller is ready", lambda: ready("controller"))
+    runs_pod("first")
+    assert "hello" in stoker("run", "--gpus", "1", "--image", "localhost/busybox:1", "--", "echo", "hello")
+    assert "BEGIN CERTIFICATE" in stoker("certs", "export-ca")
+
+
+def rights_are_those_of_the_other_tests() -> None:
+    kubectl("apply", "-f", HERE / "rights.yaml")
+    rbac, name = "/apis/rbac.authorization.k8s.io/v1/", "stoker:s-controller"
+    for own, tested in {
+        f"clusterroles/{name}": "clusterroles/stoker",
+        f"namespaces/stoker-jobs/roles/{name}": "namespaces/default/roles/stoker-jobs",
+    }.items():
+        assert api("GET", rbac + own)["rules"] == api("GET", rbac + tested)["rules"], f"{own} differs from rights.yaml"
+    account = "--as=system:serviceaccount:stoker:s-controller"
+    for words in "create pods", "list secrets", "get secrets/s-gateway-tls":
+        assert run("kubectl", "-n", "stoker", account, "auth", "can-i", *words.split(), check=False).strip() == "no"
+
+
+def upgrade_adds_controllers_gateways_and_agents() -> None:
+    kubectl("label", "namespace", "stoker", "pod-security.kubernetes.io/enforce-")
+    deploy("upgrade", *EVERYTHING)
+    wait("all are ready", lambda: [len(ready(name)) for name in ("controller", "gateway", "agent")] == [3, 1, 1])
+    members = stoker("controllers", pod=2)
+    assert (members.count("leader"), members.count("follower")) == (1, 2), members
+    wait("the agent is a node", lambda: "real-agent" in scrape("controller", "/api/v1/nodes")[1])
+    assert "uid=10002(job)" in stoker("run", "--gpus", "1", "--workdir", "/tmp", "--", "id")
+    assert "stoker_leader" in scrape("controller")[1]
+    assert "stoker_gateway_connected 1" in scrape("gateway")[1]
+    joins = [f"{NAMESPACE}/secrets/s-{name}-join" for name in ("controller", "agent")]
+    wait("join tokens are removed", lambda: all(list(api("GET", one)["data"]) == ["ca.pem"] for one in joins))
+    budget = "/apis/policy/v1/namespaces/stoker/poddisruptionbudgets/s-controller"
+    wait("one controller may be evicted", lambda: api("GET", budget)["status"]["disruptionsAllowed"] == 1)
+    assert "would lose the majority" in deploy("upgrade", check=False)
+
+
+def autoscaler_scales_the_gateways() -> None:
+    millicores = 130
+    host.serve_cpu_metrics(lambda: pods("gateway"), lambda: millicores)
+    wait("two gateways are ready", lambda: len(ready("gateway")) == 2)
+    millicores = 20
+    wait("one gateway is left", lambda: len(ready("gateway")) == 1)
+
+
+def rolling_upgrade_keeps_jobs_and_secrets() -> None:
+    def secrets() -> list[str]:
+        return [secret("s-gateway", "token"), secret("s-prometheus", "token"), secret("s-gateway-tls", "tls.key")]
+
+    before = secrets()
+    deploy("upgrade", *EVERYTHING, "--set", "controllers.heap=512m")
+    wait("all are replaced", lambda: sum("512m" in json.dumps(pod["spec"]) for pod in ready("controller")) == 3, 240)
+    runs_pod("second")
+    assert "first" in scrape("controller", "/api/v1/jobs/1")[1]
+    assert secrets() == before
+
+
+def first_controller_rejoins_with_an_empty_volume() -> None:
+    authority = secret("s-controller-join", "ca.pem")
+    kubectl("-n", "stoker", "delete", "pvc/data-s-controller-0", "pod/s-controller-0")
+    wait("it is ready again", lambda: len(ready("controller")) == 3)
+    assert stoker("certs", "export-ca") == authority
+    assert stoker("controllers").count("follower") == 2
+
+
+def controllers_return_together_at_new_addresses() -> None:
+    kubectl("-n", "stoker", "delete", "pods", "-l", "app.kubernetes.io/component=controller")
+    wait("they are ready again", lambda: len(ready("controller")) == 3)
+    runs_pod("third")
+    wait("the gateway is connected", lambda: "stoker_gateway_connected 1" in scrape("gateway")[1])
+    assert "again" in stoker("run", "--gpus", "1", "--workdir", "/tmp", "--", "echo", "again")
+
+
+def revoked_token_is_replaced() -> None:
+    before = secret("s-prometheus", "token")
+    (row,) = (line for line in stoker("token", "list").splitlines() if "prometheus" in line)
+    assert "viewer" in row, row
+    stoker("token", "revoke", row.split()[0])
+    wait("a new token works", lambda: secret("s-prometheus", "token") != before and scrape("controller")[0] == 200)
+
+
+def main() -> None:
+    start = time.monotonic()
+    host.start_control_plane()
+    host.start_node(Path(sys.argv[1]), Path(sys.argv[2]))
+    kubectl("create", "namespace", "stoker")
+    for check in (
+        wrong_values_are_refused,
+        apiserver_accepts_every_object,
+        one_controller_binds_a_pod,
+        rights_are_those_of_the_other_tests,
+        upgrade_adds_controllers_gateways_and_agents,
+        autoscaler_scales_the_gateways,
+        rolling_upgrade_keeps_jobs_and_secrets,
+        first_controller_rejoins_with_an_empty_volume,
+        controllers_return_together_at_new_addresses,
+        revoked_token_is_replaced,
+    ):
+        print(f"-- {check.__name__.replace('_', ' ')} (at {time.monotonic() - start:.0f} s)")
+        try:
+            check()
+        except BaseException:
+            print(kubectl("get", "events", "-A", "--field-selector", "type=Warning"))
+            logs = "logs -n stoker -l app.kubernetes.io/name=stoker --all-containers --prefix --tail 25 --ignore-errors"
+            print(run("kubectl", *logs.split(), check=False))
+            raise
+    print(f"-- done (at {time.monotonic() - start:.0f} s)")
+
+
+main()
