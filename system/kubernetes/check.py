@@ -51,7 +51,8 @@ def check_gang() -> None:
     k.set_phase("Succeeded", "g-0", "g-1")
     k.wait("the job completes", lambda: state(job) == "completed")
     k.bound("next")
-    k.wait("the namespace has a cost", lambda: "k8s:default" in k.stoker("usage", "--by", "user"))
+    k.wait("the namespace has a cost", lambda: sum(row["costDollars"] or 0 for row in k.get("usage")["items"]) > 16)
+    assert "k8s:default" in k.stoker("usage", "--by", "user")
 
 
 def check_other_schedulers() -> None:
@@ -192,6 +193,8 @@ run: |
     k.wait("the gang completes", lambda: state(job) not in ("pending", "scheduled", "running"))
     log = k.stoker("logs", job)
     assert state(job) == "completed" and "rank 1 of 2, $(RANK) $$" in log and "hello" in log, log
+    run = ["run", "--server", k.STOKER_URL, "--image", "localhost/busybox:1", "--", "expr", "6000", "+", "543"]
+    assert "6543" in k.run(k.LAUNCHER, *run)
     failing = submit("retries: 0\nrun: exit 3")
     endless = submit("run: echo started; sleep 600")
     k.wait("its log arrives", lambda: "started" in k.stoker("logs", endless, check=False))
