@@ -99,11 +99,19 @@ def apiserver_accepts_every_object() -> None:
 
 def one_controller_binds_a_pod() -> None:
     kubectl("label", "namespace", "stoker", "pod-security.kubernetes.io/enforce=restricted")
-    assert "stoker token create" in deploy("install")
+    deploy("install")
     wait("the controller is ready", lambda: ready("controller"))
     runs_pod("first")
-    assert "hello" in stoker("run", "--gpus", "1", "--image", "localhost/busybox:1", "--", "echo", "hello")
-    assert "BEGIN CERTIFICATE" in stoker("certs", "export-ca")
+
+
+def commands_of_the_notes_run_a_job() -> None:
+    notes = run("helm", "get", "notes", "s", "--namespace", "stoker").replace("debian:12", "localhost/busybox:1")
+    commands = "\n".join(line for line in notes.splitlines() if line.startswith("  "))
+    commands = commands.replace("ADDRESS", ready("controller")[0]["status"]["podIP"])
+    start = f"cd {FOLDER}; USER=ada; PATH={FOLDER}/image/root/opt/stoker/bin:$PATH"
+    run("bash", "-ec", f"{start}\n{commands}\nstoker logs --follow 3 >job.log")
+    assert "hello" in (FOLDER / "job.log").read_text()
+    assert api("GET", "/api/v1/namespaces/stoker-jobs/pods")["items"]
 
 
 def rights_are_those_of_the_other_tests() -> None:
@@ -189,6 +197,7 @@ def main() -> None:
         wrong_values_are_refused,
         apiserver_accepts_every_object,
         one_controller_binds_a_pod,
+        commands_of_the_notes_run_a_job,
         rights_are_those_of_the_other_tests,
         upgrade_adds_controllers_gateways_and_agents,
         autoscaler_scales_the_gateways,
