@@ -270,7 +270,9 @@ class JobActionsTest {
                                 + "\"maxGpuMilli\":2500,\"maxJobsRunning\":7,"
                                 + "\"maxGpuMilliPerUser\":1500,\"maxJobsPerUser\":2,"
                                 + "\"budgetGpuSeconds\":0.0,\"budgetWindowSeconds\":0.0,"
-                                + "\"order\":\"\",\"place\":\"\"}");
+                                + "\"order\":\"\",\"place\":\"\",\"budgetDollars\":0.0,"
+                                + "\"dollarWindowSeconds\":0.0,\"maxMemoryMib\":0,"
+                                + "\"maxNetworkMbps\":0,\"maxStorageMib\":0}");
     }
 
     @Test

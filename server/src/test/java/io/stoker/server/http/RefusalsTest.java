@@ -53,7 +53,7 @@ class RefusalsTest {
                     "dependencies":"afterok:4711"                               | dependencies | job 4711        | stoker jobs --all
                     "gpus":{"mig":"9g.99gb"}                                    | gpus.mig    | found 9g.99gb    | 1g.10gb
                     "gpus":{"mig":"1g.10gb"}                                    | gpus.mig    | found 1g.10gb    | leave it out
-                    "gpus":{"mig":"1g.5gb","type":"H100"}                       | gpus.mig    | 1g.5gb           | 1g.10gb
+                    "gpus":{"mig":"1g.5gb","type":"H100"}                       | gpus.mig    | 1g.5gb           | leave it out
                     "gpus":{"type":"X100"}                                      | gpus.type   | found X100       | H100
                     """)
     void ofJobs(String fields, String field, String found, String wayOut) {

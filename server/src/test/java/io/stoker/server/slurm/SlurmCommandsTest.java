@@ -238,7 +238,7 @@ class SlurmCommandsTest {
 
         assertThat(sbatch(script, "n", "next.sh").errors())
                 .isEqualTo(
-                        "sbatch: note: 0 options approximated, 1 ignored: `stoker submit --explain next.sh` lists them\n");
+                        "sbatch: note: 1 options approximated, 0 ignored: `stoker submit --explain next.sh` lists them\n");
         assertThat(sbatch(script, "q", "--quiet", "next.sh").errors()).isEmpty();
     }
 
@@ -255,6 +255,6 @@ class SlurmCommandsTest {
                 .contains("Invalid job id specified: x1");
         assertThat(sbatch("#!/bin/sh\n", "c", "--constraint=a100", "next.sh").errors())
                 .startsWith("sbatch: error: ")
-                .contains("nodes have no features");
+                .contains("found room for 0 on those that match a100");
     }
 }
