@@ -75,16 +75,7 @@ public final class ApiServer implements AutoCloseable {
             config.setUserAgent("stoker");
             base = config.getMasterUrl().replaceFirst("/$", "");
             namespace = Objects.requireNonNullElse(config.getNamespace(), "default");
-            // HTTP/2, and handing each piece of a response to another thread, cost more than the
-            // scheduling.
-            config.setHttp2Disable(true);
-            http =
-                    new JdkHttpClientFactory() {
-                        @Override
-                        protected void additionalConfig(java.net.http.HttpClient.Builder builder) {
-                            builder.executor(Runnable::run);
-                        }
-                    }.newBuilder(config).build();
+            http = new JdkHttpClientFactory().newBuilder(config).build();
         } catch (RuntimeException refused) {
             throw new IOException(
                     "kubeconfig: %s cannot be used: %s"
