@@ -117,7 +117,7 @@ public final class CheckpointKeeper implements AutoCloseable {
         }
         deleteHalfRestored(settings.directories().checkpoints());
         int cores = Runtime.getRuntime().availableProcessors();
-        int lanes = Math.clamp(cores / CORES_A_LANE, 1, MOST_LANES);
+        int lanes = Math.clamp(cores / CORES_A_LANE, Math.min(cores, 2), MOST_LANES);
         this.store =
                 CheckpointStore.open(
                         settings.data().resolve("checkpoint-store"),

@@ -44,7 +44,7 @@ public final class CheckpointBenchmark implements Benchmark {
         SortedMap<String, String> defaults = new TreeMap<>();
         defaults.put("mib", "512");
         defaults.put("rounds", "3");
-        defaults.put("lanes", "1");
+        defaults.put("lanes", "2");
         defaults.put("directory", "");
         return defaults;
     }

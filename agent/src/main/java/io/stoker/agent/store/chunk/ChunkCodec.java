@@ -10,9 +10,14 @@ import java.nio.ByteBuffer;
 /// Makes chunks shorter and whole again. What does not get shorter is stored as it is, which its
 /// length tells. For one thread; holds memory outside the heap until it is closed.
 public final class ChunkCodec implements AutoCloseable {
+    /// Chunks that are stored as they are after one that gained little, before the next try.
+    private static final int MAX_SKIPPED = 63;
+
     private final ZstdCompressCtx compressor;
     private final ZstdDecompressCtx decompressor = new ZstdDecompressCtx();
     private final byte[] shorter;
+    private int pause;
+    private int skipped;
 
     /// @param most the longest chunk there will be
     public ChunkCodec(int level, int most) {
@@ -20,9 +25,16 @@ public final class ChunkCodec implements AutoCloseable {
         this.shorter = new byte[(int) Zstd.compressBound(most)];
     }
 
-    /// {@return what to store; valid until the next call}
+    /// {@return what to store; valid until the next call} Compression is slower than a disk, so it
+    /// is tried ever more rarely while it saves less than a quarter, as it does on trained weights.
     public ByteBuffer pack(byte[] bytes, int from, int length) {
+        if (skipped < pause) {
+            skipped++;
+            return ByteBuffer.wrap(bytes, from, length);
+        }
         int packed = compressor.compressByteArray(shorter, 0, shorter.length, bytes, from, length);
+        skipped = 0;
+        pause = packed <= length - length / 4 ? 0 : Math.min(MAX_SKIPPED, 2 * pause + 1);
         return packed < length
                 ? ByteBuffer.wrap(shorter, 0, packed)
                 : ByteBuffer.wrap(bytes, from, length);
