@@ -2,14 +2,11 @@ package io.stoker.bench.kubernetes;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.stoker.bench.harness.BenchResult;
-import io.stoker.bench.rig.LeaderFaults;
 import io.stoker.bench.rig.LiveControllers;
-import io.stoker.bench.rig.WriteProbe;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -43,9 +40,8 @@ final class GangKills {
         plane.createNodes(NODES);
         var run = new GangKills(plane, gangs);
         try (LiveControllers controllers =
-                        LiveControllers.start(stoker, List.of("--kubeconfig", plane.kubeconfig()));
-                WriteProbe probe = new WriteProbe(controllers)) {
-            var faults = new LeaderFaults(controllers, probe, Optional.empty());
+                LiveControllers.start(stoker, List.of("--kubeconfig", plane.kubeconfig()))) {
+
             int killed = 0;
             int made = run.round();
             long progressAt = System.nanoTime();
@@ -63,7 +59,7 @@ final class GangKills {
                         && run.done.size() >= (killed + 1L) * gangs / (kills + 2)) {
                     Thread.sleep(13L * killed % 50);
                     if (killed++ % 2 == 0) {
-                        faults.strike(LeaderFaults.Kind.KILLED);
+                        controllers.killAndRestartLeader();
                     } else {
                         plane.script("crash");
                     }

@@ -223,6 +223,13 @@ public final class LiveControllers implements AutoCloseable {
         return disks.get(number);
     }
 
+    public void killAndRestartLeader() throws IOException, InterruptedException {
+        awaitAll(count());
+        int leader = leader().orElseThrow(() -> new IOException("no controller leads"));
+        kill(leader);
+        restart(leader);
+    }
+
     void restart(int number) throws IOException {
         all.get(number).process = launch(all.get(number).command);
     }
