@@ -51,7 +51,7 @@ def check_gang() -> None:
     k.set_phase("Succeeded", "g-0", "g-1")
     k.wait("the job completes", lambda: state(job) == "completed")
     k.bound("next")
-    k.wait("the namespace has a cost", lambda: sum(row["costDollars"] or 0 for row in k.get("usage")["items"]) > 0)
+    k.wait("the namespace has a cost", lambda: k.get("usage")["total"]["knownCostDollars"])
     assert "k8s:default" in k.stoker("usage", "--by", "user")
 
 
