@@ -54,7 +54,9 @@ echo "ok: a job runs as its own user, and cannot read the secrets"
 token=$(secret monitoring token)
 compose down -t 5
 AGENTS=3 compose up -d controller agent prometheus
-eventually "three agents after down and up" is 3 'count(time() - timestamp(stoker_agent_registered == 1) < 20)'
+# The series of the earlier agents stay for five minutes, and only a bare selector has the time of its sample.
+eventually "three agents after down and up" is 3 \
+  'count(time() - timestamp(stoker_agent_registered) < 20 and stoker_agent_registered == 1)'
 [[ $(secret monitoring token) = "$token" ]] || fail "the secrets changed"
 jobs=$(controller stoker jobs --all -o json)
 grep -q confined <<<"$jobs" || fail "the job is gone: $jobs"
