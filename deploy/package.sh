@@ -17,6 +17,13 @@ payload="$work/payload"
 
 mkdir -p "$payload" "$tree"/{bin,builds,plugins,examples}
 cp -R "$build"/{lib,bench,lib.list,bench.list} "$payload/"
+# Two libraries bring native code for twenty platforms, 16 MB that this archive can never use.
+machine="$(uname -m)"
+if command -v zip >/dev/null && [[ $machine = x86_64 || $machine = aarch64 ]]; then
+    for jar in "$payload"/lib/{sqlite-jdbc,zstd-jni}-*.jar; do
+        zip -qd "$jar" '*.so' '*.dll' '*.dylib' -x "*/Linux*/$machine/*" "linux/${machine/x86_64/amd64}/*"
+    done
+fi
 # jdeps also asks for java.desktop, which only unused corners of libraries need.
 modules=java.base,java.naming,java.net.http,java.sql,jdk.jfr,jdk.management,jdk.unsupported,jdk.net,jdk.zipfs,jdk.jcmd
 "$jdk/bin/jlink" --add-modules "$modules" --strip-java-debug-attributes --no-header-files --no-man-pages \

@@ -6,7 +6,8 @@
   <dependencies>
     <dependency><groupId>io.stoker</groupId><artifactId>stoker-server</artifactId></dependency>
     <dependency><groupId>io.stoker</groupId><artifactId>stoker-agent</artifactId></dependency>
-    <dependency><groupId>io.fabric8</groupId><artifactId>kubernetes-client</artifactId></dependency>
+    <dependency><groupId>io.fabric8</groupId><artifactId>kubernetes-client-api</artifactId></dependency>
+    <dependency><groupId>io.fabric8</groupId><artifactId>kubernetes-model-core</artifactId></dependency>
     <dependency><groupId>io.fabric8</groupId><artifactId>kubernetes-httpclient-jdk</artifactId></dependency>
     <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId><scope>test</scope></dependency>
   </dependencies>

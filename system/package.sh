@@ -1,5 +1,6 @@
 #!/bin/bash
 # Installs Stoker as users do, from the archive and from a clone, and restarts and upgrades it under running jobs.
+# needs: zip zip
 # needs: git git
 # needs: jq jq
 # needs: curl curl
