@@ -77,14 +77,14 @@ public final class ApiServer implements AutoCloseable {
             namespace = Objects.requireNonNullElse(config.getNamespace(), "default");
             http = new JdkHttpClientFactory().newBuilder(config).build();
         } catch (RuntimeException refused) {
+            Throwable cause = Objects.requireNonNullElse(refused.getCause(), refused);
+            String why =
+                    cause instanceof NullPointerException
+                            ? "it is empty or incomplete"
+                            : String.valueOf(cause.getMessage()).lines().findFirst().orElse("");
             throw new IOException(
-                    "kubeconfig: %s cannot be used: %s"
-                            .formatted(
-                                    kubeconfig,
-                                    String.valueOf(refused.getMessage())
-                                            .lines()
-                                            .findFirst()
-                                            .orElse("")),
+                    "kubeconfig: %s cannot be used (%s); try it with `kubectl --kubeconfig FILE get nodes`"
+                            .formatted(kubeconfig, why),
                     refused);
         }
     }
