@@ -108,7 +108,7 @@
         <!-- A second Jackson, for the JSON types of Vert.x, which Stoker does not use. -->
         <exclusions><exclusion><groupId>tools.jackson.core</groupId><artifactId>*</artifactId></exclusion></exclusions>
       </dependency>
-      <!-- Stoker reads objects as JSON, and so needs none of the other API groups' classes: they take 12 MB. -->
+      <!-- Stoker reads objects as JSON, and so needs none of the other API groups' classes: they take 10 MiB. -->
       <dependency>
         <groupId>io.fabric8</groupId><artifactId>kubernetes-client-api</artifactId><version>${fabric8.version}</version>
         <exclusions><exclusion><groupId>io.fabric8</groupId><artifactId>*</artifactId></exclusion></exclusions>

@@ -17,7 +17,7 @@ payload="$work/payload"
 
 mkdir -p "$payload" "$tree"/{bin,builds,plugins,examples}
 cp -R "$build"/{lib,bench,lib.list,bench.list} "$payload/"
-# Two libraries bring native code for twenty platforms, 16 MB that this archive can never use.
+# Two libraries bring native code for twenty platforms, 16 MiB that this archive can never use.
 machine="$(uname -m)"
 if command -v zip >/dev/null && [[ $machine = x86_64 || $machine = aarch64 ]]; then
     for jar in "$payload"/lib/{sqlite-jdbc,zstd-jni}-*.jar; do
