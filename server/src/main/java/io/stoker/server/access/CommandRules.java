@@ -348,7 +348,9 @@ final class CommandRules {
     /// identity provider stand in no list. So guests bear their host's name and a colon, which
     /// neither an identity provider's names nor the owners of secrets can have.
     private static boolean isSelfOrGuest(Identity who, String user) {
-        return user.matches(Pattern.quote(who.user()) + "(:[A-Za-z0-9._@-]+)?");
+        // The guests of a user named k8s would have the names of Kubernetes namespaces.
+        String guest = who.user().equals("k8s") ? "" : "(:[A-Za-z0-9._@-]+)?";
+        return user.matches(Pattern.quote(who.user()) + guest);
     }
 
     /// Everybody revokes tokens of his own that may no more than the one he shows; so a lost one of
