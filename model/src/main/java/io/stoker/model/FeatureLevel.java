@@ -35,8 +35,11 @@ public final class FeatureLevel {
     /// workers when only its labels change.
     public static final int SIXTH = 6;
 
+    /// The depth of conservative backfilling.
+    public static final int SEVENTH = 7;
+
     /// The newest level that this version understands.
-    public static final int NEWEST = SIXTH;
+    public static final int NEWEST = SEVENTH;
 
     private FeatureLevel() {}
 
@@ -104,8 +107,7 @@ public final class FeatureLevel {
                     FIRST;
             case Command.CreateReservation c ->
                     c.reservation().place().singleGpus().isEmpty() ? FIRST : SIXTH;
-            case Command.SetPolicy c ->
-                    c.policy().health().isEmpty() && !c.policy().recovers() ? FIRST : SERVICES;
+            case Command.SetPolicy c -> of(c.policy());
             case Command.SetWitnesses _, Command.AnnounceStop _, Command.LoseWorkers _ -> WITNESSES;
             case IssuerUserCommand.LinkIssuerUser _, IssuerUserCommand.UnlinkIssuerUser _ ->
                     ISSUER_USERS;
@@ -128,6 +130,13 @@ public final class FeatureLevel {
                     ServiceCommand.UpdateReplicas _ ->
                     SERVICES;
         };
+    }
+
+    private static int of(PolicySpec policy) {
+        if (policy.backfillDepth() != 0) {
+            return SEVENTH;
+        }
+        return policy.health().isEmpty() && !policy.recovers() ? FIRST : SERVICES;
     }
 
     private static int of(JobSpec job) {

@@ -23,6 +23,8 @@ import java.util.List;
 /// @param health what becomes of nodes' failure risk: `off`, `record` or `act`; empty when nobody
 ///   chose, which a live cluster takes for `record` and a simulation for `off`
 /// @param recovery how jobs go on after a node or GPU failed: one of [#RECOVERY_MODES]
+/// @param backfillDepth how many waiting jobs conservative backfilling promises a start; 0 for the
+///   default, which is 100 where each promise needs a place and 10,000 where counting is exact
 public record PolicySpec(
         String order,
         String place,
@@ -35,7 +37,11 @@ public record PolicySpec(
         long reserveAfterMillis,
         long usageHalfLifeMillis,
         String health,
-        String recovery) {
+        String recovery,
+        int backfillDepth) {
+    /// The largest [#backfillDepth()].
+    public static final int MAX_BACKFILL_DEPTH = 100_000;
+
     /// The choices for [#recovery()]: `off`, the cheapest strategy, or a fixed one.
     public static final List<String> RECOVERY_MODES =
             List.of("off", "auto", "spare", "shrink", "restart", "wait");
@@ -77,6 +83,41 @@ public record PolicySpec(
             throw new IllegalArgumentException(
                     "usageHalfLife: expected 0 or more ms, found " + usageHalfLifeMillis);
         }
+        if (backfillDepth < 0 || backfillDepth > MAX_BACKFILL_DEPTH) {
+            throw new IllegalArgumentException(
+                    "backfillDepth: expected 1 to %d, or 0 for the default, found %d"
+                            .formatted(MAX_BACKFILL_DEPTH, backfillDepth));
+        }
+    }
+
+    /// Policies with the default depth of backfilling.
+    public PolicySpec(
+            String order,
+            String place,
+            String backfill,
+            String preemption,
+            String defragment,
+            boolean elastic,
+            boolean strict,
+            int ageingPerHour,
+            long reserveAfterMillis,
+            long usageHalfLifeMillis,
+            String health,
+            String recovery) {
+        this(
+                order,
+                place,
+                backfill,
+                preemption,
+                defragment,
+                elastic,
+                strict,
+                ageingPerHour,
+                reserveAfterMillis,
+                usageHalfLifeMillis,
+                health,
+                recovery,
+                0);
     }
 
     /// Policies that leave the health mode unset and recovery off.
@@ -142,6 +183,7 @@ public record PolicySpec(
                         + ", usageHalfLifeMillis="
                         + usageHalfLifeMillis)
                 + (recovers() ? ", recovery=" + recovery : "")
+                + (backfillDepth == 0 ? "" : ", backfillDepth=" + backfillDepth)
                 + (health.isEmpty() || !recordsHealth() ? "]" : ", health=" + health + "]");
     }
 
@@ -198,6 +240,10 @@ public record PolicySpec(
         return toBuilder().recovery(value).build();
     }
 
+    public PolicySpec withBackfillDepth(int value) {
+        return toBuilder().backfillDepth(value).build();
+    }
+
     /// Collects the parts of a [PolicySpec]. Mutable, for one thread.
     public static final class Builder {
         private String order;
@@ -212,6 +258,7 @@ public record PolicySpec(
         private long usageHalfLifeMillis;
         private String health;
         private String recovery;
+        private int backfillDepth;
 
         private Builder(PolicySpec from) {
             order = from.order;
@@ -226,6 +273,7 @@ public record PolicySpec(
             usageHalfLifeMillis = from.usageHalfLifeMillis;
             health = from.health;
             recovery = from.recovery;
+            backfillDepth = from.backfillDepth;
         }
 
         public Builder order(String value) {
@@ -288,6 +336,11 @@ public record PolicySpec(
             return this;
         }
 
+        public Builder backfillDepth(int value) {
+            backfillDepth = value;
+            return this;
+        }
+
         /// {@return the finished value}
         ///
         /// @throws IllegalArgumentException when a part is out of range or two contradict
@@ -304,7 +357,8 @@ public record PolicySpec(
                     reserveAfterMillis,
                     usageHalfLifeMillis,
                     health,
-                    recovery);
+                    recovery,
+                    backfillDepth);
         }
     }
 }

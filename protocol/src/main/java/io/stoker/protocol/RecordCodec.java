@@ -152,6 +152,7 @@ final class RecordCodec {
                         .setAgeingPerHour(policy.ageingPerHour())
                         .setReserveAfterMillis(policy.reserveAfterMillis())
                         .setElastic(policy.elastic())
+                        .setBackfillDepth(policy.backfillDepth())
                         .setHealth(policy.health());
         // What an older version would have meant is not written, so its bytes stay the same.
         if (policy.recovers()) {
@@ -192,7 +193,8 @@ final class RecordCodec {
                 record.getReserveAfterMillis(),
                 halfLife(record.getUsageHalfLifeMillis()),
                 record.getHealth(),
-                record.getRecovery().isEmpty() ? "off" : record.getRecovery());
+                record.getRecovery().isEmpty() ? "off" : record.getRecovery(),
+                record.getBackfillDepth());
     }
 
     private static long halfLife(long written) {

@@ -163,7 +163,8 @@ abstract class RandomCluster extends RandomJobs {
                 positiveLong(),
                 1 + (positiveLong() >>> 1),
                 text(0, 9),
-                text(1, 9));
+                text(1, 9),
+                draws.below(PolicySpec.MAX_BACKFILL_DEPTH + 1));
     }
 
     GeneratorSpec generator() {

@@ -19,7 +19,10 @@ public record Policy(String apiVersion, String kind, Spec spec, Choices choices)
             double reserveAfterSeconds,
             double usageHalfLifeSeconds,
             @Values({"off", "record", "act"}) String health,
-            @Values({"off", "auto", "spare", "shrink", "restart", "wait"}) String recovery) {}
+            @Values({"off", "auto", "spare", "shrink", "restart", "wait"}) String recovery,
+            @Doc(
+                            "how many waiting jobs conservative backfilling promises a start, up to 100,000; 0 for the default")
+                    int backfillDepth) {}
 
     public record Choices(
             List<String> order,

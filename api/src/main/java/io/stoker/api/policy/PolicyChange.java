@@ -21,4 +21,7 @@ public record PolicyChange(
         @Nullable Double usageHalfLifeSeconds,
         @Values({"off", "record", "act"}) @Nullable String health,
         @Values({"off", "auto", "spare", "shrink", "restart", "wait"}) @Nullable String recovery,
+        @Doc(
+                        "how many waiting jobs conservative backfilling promises a start, up to 100,000; 0 for the default")
+                @Nullable Integer backfillDepth,
         @Doc("the same keys, one level down") @Nullable Map<String, Object> spec) {}

@@ -318,6 +318,11 @@ public enum Setting {
             "none",
             Kind.BACKFILL,
             "which jobs may pass a waiting one, in a new cluster: none, easy or conservative"),
+    POLICY_BACKFILL_DEPTH(
+            "policy.backfillDepth",
+            "0",
+            Kind.BACKFILL_DEPTH,
+            "how many waiting jobs conservative backfilling promises a start, in a new cluster: up to 100000, or 0 for the default"),
     POLICY_PREEMPTION(
             "policy.preemption",
             "off",
@@ -362,6 +367,7 @@ public enum Setting {
         HOSTS,
         URL,
         BACKFILL,
+        BACKFILL_DEPTH,
         PREEMPTION,
         LABELS,
         DATABASE,

@@ -2,6 +2,7 @@ package io.stoker.cli.config;
 
 import io.stoker.cli.output.Spans;
 import io.stoker.model.NodeSelector;
+import io.stoker.model.PolicySpec;
 import io.stoker.scheduler.state.Policies;
 import io.stoker.spec.document.DatabaseUrls;
 import io.stoker.spec.document.Quantities;
@@ -34,7 +35,7 @@ final class SettingCheck {
                     case TRUTH -> Quantities.truth(text).map(String::valueOf).orElse(text);
                     case TLS -> Quantities.truth(text).map(on -> on ? "on" : "off").orElse(text);
                     case LEVEL, LOG_FORMAT -> text.toLowerCase(Locale.ROOT);
-                    case GPUS, COUNT ->
+                    case GPUS, COUNT, BACKFILL_DEPTH ->
                             Quantities.whole(text, 0, Integer.MAX_VALUE).stream()
                                     .mapToObj(Long::toString)
                                     .findFirst()
@@ -94,6 +95,7 @@ final class SettingCheck {
             case HOSTS -> hosts(value);
             case URL -> url(value);
             case BACKFILL -> oneOf(value, Policies.backfillNames());
+            case BACKFILL_DEPTH -> backfillDepth(value);
             case PREEMPTION -> oneOf(value, Policies.preemptionNames());
         }
     }
@@ -170,6 +172,14 @@ final class SettingCheck {
     private static void quantity(OptionalLong amount, String expected, String value) {
         if (amount.isEmpty()) {
             throw new IllegalArgumentException("expected %s, found %s".formatted(expected, value));
+        }
+    }
+
+    private static void backfillDepth(String value) {
+        if (!value.matches("\\d{1,9}") || Integer.parseInt(value) > PolicySpec.MAX_BACKFILL_DEPTH) {
+            throw new IllegalArgumentException(
+                    "expected 1 to %d, or 0 for the default, found %s"
+                            .formatted(PolicySpec.MAX_BACKFILL_DEPTH, value));
         }
     }
 

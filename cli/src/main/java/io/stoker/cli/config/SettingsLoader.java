@@ -52,7 +52,7 @@ public final class SettingsLoader {
         return switch (setting.kind()) {
             case ADDRESS, ADDRESS_OR_OFF -> "HOST:PORT";
             case ADDRESSES -> "HOST:PORT,...";
-            case GPUS, COUNT -> "N";
+            case GPUS, COUNT, BACKFILL_DEPTH -> "N";
             case SPAN -> "TIME";
             case LABELS -> "LABELS";
             case DATABASE -> "URL";

@@ -12,6 +12,7 @@ import io.stoker.dist.recovery.RealWork;
 import io.stoker.gateway.Gateway;
 import io.stoker.kubernetes.edge.KubernetesFleet;
 import io.stoker.model.Command;
+import io.stoker.model.FeatureLevel;
 import io.stoker.model.GeneratorSpec;
 import io.stoker.model.PolicySpec;
 import io.stoker.model.WorkerImage;
@@ -36,6 +37,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
@@ -330,6 +332,7 @@ public final class ClusterProcess implements AutoCloseable {
                                 Setting.POLICY_ORDER,
                                 Setting.POLICY_PLACE,
                                 Setting.POLICY_BACKFILL,
+                                Setting.POLICY_BACKFILL_DEPTH,
                                 Setting.POLICY_PREEMPTION)
                         .allMatch(settings::builtIn);
         if (!asked || plan.join().isPresent() || shell.journalStats().appliedIndex() > 0) {
@@ -340,8 +343,31 @@ public final class ClusterProcess implements AutoCloseable {
                         .withOrder(settings.text(Setting.POLICY_ORDER))
                         .withPlace(settings.text(Setting.POLICY_PLACE))
                         .withBackfill(settings.text(Setting.POLICY_BACKFILL))
+                        .withBackfillDepth(
+                                Integer.parseInt(settings.text(Setting.POLICY_BACKFILL_DEPTH)))
                         .withPreemption(settings.text(Setting.POLICY_PREEMPTION));
-        shell.propose(at -> new Command.SetPolicy(at, policy, "settings"));
+        int level = FeatureLevel.of(List.of(new Command.SetPolicy(0, policy, "")));
+        Runnable propose = () -> shell.propose(at -> new Command.SetPolicy(at, policy, "settings"));
+        if (level <= shell.views().featureLevel()) {
+            propose.run();
+            return;
+        }
+        // A new cluster starts at the first level, and the journal refuses commands of a higher
+        // one.
+        Thread waiter =
+                Thread.ofVirtual().name("first-policy").start(() -> atLevel(level, propose));
+        parts.keep((AutoCloseable) waiter::interrupt);
+    }
+
+    private void atLevel(int level, Runnable action) {
+        try {
+            while (shell.views().featureLevel() < level) {
+                Thread.sleep(10);
+            }
+            action.run();
+        } catch (InterruptedException closing) {
+            Thread.currentThread().interrupt();
+        }
     }
 
     private void generateJobs(ClusterPlan.DemoPlan demo) {

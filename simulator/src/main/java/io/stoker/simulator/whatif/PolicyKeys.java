@@ -27,6 +27,8 @@ final class PolicyKeys {
             case "order" -> policy.order(value);
             case "place" -> policy.place(value);
             case "backfill" -> policy.backfill(value);
+            case "backfillDepth" ->
+                    policy.backfillDepth(whole(key, value, PolicySpec.MAX_BACKFILL_DEPTH));
             case "preemption" -> policy.preemption(value);
             case "defragment" -> policy.defragment(value);
             case "health" -> policy.health(value);
@@ -42,7 +44,7 @@ final class PolicyKeys {
                     policy.usageHalfLifeMillis(thousandths(key, value, MOST_SECONDS));
             default ->
                     throw new IllegalArgumentException(
-                            ("--set: there is no policy \"%s\"; there is order, place, backfill, preemption, defragment,"
+                            ("--set: there is no policy \"%s\"; there is order, place, backfill, backfillDepth, preemption, defragment,"
                                             + " health, recovery, elastic, strict, ageingPerHour, reserveAfterSeconds, usageHalfLifeSeconds")
                                     .formatted(key));
         }
@@ -56,6 +58,15 @@ final class PolicyKeys {
                     throw new IllegalArgumentException(
                             "--set %s: expected on or off, found %s".formatted(key, value));
         };
+    }
+
+    private static int whole(String key, String value, int maximum) {
+        if (!value.matches("[0-9]{1,9}") || Integer.parseInt(value) > maximum) {
+            throw new IllegalArgumentException(
+                    "--set %s: expected a whole number from 0 to %d, found %s"
+                            .formatted(key, maximum, value));
+        }
+        return Integer.parseInt(value);
     }
 
     private static long thousandths(String key, String value, long most) {

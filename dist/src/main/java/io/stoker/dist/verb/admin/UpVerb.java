@@ -160,6 +160,7 @@ public record UpVerb(Kind kind) implements Verb {
                 Setting.POLICY_ORDER,
                 Setting.POLICY_PLACE,
                 Setting.POLICY_BACKFILL,
+                Setting.POLICY_BACKFILL_DEPTH,
                 Setting.POLICY_PREEMPTION,
                 Setting.LOG_LEVEL,
                 Setting.LOG_FORMAT,

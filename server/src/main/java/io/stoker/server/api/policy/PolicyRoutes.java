@@ -70,7 +70,8 @@ public final class PolicyRoutes implements ResourceApi {
                         now.reserveAfterMillis() / 1000.0,
                         now.usageHalfLifeMillis() / 1000.0,
                         now.healthMode(),
-                        now.recovery()),
+                        now.recovery(),
+                        now.backfillDepth()),
                 new Policy.Choices(
                         Policies.orderNames(),
                         Policies.placementNames(),
@@ -90,6 +91,9 @@ public final class PolicyRoutes implements ResourceApi {
         if (wanted.recovers()) {
             asking.requireFeatureLevel(FeatureLevel.SERVICES, "recovery strategies");
         }
+        if (wanted.backfillDepth() != 0) {
+            asking.requireFeatureLevel(FeatureLevel.SEVENTH, "backfill depths");
+        }
         if (!wanted.equals(before)) {
             asking.ask(at -> new Command.SetPolicy(at, wanted, Callers.by(request)));
         }
@@ -103,6 +107,13 @@ public final class PolicyRoutes implements ResourceApi {
                 before.withOrder(fields.text("order").orElse(before.order()))
                         .withPlace(fields.text("place").orElse(before.place()))
                         .withBackfill(fields.text("backfill").orElse(before.backfill()))
+                        .withBackfillDepth(
+                                (int)
+                                        fields.whole(
+                                                        "backfillDepth",
+                                                        0,
+                                                        PolicySpec.MAX_BACKFILL_DEPTH)
+                                                .orElse(before.backfillDepth()))
                         .withPreemption(fields.text("preemption").orElse(before.preemption()))
                         .withDefragment(fields.text("defragment").orElse(before.defragment()))
                         .withHealth(

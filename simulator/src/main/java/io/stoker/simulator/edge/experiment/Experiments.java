@@ -48,12 +48,12 @@ import java.util.stream.Stream;
 /// Queues, see [QueueReader], stand under `queues: {NAME: {weight: 3, quota: 16, jobs: 2}}`.
 /// Further keys: `powerBudgets` ([PowerReader]), `shuffleNodes` (nodes join in an order that the
 /// seed draws), `strict`, `ageingPerHour`, `reserveAfter`, `stop`, `commitDelay`, `backfill`,
-/// `preemption: off | priority | order`, `defragment: off | on`, `checkpoint: none | notice | 10m`
-/// (how all jobs save their work: not at all, when they are told to stop, or every so often) and
-/// `restart: 30s` (what going on from a checkpoint costs), and those of the models of the world
-/// ([PhysicsReader]). Unknown keys and words are errors. `checkpoint: auto` and `saveOnRequest` are
-/// those of [SavingArrivals]. `engine: repack` with `overhead: muri | none | per-start` runs an
-/// idealised cluster instead, see [RepackKeys].
+/// `backfillDepth`, `preemption: off | priority | order`, `defragment: off | on`, `checkpoint: none
+/// | notice | 10m` (how all jobs save their work: not at all, when they are told to stop, or every
+/// so often) and `restart: 30s` (what going on from a checkpoint costs), and those of the models of
+/// the world ([PhysicsReader]). Unknown keys and words are errors. `checkpoint: auto` and
+/// `saveOnRequest` are those of [SavingArrivals]. `engine: repack` with `overhead: muri | none |
+/// per-start` runs an idealised cluster instead, see [RepackKeys].
 public final class Experiments {
 
     private static final int MAX_FILE_BYTES = 4 << 20;
@@ -78,6 +78,7 @@ public final class Experiments {
                     "ageingPerHour",
                     "reserveAfter",
                     "backfill",
+                    "backfillDepth",
                     "preemption",
                     "defragment",
                     "health",
@@ -290,6 +291,10 @@ public final class Experiments {
                 .withBackfill(
                         word(fields, "backfill", Policies.backfillNames())
                                 .orElse(normal.backfill()))
+                .withBackfillDepth(
+                        (int)
+                                fields.whole("backfillDepth", 0, PolicySpec.MAX_BACKFILL_DEPTH)
+                                        .orElse(0))
                 .withPreemption(preemption(fields))
                 .withDefragment(defragment(fields))
                 .withHealth(health(fields))

@@ -23,6 +23,7 @@ record RepackKeys(Overhead overhead, int slowdownMilli) {
                     "ageingPerHour",
                     "reserveAfter",
                     "backfill",
+                    "backfillDepth",
                     "preemption",
                     "defragment",
                     "health",
