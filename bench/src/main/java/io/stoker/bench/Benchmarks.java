@@ -7,6 +7,8 @@ import io.stoker.bench.health.PredictBenchmark;
 import io.stoker.bench.health.WarningsBenchmark;
 import io.stoker.bench.history.HistoryBenchmark;
 import io.stoker.bench.kubernetes.KubernetesBenchmark;
+import io.stoker.bench.realistic.LiveQueueBenchmark;
+import io.stoker.bench.realistic.RealisticBenchmark;
 import io.stoker.bench.recovery.ChaosBenchmark;
 import io.stoker.bench.recovery.FailoverBenchmark;
 import io.stoker.bench.recovery.RecoverBenchmark;
@@ -41,6 +43,8 @@ final class Benchmarks {
 
     static final List<Benchmark> ALL =
             List.of(
+                    new RealisticBenchmark(),
+                    new LiveQueueBenchmark(),
                     new PlacementBenchmark(),
                     new QueueBenchmark(),
                     new GangBenchmark(),

@@ -1,8 +1,10 @@
 package io.stoker.bench.harness;
 
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
+import java.util.Locale;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -52,6 +54,46 @@ public final class Parameters {
     /// @throws IllegalArgumentException when it is none, or below 0
     public int whole(String key) {
         return number(key, text(key));
+    }
+
+    /// {@return the whole number under `key`}
+    ///
+    /// @throws IllegalArgumentException when it is none, or outside these bounds
+    public int whole(String key, int min, int max) {
+        int value = whole(key);
+        if (value < min || value > max) {
+            throw new IllegalArgumentException(
+                    "%s: expected %d to %d, found %d".formatted(key, min, max, value));
+        }
+        return value;
+    }
+
+    /// {@return the constant whose [#word] stands under `key`}
+    public <E extends Enum<E>> E choice(String key, Class<E> type) {
+        return constant(key, text(key), type);
+    }
+
+    /// {@return the constants whose words stand under `key`, separated by commas}
+    public <E extends Enum<E>> List<E> choices(String key, Class<E> type) {
+        return Arrays.stream(text(key).split(",", -1))
+                .map(part -> constant(key, part.strip(), type))
+                .distinct()
+                .toList();
+    }
+
+    /// {@return how a constant is written in parameters and results}
+    public static String word(Enum<?> constant) {
+        return constant.name().toLowerCase(Locale.ROOT);
+    }
+
+    private static <E extends Enum<E>> E constant(String key, String text, Class<E> type) {
+        List<String> words = Arrays.stream(type.getEnumConstants()).map(Parameters::word).toList();
+        if (!words.contains(text)) {
+            throw new IllegalArgumentException(
+                    "%s: expected one of %s, found %s"
+                            .formatted(key, String.join("|", words), text));
+        }
+        return type.getEnumConstants()[words.indexOf(text)];
     }
 
     /// {@return the whole numbers under `key`, which are separated by commas}

@@ -88,6 +88,10 @@ public final class HttpLink implements Closeable {
         return send("POST", path, json);
     }
 
+    public Reply put(String path, String json) throws IOException {
+        return send("PUT", path, json);
+    }
+
     /// @param header one more, as it is sent
     Reply post(String path, String json, String header) throws IOException {
         return send("POST", path, json, header + "\r\n");

@@ -26,11 +26,13 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
 
 /// The streams of many agents, as their controller sees them: real messages over real connections,
 /// which several streams share. No node stands behind them. Where they use aggregators, the
 /// controller gets the bundles that those would send; the way to them is left out.
-final class ManyAgents implements AutoCloseable {
+public final class ManyAgents implements AutoCloseable {
 
     // As a real agent has them.
     private static final int DIRECT_EVERY = 10;
@@ -46,14 +48,23 @@ final class ManyAgents implements AutoCloseable {
     private static final String HOST = "127.0.0.1";
 
     private final List<ManagedChannel> connections = new ArrayList<>();
-    private final List<StreamObserver<FromAgent>> streams = new ArrayList<>();
+
     private final AtomicLong answers = new AtomicLong();
     private final List<Long> lastSentAt = new ArrayList<>();
     private final List<Answers> told = new ArrayList<>();
     private final Map<Integer, Bundle.Builder> bundles = new LinkedHashMap<>();
     private final boolean aggregators;
     private final int gpus;
+    private final Listener listener;
     private long sequence;
+
+    /// What nodes do with the controller's messages.
+    public interface Listener {
+        /// Called on a connection's thread.
+        ///
+        /// @param reply sends on the node's stream; safe on any thread
+        void received(ToAgent message, Consumer<FromAgent> reply);
+    }
 
     /// Registers nodes and waits until the controller knows them.
     ///
@@ -66,25 +77,49 @@ final class ManyAgents implements AutoCloseable {
             long leaseMillis,
             boolean aggregators)
             throws InterruptedException {
-        this.gpus = gpus;
+        this(
+                agents,
+                IntStream.range(0, nodes)
+                        .mapToObj(i ->
+                                NodeSpec.simulated("fleet-%05d".formatted(i), gpus, "H100")
+                                        .toBuilder()
+                                        .block("b" + i % Math.ceilDiv(nodes, 128))
+                                        .build())
+                        .toList(),
+                perConnection,
+                leaseMillis,
+                aggregators,
+                (_, _) -> {});
+    }
+
+    /// The same for these nodes, which all have as many GPUs.
+    public ManyAgents(
+            String agents,
+            List<NodeSpec> specs,
+            int perConnection,
+            long leaseMillis,
+            boolean aggregators,
+            Listener listener)
+            throws InterruptedException {
+        int nodes = specs.size();
+        this.listener = listener;
+        this.gpus = specs.isEmpty() ? 0 : specs.getFirst().gpus().size();
         this.aggregators = aggregators;
         CountDownLatch registered = new CountDownLatch(nodes);
         for (int i = 0; i < nodes; i++) {
             if (i % perConnection == 0) {
                 connections.add(NettyChannelBuilder.forTarget(agents).usePlaintext().build());
             }
-            told.add(new Answers(registered));
-            streams.add(AgentsGrpc.newStub(connections.getLast()).connect(told.getLast()));
+            told.add(new Answers(registered, connections.getLast()));
             lastSentAt.add(System.currentTimeMillis());
             NodeSpec node =
-                    NodeSpec.simulated("fleet-%05d".formatted(i), gpus, "H100").toBuilder()
+                    specs.get(i).toBuilder()
                             .realm(io.stoker.model.Realm.REAL)
                             .leaseMillis(leaseMillis)
                             .address(HOST)
-                            .block("b" + i % Math.ceilDiv(nodes, 128))
                             .build();
-            streams.getLast()
-                    .onNext(
+            told.getLast()
+                    .send(
                             FromAgent.newBuilder()
                                     .setRegister(
                                             Register.newBuilder()
@@ -111,19 +146,18 @@ final class ManyAgents implements AutoCloseable {
     /// Has all nodes but the first `silent` ones speak once, spread over a period.
     ///
     /// @param telemetry whether they say how their GPUs do
-    void speak(int silent, long periodMillis, boolean telemetry) {
+    public void speak(int silent, long periodMillis, boolean telemetry) {
         long start = System.nanoTime();
         sequence++;
-        for (int i = silent; i < streams.size(); i++) {
-            long due = start + periodMillis * 1_000_000 * i / streams.size();
+        for (int i = silent; i < told.size(); i++) {
+            long due = start + periodMillis * 1_000_000 * i / told.size();
             if (due - System.nanoTime() > 1_000_000) {
                 LockSupport.parkNanos(due - System.nanoTime());
             }
             send(i, silent, heartbeat(i, telemetry));
-            if ((streams.size() - 1 - i) % Math.ceilDiv(streams.size(), BUNDLES_A_PERIOD) == 0) {
+            if ((told.size() - 1 - i) % Math.ceilDiv(told.size(), BUNDLES_A_PERIOD) == 0) {
                 bundles.forEach((node, bundle) ->
-                        streams.get(node)
-                                .onNext(FromAgent.newBuilder().setHeartbeats(bundle).build()));
+                        told.get(node).send(FromAgent.newBuilder().setHeartbeats(bundle).build()));
                 bundles.clear();
             }
             lastSentAt.set(i, System.currentTimeMillis());
@@ -144,7 +178,7 @@ final class ManyAgents implements AutoCloseable {
                         ? -1
                         : Integer.parseInt(duty.getAggregator().substring(HOST.length() + 1));
         if (through < silent || (sequence + node) % DIRECT_EVERY == 0) {
-            streams.get(node).onNext(FromAgent.newBuilder().setHeartbeat(heartbeat).build());
+            told.get(node).send(FromAgent.newBuilder().setHeartbeat(heartbeat).build());
         } else {
             bundles.computeIfAbsent(through, _ -> Bundle.newBuilder())
                     .addItems(
@@ -183,12 +217,20 @@ final class ManyAgents implements AutoCloseable {
         private volatile Optional<Seal> seal = Optional.empty();
         private volatile HeartbeatSeen duty = HeartbeatSeen.getDefaultInstance();
 
-        Answers(CountDownLatch registered) {
+        private final StreamObserver<FromAgent> stream;
+
+        Answers(CountDownLatch registered, ManagedChannel connection) {
             this.registered = registered;
+            this.stream = AgentsGrpc.newStub(connection).connect(this);
+        }
+
+        synchronized void send(FromAgent message) {
+            stream.onNext(message);
         }
 
         @Override
         public void onNext(ToAgent message) {
+            listener.received(message, this::send);
             if (message.hasHeartbeatSeen()) {
                 answers.incrementAndGet();
                 duty = message.getHeartbeatSeen();

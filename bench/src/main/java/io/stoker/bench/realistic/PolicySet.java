@@ -1,0 +1,31 @@
+package io.stoker.bench.realistic;
+
+import io.stoker.model.PolicySpec;
+
+/// The combinations of policies that are compared.
+public enum PolicySet {
+    /// The baseline: `order=priority`.
+    PRIORITY,
+    /// `order=priority backfill=easy`.
+    EASY,
+    /// `order=multifactor backfill=easy preemption=priority`.
+    MULTIFACTOR,
+    /// `order=priority backfill=conservative backfillDepth=500`.
+    CONSERVATIVE;
+
+    /// Slurm's default for `bf_max_job_test`.
+    static final int DEPTH = 500;
+
+    public PolicySpec spec() {
+        PolicySpec priority = PolicySpec.DEFAULT.withOrder("priority");
+        return switch (this) {
+            case PRIORITY -> priority;
+            case EASY -> priority.withBackfill("easy");
+            case MULTIFACTOR ->
+                    priority.withOrder("multifactor")
+                            .withBackfill("easy")
+                            .withPreemption("priority");
+            case CONSERVATIVE -> priority.withBackfill("conservative").withBackfillDepth(DEPTH);
+        };
+    }
+}

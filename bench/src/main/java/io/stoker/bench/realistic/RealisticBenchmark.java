@@ -1,0 +1,160 @@
+package io.stoker.bench.realistic;
+
+import io.stoker.bench.harness.BenchResult;
+import io.stoker.bench.harness.Benchmark;
+import io.stoker.bench.harness.Parameters;
+import io.stoker.bench.rig.LiveCluster;
+import io.stoker.simulator.edge.experiment.Experiment;
+import io.stoker.simulator.edge.experiment.Progress;
+import io.stoker.simulator.edge.experiment.ProgressListener;
+import io.stoker.simulator.edge.experiment.Result;
+import io.stoker.simulator.edge.experiment.Simulation;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalDouble;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/// Simulates an [OverloadedTrace] under each [PolicySet], and compares the CPU time of the whole
+/// run with that of `order=priority`, and with that of a run with a tenth of the nodes and jobs.
+public final class RealisticBenchmark implements Benchmark {
+
+    /// One simulation.
+    ///
+    /// @param cutOff whether the time limit ended it
+    private record Run(double cpuSeconds, double wallSeconds, long completed, boolean cutOff) {}
+
+    @Override
+    public String name() {
+        return "realistic";
+    }
+
+    @Override
+    public String summary() {
+        return "CPU time of policies on a simulated, overloaded queue of unlike jobs";
+    }
+
+    @Override
+    public SortedMap<String, String> defaults() {
+        SortedMap<String, String> defaults = new TreeMap<>();
+        defaults.put("nodes", "1250");
+        defaults.put("jobs", "100000");
+        defaults.put("growth", "10");
+        defaults.put("seed", "1");
+        defaults.put("policies", "priority,easy,multifactor,conservative");
+        defaults.put("mixes", "gpus,host,topology");
+        defaults.put("limitSeconds", "120");
+        return defaults;
+    }
+
+    @Override
+    public BenchResult run(Parameters parameters) {
+        int nodes =
+                parameters.whole(
+                        "nodes", OverloadedTrace.NODES_PER_RACK, OverloadedTrace.MAX_NODES);
+        int jobs = parameters.whole("jobs", 1, OverloadedTrace.MAX_JOBS);
+        int growth = parameters.whole("growth", 1, 1_000);
+        if (nodes / growth < OverloadedTrace.NODES_PER_RACK || jobs < growth) {
+            throw new IllegalArgumentException(
+                    "growth: expected at most %d, so that the smaller run has %d nodes and a job, found %d; 1 leaves that run out"
+                            .formatted(
+                                    Math.min(jobs, nodes / OverloadedTrace.NODES_PER_RACK),
+                                    OverloadedTrace.NODES_PER_RACK,
+                                    growth));
+        }
+        int seed = parameters.whole("seed");
+        int limitSeconds = parameters.whole("limitSeconds", 1, 86_400);
+        // The baseline always runs, and first.
+        Set<PolicySet> policies = EnumSet.of(PolicySet.PRIORITY);
+        policies.addAll(parameters.choices("policies", PolicySet.class));
+        List<Map<String, Object>> rows = new ArrayList<>();
+        List<Run> runs = new ArrayList<>();
+        for (Mix mix : parameters.choices("mixes", Mix.class)) {
+            var large = new OverloadedTrace(nodes, jobs, seed, mix);
+            var small = new OverloadedTrace(nodes / growth, jobs / growth, seed, mix);
+            int baseline = runs.size();
+            for (PolicySet policy : policies) {
+                Optional<Run> smaller = Optional.empty();
+                if (growth > 1) {
+                    // The first run pays for the compiler, which would flatter the growth.
+                    simulate(small, policy, limitSeconds);
+                    smaller = Optional.of(simulate(small, policy, limitSeconds));
+                }
+                Run run = simulate(large, policy, limitSeconds);
+                runs.add(run);
+                Map<String, Object> row =
+                        BenchResult.row(
+                                "mix",
+                                Parameters.word(mix),
+                                "policy",
+                                Parameters.word(policy),
+                                "cpuSeconds",
+                                run.cpuSeconds());
+                ratio(run, runs.get(baseline)).ifPresent(ratio -> row.put("toPriority", ratio));
+                smaller.ifPresent(other -> {
+                    row.put("smallCpuSeconds", other.cpuSeconds());
+                    ratio(run, other).ifPresent(ratio -> row.put("growth", ratio));
+                    noteCutOff(row, "smallCutOff", other, small);
+                });
+                noteCutOff(row, "cutOff", run, large);
+                rows.add(row);
+            }
+        }
+        double cpu = runs.stream().mapToDouble(Run::cpuSeconds).sum();
+        return new BenchResult(
+                name(),
+                parameters.asMap(),
+                runs.stream().mapToLong(Run::completed).sum() / cpu,
+                runs.stream().mapToDouble(Run::wallSeconds).sum(),
+                cpu,
+                OptionalDouble.empty(),
+                rows);
+    }
+
+    /// Runs that were cut off did unequal work, and have no ratio.
+    private static OptionalDouble ratio(Run run, Run other) {
+        return run.cutOff() || other.cutOff() || other.cpuSeconds() == 0
+                ? OptionalDouble.empty()
+                : OptionalDouble.of(run.cpuSeconds() / other.cpuSeconds());
+    }
+
+    private static void noteCutOff(
+            Map<String, Object> row, String column, Run run, OverloadedTrace trace) {
+        if (run.cutOff()) {
+            row.put(column, "after %d of %d jobs".formatted(run.completed(), trace.count()));
+        }
+    }
+
+    private static Run simulate(OverloadedTrace trace, PolicySet policy, int limitSeconds) {
+        Experiment experiment = trace.experiment(policy.spec());
+        // No run pays for the garbage of the one before.
+        System.gc();
+        double cpuBefore = LiveCluster.ownCpuSeconds();
+        Result result =
+                Simulation.measure(
+                        experiment,
+                        new TimeLimit(System.nanoTime() + limitSeconds * 1_000_000_000L));
+        double cpu = LiveCluster.ownCpuSeconds() - cpuBefore;
+        long completed = result.measures().jobsCompleted();
+        if (!result.interrupted() && completed != trace.count()) {
+            throw new IllegalStateException(
+                    "%s completed %d of %d jobs"
+                            .formatted(Parameters.word(policy), completed, trace.count()));
+        }
+        return new Run(cpu, result.wallSeconds(), completed, result.interrupted());
+    }
+
+    private record TimeLimit(long endNanos) implements ProgressListener {
+        @Override
+        public void progressed(Progress progress) {}
+
+        @Override
+        public boolean endsNow() {
+            return System.nanoTime() - endNanos > 0;
+        }
+    }
+}

@@ -1,0 +1,5 @@
+/// Benchmarks on an overloaded queue of unlike jobs: simulated, one backfill pass, and live.
+@NullMarked
+package io.stoker.bench.realistic;
+
+import org.jspecify.annotations.NullMarked;
