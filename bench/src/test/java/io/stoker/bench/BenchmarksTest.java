@@ -119,6 +119,8 @@ class BenchmarksTest {
         assertThat(writtenRatio(result, "5 % in layers")).isLessThan(0.1);
         assertThat(writtenRatio(result, "1 % in rows")).isLessThan(0.875);
         assertThat(writtenRatio(result, "everything")).isLessThan(1.02);
+        assertThat(writtenRatio(result, "everything, bf16")).isBetween(0.9, 1.02);
+        assertThat(writtenRatio(result, "then 1 % in rows, moved")).isLessThan(0.1);
     }
 
     private static double writtenRatio(BenchResult result, String what) {

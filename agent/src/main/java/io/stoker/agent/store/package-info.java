@@ -6,7 +6,7 @@
 ///                                         `--> Manifest (last) <--'
 ///
 /// A **chunk** is a stretch of a file, cut where its content says so, called by its hash and
-/// compressed. Chunks lie one after the other in **packs**; a pack never changes. A **manifest**
+/// compressed if that saves much. Chunks lie one after the other in **packs**; a pack never changes. A **manifest**
 /// names the chunks of each file, and is written when all of them are on the disk. A job has a
 /// directory of its own, so nothing of one job is ever found in another's checkpoint.
 ///

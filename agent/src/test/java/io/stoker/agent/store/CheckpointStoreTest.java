@@ -141,6 +141,26 @@ class CheckpointStoreTest {
     }
 
     @Test
+    void aSparseCheckpointAfterDenseOnesWritesLittleThoughItsBytesHaveMoved() throws IOException {
+        CheckpointStore store = store();
+        save(store, 1, noise(16 * MIB));
+        byte[] dense = noise(16 * MIB);
+        save(store, 2, dense);
+        byte[] moved = new byte[dense.length + 24];
+        System.arraycopy(dense, 0, moved, 24, dense.length);
+        for (int row = 50; row < 4_096; row += 100) {
+            System.arraycopy(noise(4_096), 0, moved, row * 4_096, 4_096);
+        }
+
+        Taken sparse = save(store, 3, moved);
+
+        assertThat(sparse.writtenBytes()).isLessThan(moved.length / 10);
+        Files.delete(checkpoints.resolve("step-3"));
+        assertThat(store().restore(List.of(sparse.kept().id()), checkpoints))
+                .hasBinaryContent(moved);
+    }
+
+    @Test
     void filesThatWereNotTouchedAreNotEvenRead() throws IOException {
         Path saved = Files.createDirectory(checkpoints.resolve("all"));
         Files.write(saved.resolve("frozen"), noise(MIB));

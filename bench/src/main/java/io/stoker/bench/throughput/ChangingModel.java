@@ -3,21 +3,33 @@ package io.stoker.bench.throughput;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
-import java.nio.file.Files;
+import java.nio.channels.FileChannel;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.SplittableRandom;
 
-/// Weights of a model, 32 bits each, normally distributed as after training, and ways in which
-/// training changes them. The same numbers in each run.
+/// Weights of a model, normally distributed as after training, and ways in which training changes
+/// them. The same numbers in each run.
 final class ChangingModel {
 
     /// An embedding of 1,024 numbers.
     private static final int ROW_BYTES = 4_096;
 
     private static final int LAYERS = 100;
+    private static final int HIGH_HALF = 0xffff0000;
 
     private final SplittableRandom random = new SplittableRandom(42);
     private final ByteBuffer weights;
+
+    private Format format = Format.FP32;
+
+    /// How weights are saved.
+    enum Format {
+        FP32,
+        BF16,
+        /// Trained in bfloat16 and saved in 32 bits, so that half of the bytes are zero.
+        BF16_AS_FP32
+    }
 
     /// @param mib its size
     ChangingModel(int mib) {
@@ -41,18 +53,40 @@ final class ChangingModel {
         }
     }
 
-    /// Changes every weight.
-    void trainAll() {
+    /// Changes every weight. Later changes keep the format.
+    void trainAll(Format next) {
+        format = next;
         change(0, weights.capacity());
     }
 
     private void change(int from, int length) {
         for (int at = from; at < from + length; at += Float.BYTES) {
-            weights.putFloat(at, (float) (random.nextGaussian() * 0.02));
+            weights.putInt(
+                    at,
+                    switch (format) {
+                        case FP32 -> weight();
+                        case BF16 -> (weight() & HIGH_HALF) | (weight() >>> Short.SIZE);
+                        case BF16_AS_FP32 -> weight() & HIGH_HALF;
+                    });
         }
     }
 
-    void write(Path file) throws IOException {
-        Files.write(file, weights.array());
+    private int weight() {
+        return Float.floatToRawIntBits((float) (random.nextGaussian() * 0.02));
+    }
+
+    /// Syncs the file, so that its writeback does not fall into a measurement.
+    ///
+    /// @param headerBytes zeros before the weights, which move them all
+    Path write(Path file, int headerBytes) throws IOException {
+        try (FileChannel out =
+                FileChannel.open(file, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
+            out.position(headerBytes);
+            for (int at = 0; at < weights.capacity(); ) {
+                at += out.write(weights.slice(at, Math.min(1 << 20, weights.capacity() - at)));
+            }
+            out.force(false);
+        }
+        return file;
     }
 }

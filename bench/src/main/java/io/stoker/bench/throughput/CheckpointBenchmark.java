@@ -75,6 +75,20 @@ public final class CheckpointBenchmark implements Benchmark {
         }
     }
 
+    /// Saves the model as it is now, and measures the store.
+    private interface Series {
+        void save(String what, int headerBytes) throws IOException;
+    }
+
+    /// In a virtual machine `cp` is several times faster into page cache that was just freed, so
+    /// the second copy often wins.
+    private static Sample fastestCopy(Path files) throws IOException, InterruptedException {
+        String command = "cp first copy && sync copy";
+        Sample cold = program("cp", files, command, "copy");
+        Sample warm = program("cp", files, command, "copy");
+        return cold.seconds() < warm.seconds() ? cold : warm;
+    }
+
     private static List<Sample> round(Path files, Parameters parameters)
             throws IOException, InterruptedException {
         StoreSettings settings =
@@ -86,24 +100,30 @@ public final class CheckpointBenchmark implements Benchmark {
                         files.resolve("store"), settings, Thread::new, InstantSource.system());
         ChangingModel model = new ChangingModel(parameters.whole("mib"));
         List<Sample> samples = new ArrayList<>();
-        Path first = files.resolve("first");
-        model.write(first);
-        samples.add(program("cp", files, "cp first copy && sync copy", "copy"));
+        Path first = model.write(files.resolve("first"), 0);
+        samples.add(fastestCopy(files));
         samples.add(
                 program("zstd -1", files, "zstd -q -1 first -o packed && sync packed", "packed"));
         Taken full = take(store, first, "first", samples);
-        model.write(files.resolve("unchanged"));
-        take(store, files.resolve("unchanged"), "unchanged", samples);
+        Series later =
+                (what, headerBytes) -> {
+                    Path file = model.write(files.resolve("step-" + samples.size()), headerBytes);
+                    take(store, file, what, samples);
+                    Files.delete(file);
+                };
+        later.save("unchanged", 0);
         model.trainLayers(5);
-        model.write(files.resolve("layers"));
-        take(store, files.resolve("layers"), "5 % in layers", samples);
+        later.save("5 % in layers", 0);
         model.trainRows(1);
-        model.write(files.resolve("rows"));
-        take(store, files.resolve("rows"), "1 % in rows", samples);
-        model.trainAll();
-        model.write(files.resolve("dense"));
-        take(store, files.resolve("dense"), "everything", samples);
-
+        later.save("1 % in rows", 0);
+        model.trainAll(ChangingModel.Format.FP32);
+        later.save("everything", 0);
+        model.trainAll(ChangingModel.Format.BF16_AS_FP32);
+        later.save("everything, bf16 as fp32", 0);
+        model.trainAll(ChangingModel.Format.BF16);
+        later.save("everything, bf16", 0);
+        model.trainRows(1);
+        later.save("then 1 % in rows, moved", 24);
         double cpu = LiveCluster.ownCpuSeconds();
         long start = System.nanoTime();
         Path back =
@@ -172,6 +192,12 @@ public final class CheckpointBenchmark implements Benchmark {
         double mib = parameters.whole("mib");
         List<Map<String, Object>> rows = new ArrayList<>();
         double rate = 0;
+        double copySeconds =
+                Sizes.median(
+                        samples.stream()
+                                .filter(sample -> sample.what().equals("cp"))
+                                .map(Sample::seconds)
+                                .toList());
         for (String what : samples.stream().map(Sample::what).distinct().toList()) {
             List<Sample> alike =
                     samples.stream().filter(sample -> sample.what().equals(what)).toList();
@@ -191,6 +217,8 @@ public final class CheckpointBenchmark implements Benchmark {
                             written / mib,
                             "mibPerSecond",
                             mib / seconds,
+                            "ofCpRatio",
+                            copySeconds / seconds,
                             "mibPerCpuSecond",
                             cpu == 0 ? 0.0 : mib / cpu));
         }

@@ -26,7 +26,8 @@ public final class ChunkCodec implements AutoCloseable {
     }
 
     /// {@return what to store; valid until the next call} Compression is slower than a disk, so it
-    /// is tried ever more rarely while it saves less than a quarter, as it does on trained weights.
+    /// is tried ever more rarely while it saves less than two thirds. It saves up to half of
+    /// trained weights, at 200 to 700 MiB a second.
     public ByteBuffer pack(byte[] bytes, int from, int length) {
         if (skipped < pause) {
             skipped++;
@@ -34,7 +35,7 @@ public final class ChunkCodec implements AutoCloseable {
         }
         int packed = compressor.compressByteArray(shorter, 0, shorter.length, bytes, from, length);
         skipped = 0;
-        pause = packed <= length - length / 4 ? 0 : Math.min(MAX_SKIPPED, 2 * pause + 1);
+        pause = packed <= length / 3 ? 0 : Math.min(MAX_SKIPPED, 2 * pause + 1);
         return packed < length
                 ? ByteBuffer.wrap(shorter, 0, packed)
                 : ByteBuffer.wrap(bytes, from, length);

@@ -13,14 +13,14 @@ public final class Chunker {
     private static final long[] GEAR = gear();
 
     private final ChunkSizes sizes;
-    private final int unlikelyShift;
-    private final int likelyShift;
+    private final long unlikelyMask;
+    private final long likelyMask;
 
     public Chunker(ChunkSizes sizes) {
         this.sizes = sizes;
         int bits = Integer.numberOfTrailingZeros(sizes.usual());
-        this.unlikelyShift = Long.SIZE - bits - LEVEL;
-        this.likelyShift = Long.SIZE - bits + LEVEL;
+        this.unlikelyMask = -1L << (Long.SIZE - bits - LEVEL);
+        this.likelyMask = -1L << (Long.SIZE - bits + LEVEL);
     }
 
     /// {@return where the chunk that begins at `from` ends}
@@ -32,16 +32,26 @@ public final class Chunker {
         int usual = Math.min(last, from + sizes.usual());
         int at = from + sizes.least();
         long hash = 0;
-        for (; at < usual; at++) {
-            hash = (hash << 1) + GEAR[bytes[at] & 0xff];
-            if (hash >>> unlikelyShift == 0) {
-                return at + 1;
+        for (int part = 0; part < 2; part++) {
+            int limit = part == 0 ? usual : last;
+            long mask = part == 0 ? unlikelyMask : likelyMask;
+            // Two bytes a turn: the next turn waits for one shift and addition instead of two.
+            for (; at < limit - 1; at += 2) {
+                long gear = GEAR[bytes[at] & 0xff];
+                long between = (hash << 1) + gear;
+                hash = (hash << 2) + ((gear << 1) + GEAR[bytes[at + 1] & 0xff]);
+                if ((between & mask) == 0) {
+                    return at + 1;
+                }
+                if ((hash & mask) == 0) {
+                    return at + 2;
+                }
             }
-        }
-        for (; at < last; at++) {
-            hash = (hash << 1) + GEAR[bytes[at] & 0xff];
-            if (hash >>> likelyShift == 0) {
-                return at + 1;
+            if (at < limit) {
+                hash = (hash << 1) + GEAR[bytes[at++] & 0xff];
+                if ((hash & mask) == 0) {
+                    return at;
+                }
             }
         }
         return last;

@@ -71,6 +71,21 @@ class ChunkerTest {
         assertThat(cuts(new byte[40_000])).containsExactly(16_384, 32_768, 40_000);
     }
 
+    @Test
+    void theEndOfTheBytesAtHandDecidesNoEarlierCut() {
+        byte[] bytes = noise(1 << 20);
+        Chunker chunker = new Chunker(SIZES);
+        int from = 0;
+        for (int cut : cuts(bytes)) {
+            for (int to = Math.max(from + 1, cut - 3);
+                    to <= Math.min(bytes.length, cut + 3);
+                    to++) {
+                assertThat(chunker.end(bytes, from, to)).isEqualTo(Math.min(cut, to));
+            }
+            from = cut;
+        }
+    }
+
     /// If these move, nothing that is stored is recognised any more: each node would keep its next
     /// checkpoint a second time.
     @Test
