@@ -7,6 +7,7 @@ import io.stoker.simulator.report.Measures;
 import io.stoker.simulator.workload.Arrivals;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 
 /// Runs jobs on an idealised cluster that is emptied and packed again whenever a job comes, ends or
 /// sinks: the semantics of the simulator that the Tiresias, SRTF and SRSF baselines of Muri
@@ -87,10 +88,23 @@ public final class RepackEngine {
 
     /// Runs all jobs to their end.
     public Measures run() {
-        while (ended < arrivals.count()) {
+        return run(() -> false);
+    }
+
+    /// Runs until all jobs have ended or `interrupted` says so, which is asked after each packing.
+    public Measures run(BooleanSupplier interrupted) {
+        while (!finished()) {
             step();
+            if (interrupted.getAsBoolean()) {
+                break;
+            }
         }
         return tally.measures();
+    }
+
+    /// {@return whether all jobs have ended}
+    public boolean finished() {
+        return ended == arrivals.count();
     }
 
     /// {@return how often the cluster was packed}

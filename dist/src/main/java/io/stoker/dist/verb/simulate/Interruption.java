@@ -3,8 +3,9 @@ package io.stoker.dist.verb.simulate;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
-/// Ctrl-C as a wish: work that takes long ends early and writes what there is. The process ends
-/// when that is done, and after [#MOST_SECONDS] in any case.
+/// Turns Ctrl-C into a request: long work ends early and writes what there is. The process ends
+/// when that is done, and after [#MOST_SECONDS] in any case. Until the work first calls [#asked],
+/// as while it reads a trace, it has nothing to write and the process ends at once.
 final class Interruption implements AutoCloseable {
 
     private static final long MOST_SECONDS = 120;
@@ -12,13 +13,18 @@ final class Interruption implements AutoCloseable {
     private final CountDownLatch written = new CountDownLatch(1);
     private final Thread hook = new Thread(this::interrupted, "stoker-interrupted");
     private volatile boolean asked;
+    private volatile boolean working;
 
     Interruption() {
         Runtime.getRuntime().addShutdownHook(hook);
     }
 
-    private void interrupted() {
+    /// Returns when the process may end.
+    void interrupted() {
         asked = true;
+        if (!working) {
+            return;
+        }
         try {
             written.await(MOST_SECONDS, TimeUnit.SECONDS);
         } catch (InterruptedException impatient) {
@@ -28,6 +34,9 @@ final class Interruption implements AutoCloseable {
 
     /// {@return whether somebody wants an end}
     boolean asked() {
+        if (!working) {
+            working = true;
+        }
         return asked;
     }
 

@@ -224,8 +224,8 @@ public final class SimulateVerb extends NamedVerb {
                         session.ink().bold(result.experiment())
                                 + "  seed "
                                 + result.seed()
-                                + "  state "
-                                + result.stateHash().substring(0, 12));
+                                + "  "
+                                + result.stateLabel());
         result.numbers()
                 .forEach((name, value) -> {
                     if (value.isPresent()

@@ -23,7 +23,9 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.CancellationException;
 import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.objenesis.strategy.StdInstantiatorStrategy;
 
@@ -39,7 +41,12 @@ final class ObjectGraph extends Kryo {
 
     /// @param given objects that are not written: whoever reads has them too, in the same order
     ObjectGraph(List<Object> given) {
-        super(new Numbers());
+        this(given, () -> false);
+    }
+
+    /// @param interrupted ends a write with a [CancellationException], which Kryo may wrap
+    ObjectGraph(List<Object> given, BooleanSupplier interrupted) {
+        super(new Numbers(interrupted));
         given.forEach(getReferenceResolver()::addWrittenObject);
         setRegistrationRequired(false);
         setAutoReset(false);
@@ -98,9 +105,17 @@ final class ObjectGraph extends Kryo {
     /// Numbers objects in the order in which they are met.
     private static final class Numbers extends MapReferenceResolver {
         private final List<Object> met = readObjects;
+        private final BooleanSupplier interrupted;
+
+        Numbers(BooleanSupplier interrupted) {
+            this.interrupted = interrupted;
+        }
 
         @Override
         public int addWrittenObject(Object object) {
+            if (interrupted.getAsBoolean()) {
+                throw new CancellationException();
+            }
             writtenObjects.put(object, met.size());
             met.add(object);
             return met.size() - 1;

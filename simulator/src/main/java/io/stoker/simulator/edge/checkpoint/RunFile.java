@@ -18,6 +18,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.OptionalLong;
+import java.util.concurrent.CancellationException;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 
@@ -53,10 +55,19 @@ public final class RunFile {
     ///
     /// @throws IOException also when the run has something that no file can hold
     public void write(Saved saved, Givens givens) throws IOException {
-        AtomicFile.of(file).writeDurably(temporary -> write(saved, givens, temporary));
+        write(saved, givens, () -> false);
     }
 
-    private void write(Saved saved, Givens givens, Path temporary) throws IOException {
+    /// Writes a run unless it is interrupted meanwhile.
+    ///
+    /// @param interrupted asked for each object
+    /// @throws CancellationException when it says so; the previous file stays
+    public void write(Saved saved, Givens givens, BooleanSupplier interrupted) throws IOException {
+        AtomicFile.of(file).writeDurably(temporary -> write(saved, givens, interrupted, temporary));
+    }
+
+    private void write(Saved saved, Givens givens, BooleanSupplier interrupted, Path temporary)
+            throws IOException {
         try (OutputStream disk = Files.newOutputStream(temporary);
                 ZstdOutputStream packed = new ZstdOutputStream(disk, 1)) {
             packed.setChecksum(true).setCloseFrameOnFlush(true);
@@ -65,8 +76,11 @@ public final class RunFile {
             out.writeLong(givens.fingerprint());
             out.writeLong(saved.wallNanos());
             out.writeLong(saved.eventBytes());
-            new ObjectGraph(givens.objects()).write(saved.run(), out);
+            new ObjectGraph(givens.objects(), interrupted).write(saved.run(), out);
         } catch (KryoException refused) {
+            if (refused.getCause() instanceof CancellationException cancelled) {
+                throw cancelled;
+            }
             throw reason(refused);
         }
     }

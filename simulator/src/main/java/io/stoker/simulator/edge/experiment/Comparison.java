@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalDouble;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
@@ -104,10 +105,10 @@ public final class Comparison {
         }
         try (ExecutorService executor = Executors.newFixedThreadPool(threads)) {
             GridProgress progress = new GridProgress(prepared.size() * seeds.size(), watcher);
-            List<List<Future<Result>>> running = new ArrayList<>();
+            List<List<Future<Optional<Result>>>> running = new ArrayList<>();
             int number = 0;
             for (Experiment experiment : prepared) {
-                List<Future<Result>> own = new ArrayList<>();
+                List<Future<Optional<Result>>> own = new ArrayList<>();
                 for (long seed : seeds) {
                     int run = number++;
                     own.add(executor.submit(() -> run(experiment.withSeed(seed), run, progress)));
@@ -123,26 +124,31 @@ public final class Comparison {
         }
     }
 
-    private Result run(Experiment experiment, int run, GridProgress progress) {
+    /// {@return the result, unless the comparison was interrupted before or during this run}
+    private Optional<Result> run(Experiment experiment, int run, GridProgress progress) {
+        ProgressListener listener = progress.of(run);
+        if (listener.endsNow()) {
+            return Optional.empty();
+        }
         Result result =
                 hashes
-                        ? Simulation.run(experiment, progress.of(run))
-                        : Simulation.measure(experiment, progress.of(run));
-        if (!result.interrupted()) {
-            progress.ended(run, result);
+                        ? Simulation.run(experiment, listener)
+                        : Simulation.measure(experiment, listener);
+        if (result.interrupted()) {
+            return Optional.empty();
         }
-        return result;
+        progress.ended(run, result);
+        return Optional.of(result);
     }
 
     private List<Row> collect(
-            List<Map<String, String>> variants, List<List<Future<Result>>> running) {
+            List<Map<String, String>> variants, List<List<Future<Optional<Result>>>> running) {
         List<Row> rows = new ArrayList<>();
         for (int i = 0; i < variants.size(); i++) {
             List<Map<String, OptionalDouble>> numbers = new ArrayList<>();
             List<String> stateHashes = new ArrayList<>();
-            for (Future<Result> run : running.get(i)) {
-                Result result = await(run);
-                if (!result.interrupted()) {
+            for (Future<Optional<Result>> run : running.get(i)) {
+                if (await(run).orElse(null) instanceof Result result) {
                     numbers.add(result.numbers());
                     if (hashes) {
                         stateHashes.add(result.stateHash());
@@ -156,7 +162,7 @@ public final class Comparison {
         return rows;
     }
 
-    private static Result await(Future<Result> run) {
+    private static Optional<Result> await(Future<Optional<Result>> run) {
         try {
             return run.get();
         } catch (ExecutionException failed) {

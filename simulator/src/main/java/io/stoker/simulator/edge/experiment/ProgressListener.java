@@ -9,7 +9,8 @@ public interface ProgressListener {
 
     void progressed(Progress progress);
 
-    /// {@return whether the run is to end now, with what there is by then}
+    /// {@return whether the run is to end now, with what there is by then} Asked after every step,
+    /// so it must be cheap.
     default boolean endsNow() {
         return false;
     }

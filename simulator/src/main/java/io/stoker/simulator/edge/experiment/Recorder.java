@@ -97,7 +97,7 @@ final class Recorder implements AutoCloseable {
                             List.of(
                                     "seed " + result.seed(),
                                     "%.0f GPUs".formatted(result.measures().gpuCapacity()),
-                                    "state " + result.stateHash().substring(0, 12)),
+                                    result.stateLabel()),
                             result.notices(),
                             files);
             Files.writeString(

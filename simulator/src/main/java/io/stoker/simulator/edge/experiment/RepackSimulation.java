@@ -8,6 +8,7 @@ import io.stoker.simulator.workload.Arrivals;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
+import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 
@@ -18,7 +19,7 @@ final class RepackSimulation {
 
     private RepackSimulation() {}
 
-    static Result run(Experiment experiment, RepackKeys keys) {
+    static Result run(Experiment experiment, RepackKeys keys, ProgressListener listener) {
         List<Integer> nodes =
                 experiment.world().nodes().stream().map(node -> node.gpus().size()).toList();
         long capacityMilli = 1_000L * nodes.stream().mapToInt(Integer::intValue).sum();
@@ -38,22 +39,28 @@ final class RepackSimulation {
         } catch (IllegalArgumentException impossible) {
             throw new ExperimentException("engine: repack: " + impossible.getMessage());
         }
-        Measures measures = engine.run();
+        Measures measures = engine.run(listener::endsNow);
+        List<String> notices = new ArrayList<>(experiment.notices());
+        if (!engine.finished()) {
+            notices.add(
+                    "interrupted: this is the part that ran, in which %d of %d jobs came"
+                            .formatted(measures.jobsSubmitted(), arrivals.count()));
+        }
         double wallSeconds = (System.nanoTime() - startedNanos) / NANOS;
         Runtime runtime = Runtime.getRuntime();
         return new Result(
                 experiment.name(),
                 "repack",
                 experiment.world().seed(),
-                hash(measures),
+                engine.finished() ? hash(measures) : "",
                 measures,
                 engine.packings(),
                 0,
                 wallSeconds,
                 (runtime.totalMemory() - runtime.freeMemory()) / (double) (1 << 20),
                 false,
-                false,
-                experiment.notices());
+                !engine.finished(),
+                notices);
     }
 
     private static String hash(Measures measures) {

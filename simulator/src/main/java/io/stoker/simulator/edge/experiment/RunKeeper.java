@@ -11,6 +11,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CancellationException;
+import java.util.function.BooleanSupplier;
 
 /// Puts a run on disk every so often, and takes it up again from there.
 final class RunKeeper {
@@ -62,14 +64,17 @@ final class RunKeeper {
     /// Writes the run when it is time. What cannot be written costs the run nothing but its safety.
     ///
     /// @param wallNanos how long it has run so far
-    void look(Running running, long wallNanos) {
+    /// @param interrupted abandons the write, so that the previous file stays
+    void look(Running running, long wallNanos, BooleanSupplier interrupted) {
         long now = System.nanoTime();
         if (keeping.everyMillis() == 0 || now - keptNanos < keeping.everyMillis() * 1_000_000) {
             return;
         }
         try {
             long events = recorder.events().written();
-            file.write(new RunFile.Saved(wallNanos, events, running), givens);
+            file.write(new RunFile.Saved(wallNanos, events, running), givens, interrupted);
+        } catch (CancellationException abandoned) {
+            return;
         } catch (IOException unwritable) {
             String notice = "the run was not kept on disk: " + unwritable.getMessage();
             if (!notices.contains(notice)) {

@@ -23,7 +23,10 @@ import java.util.function.LongFunction;
 /// only this wrapper looks at a clock and at the heap.
 public final class Simulation {
 
-    private static final long LOOK_EVERY_STEPS = 4_096;
+    /// Reading the clock costs a noticeable part of a cheap step.
+    private static final long LOOK_EVERY_STEPS = 64;
+
+    private static final long KEEP_EVERY_STEPS = 4_096;
     private static final long TELL_EVERY_NANOS = 200_000_000;
     private static final double NANOS = 1e9;
 
@@ -55,7 +58,7 @@ public final class Simulation {
     public static Result run(Experiment experiment, ProgressListener listener) {
         return experiment
                 .repack()
-                .map(keys -> RepackSimulation.run(experiment, keys))
+                .map(keys -> RepackSimulation.run(experiment, keys, listener))
                 .orElseGet(() -> new Simulation(experiment, listener, Optional.empty()).run());
     }
 
@@ -147,12 +150,16 @@ public final class Simulation {
         for (long turn = 1; !interrupted && cluster.step(); turn++) {
             if (turn % LOOK_EVERY_STEPS == 0) {
                 look(cluster);
-                interrupted = listener.endsNow();
-                keeper.ifPresent(each -> each.look(running, System.nanoTime() - startedNanos));
+            }
+            if (turn % KEEP_EVERY_STEPS == 0) {
+                keeper.ifPresent(each ->
+                        each.look(running, System.nanoTime() - startedNanos, listener::endsNow));
             }
             if (recorder.isPresent()) {
                 recorder.get().look(cluster);
             }
+            // After every step, since one step may be a long scheduling cycle.
+            interrupted = listener.endsNow();
         }
         double wallSeconds = (System.nanoTime() - startedNanos) / NANOS;
         sampleHeap();
@@ -171,7 +178,7 @@ public final class Simulation {
                 experiment.name(),
                 "brain",
                 experiment.world().seed(),
-                hashes ? cluster.state().digest() : "",
+                hashes && !interrupted ? cluster.state().digest() : "",
                 tally.measures(endAt, cluster.fleet().use(endAt), endless),
                 cluster.steps(),
                 cluster.journalEntries(),
