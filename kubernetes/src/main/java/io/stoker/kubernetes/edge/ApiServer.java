@@ -71,6 +71,7 @@ public final class ApiServer implements AutoCloseable {
                 throw new IllegalArgumentException(
                         "it has no current context; choose one with `kubectl config use-context`");
             }
+            ClientKey.convertEllipticCurveKey(config);
             config.setRequestRetryBackoffLimit(0);
             config.setUserAgent("stoker");
             base = config.getMasterUrl().replaceFirst("/$", "");
