@@ -112,6 +112,36 @@ class TokenAccessTest {
         }
     }
 
+    @Test
+    void anAdministratorOfAQueueWhoIsNamedK8sMakesNoTokenForANamespace() {
+        String k8s = door.let("k8s", AccessRole.ADMIN, "research");
+        String request = "{\"user\":\"%s\",\"queues\":[\"research\"]}";
+
+        assertThat(door.post(k8s, "/api/v1/tokens", request.formatted("k8s:vision")).status())
+                .isEqualTo(403);
+        assertThat(door.post(k8s, "/api/v1/tokens", request.formatted("k8s")).status())
+                .isEqualTo(201);
+    }
+
+    @Test
+    void theTokenOfANamespaceSeesAndCancelsItsJobsAndCancelsNoOthers() {
+        String root = door.let("root", AccessRole.ADMIN);
+        String vision =
+                door.post(root, "/api/v1/tokens", "{\"user\":\"k8s:vision\"}")
+                        .json()
+                        .get("secret")
+                        .asText();
+        String job = "{\"run\":\"true\",\"held\":true}";
+        long own = door.submit(door.let("k8s:vision", AccessRole.SUBMITTER), job);
+        long other = door.submit(door.let("k8s:speech", AccessRole.SUBMITTER), job);
+
+        assertThat(door.get(vision, "/api/v1/jobs/" + own).status()).isEqualTo(200);
+        assertThat(door.post(vision, "/api/v1/jobs/" + own + "/cancel", "{}").status())
+                .isEqualTo(200);
+        assertThat(door.post(vision, "/api/v1/jobs/" + other + "/cancel", "{}").status())
+                .isEqualTo(403);
+    }
+
     private int create(String by, String role, String queues) {
         String wish = "{\"user\":\"tess:x\",\"role\":\"%s\",\"queues\":[%s]}";
         return door.post(by, "/api/v1/tokens", wish.formatted(role, queues)).status();
