@@ -279,6 +279,31 @@ class SubmitTest {
     }
 
     @Test
+    void explainNamesTheSubmittersVariablesWithoutTheirValues() throws IOException {
+        Files.writeString(
+                folder.resolve("train.sh"),
+                "#!/bin/bash\n#SBATCH --export=ALL,LR=0.1,HF_TOKEN\nsrun x\n");
+        shell.set("HF_TOKEN", "hf_hidden").set("DATABASE_URL", "postgres://ada:hidden@db");
+
+        String explained = shell.run("submit", "train.sh", "--explain").out();
+
+        assertThat(explained).doesNotContain("hidden").contains("LR: \"0.1\"");
+        String names =
+                explained
+                        .lines()
+                        .filter(line -> line.startsWith("#   --export "))
+                        .findFirst()
+                        .orElseThrow()
+                        .substring("#   --export ".length());
+        Files.writeString(folder.resolve("train.yaml"), explained);
+        server.on(POST, 201, Jobs.running(12));
+        shell.run("submit", "train.yaml", "--export", names);
+        assertThat(sent().at("env.HF_TOKEN").text()).isEqualTo("hf_hidden");
+        assertThat(sent().at("env.DATABASE_URL").text()).isEqualTo("postgres://ada:hidden@db");
+        assertThat(sent().at("env.LR").text()).isEqualTo("0.1");
+    }
+
+    @Test
     void explainsWhatABatchScriptBecomes() throws IOException {
         Files.writeString(
                 folder.resolve("train.sh"),

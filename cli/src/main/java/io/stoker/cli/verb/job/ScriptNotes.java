@@ -3,13 +3,16 @@ package io.stoker.cli.verb.job;
 import io.stoker.cli.core.CliFailure;
 import io.stoker.cli.core.ExitCode;
 import io.stoker.cli.core.Session;
+import io.stoker.spec.json.Json;
 import io.stoker.spec.json.JsonReader;
 import io.stoker.spec.json.YamlWriter;
 import io.stoker.spec.sbatch.Fate;
 import io.stoker.spec.sbatch.Note;
 import io.stoker.spec.sbatch.SlurmScript;
 import java.io.PrintStream;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.regex.Pattern;
 
 /// Says what became of the options of a batch script.
@@ -30,8 +33,36 @@ public final class ScriptNotes {
                                         "--explain: expected a script that begins with #!, found a job file or a command"
                                                 + "\n  `--dry-run` checks those."));
         lists(script.notes(), List.of(Fate.values()), session.out());
-        session.out().print(YamlWriter.write(JsonReader.read(request.body())));
+        session.out()
+                .print(
+                        YamlWriter.write(
+                                withoutInherited(JsonReader.read(request.body()), session)));
         return ExitCode.OK;
+    }
+
+    /// Takes the submitter's own variables out of a job and prints their names. A value may be a
+    /// secret whatever its name, and this output is saved and shared.
+    private static Json withoutInherited(Json job, Session session) {
+        Map<String, Json> variables = new LinkedHashMap<>(job.at("env").fields());
+        List<String> inherited =
+                variables.entrySet().stream()
+                        .filter(variable ->
+                                variable.getValue()
+                                        .text()
+                                        .equals(session.environment().get(variable.getKey())))
+                        .map(Map.Entry::getKey)
+                        .toList();
+        if (inherited.isEmpty()) {
+            return job;
+        }
+        session.out()
+                .printf(
+                        "# from your environment, values not shown; submit this file with:%n#   --export %s%n",
+                        oneLine(String.join(",", inherited)));
+        inherited.forEach(variables::remove);
+        Map<String, Json> fields = new LinkedHashMap<>(job.fields());
+        fields.put("env", new Json.Obj(variables));
+        return new Json.Obj(fields);
     }
 
     /// Prints the notes with these fates, each kind below its heading, as comments.
