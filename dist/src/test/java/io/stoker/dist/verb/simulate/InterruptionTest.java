@@ -2,6 +2,7 @@ package io.stoker.dist.verb.simulate;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -23,7 +24,7 @@ class InterruptionTest {
             assertThat(interruption.asked()).isFalse();
             hook = Thread.ofPlatform().start(interruption::interrupted);
             while (hook.isAlive() && hook.getState() != Thread.State.TIMED_WAITING) {
-                Thread.sleep(1);
+                LockSupport.parkNanos(1_000_000);
             }
             assertThat(hook.isAlive()).isTrue();
             assertThat(interruption.asked()).isTrue();
