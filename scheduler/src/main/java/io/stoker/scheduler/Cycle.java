@@ -18,6 +18,7 @@ import io.stoker.scheduler.job.PendingJob;
 import io.stoker.scheduler.placement.Placer;
 import io.stoker.scheduler.placement.StartSizes;
 import io.stoker.scheduler.preemption.Preemption;
+import io.stoker.scheduler.queue.JobCursor;
 import io.stoker.scheduler.queue.PendingQueue;
 import io.stoker.scheduler.queue.Reasons;
 import io.stoker.scheduler.queue.Shape;
@@ -36,10 +37,17 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 
 /// One run of the planner: what was kept or promised before comes first, then each realm's jobs in
 /// line ([RealmPass]). It collects what the passes decide.
 final class Cycle {
+    /// The counted work after which a cycle ends and leaves the rest to the next one: some tens of
+    /// milliseconds. It is counted, not timed, so that a run stays deterministic.
+    static final long BUDGET = 200_000;
+
+    /// What the turn of one job counts as, beside what it tries out on nodes.
+    static final long TURN_WORK = 4;
 
     final SchedulerState state;
     final PendingQueue queue;
@@ -65,6 +73,8 @@ final class Cycle {
     final Set<Long> settled = new LinkedHashSet<>();
     private PromisedPlaces promised;
     private int considered;
+    private long work;
+    private boolean goesOn;
 
     Cycle(SchedulerState state, PolicySpec policy, long now, int mostPlacements) {
         this.state = state;
@@ -78,6 +88,7 @@ final class Cycle {
         this.now = now;
         this.mostPlacements = mostPlacements;
         this.placer = Placer.of(state, policy);
+        this.work = -free.steps();
         this.preemption =
                 preempts
                         ? Optional.of(new Preemption(state, policy, placer, gate, now))
@@ -104,7 +115,8 @@ final class Cycle {
             // from cycle to cycle.
             if (queue.waitsIn(realm)
                     || mayGrow(realm)
-                    || policy.backfill().equals("conservative")) {
+                    || policy.backfill().equals("conservative")
+                    || queue.lanes().isUnfinished(realm)) {
                 new RealmPass(this, realm).run();
             }
         }
@@ -127,11 +139,12 @@ final class Cycle {
                         now,
                         considered,
                         preemption.map(Preemption::steps).orElse(0),
+                        work(),
                         placements.size(),
                         refusals,
                         blockedBy,
                         reasons),
-                preemption.map(Preemption::againAt).orElse(0L));
+                goesOn ? now : preemption.map(Preemption::againAt).orElse(0L));
     }
 
     /// {@return whether running gangs may grow}
@@ -238,6 +251,40 @@ final class Cycle {
     /// {@return the places that promised jobs are still to get}
     PromisedPlaces promised() {
         return promised;
+    }
+
+    /// {@return the counted work so far}
+    long work() {
+        return work + free.steps() + (preemption.isPresent() ? preemption.get().steps() : 0);
+    }
+
+    void count(long steps) {
+        work += steps;
+    }
+
+    boolean goesOn() {
+        return goesOn;
+    }
+
+    /// Asks for another cycle at once.
+    void goOn() {
+        goesOn = true;
+    }
+
+    /// Moves the head of a shape other than by one job.
+    void move(Shape shape, Consumer<JobCursor> how) {
+        JobCursor cursor = shape.placed();
+        boolean first = cursor.passed() == 0;
+        boolean left = cursor.atEnd();
+        how.accept(cursor);
+        if (first && cursor.passed() > 0) {
+            served.add(shape);
+        }
+        if (!left) {
+            afterPassing(shape);
+        } else if (!cursor.atEnd()) {
+            shape.demand().add(shape);
+        }
     }
 
     /// Counts a job that is looked at.

@@ -12,6 +12,7 @@ import java.util.Optional;
 /// @param at when the cycle ran
 /// @param considered how many gangs were tried in it; what rests since an earlier cycle is not
 /// @param searched how many nodes and workers it looked at in search of gangs to stop
+/// @param work its counted work: turns of jobs, changes tried out on nodes and steps of searches
 /// @param placed how many gangs it placed
 /// @param refusals what was refused in this cycle, in the order met; at most [#MOST_REFUSALS]
 /// @param blockedBy the job that others may not pass; the first realm's when both have one
@@ -20,6 +21,7 @@ public record CycleReport(
         long at,
         int considered,
         int searched,
+        long work,
         int placed,
         List<Refusal> refusals,
         Optional<Long> blockedBy,

@@ -54,6 +54,15 @@ final class DemandWalk {
             }
         }
         while (!demands.isEmpty() && cycle.placements.size() < cycle.mostPlacements) {
+            // What was refused rests, so the next cycle goes on here. Preemption has its own
+            // budget.
+            if (cycle.preemption.isEmpty()
+                    && trial.passedOver().isEmpty()
+                    && cycle.work() > Cycle.BUDGET) {
+                cycle.goOn();
+                return;
+            }
+            cycle.count(Cycle.TURN_WORK);
             Demand demand = demands.first();
             QueuedJob head = demand.ready().first().head();
             makeRoomBefore(Optional.of(head));

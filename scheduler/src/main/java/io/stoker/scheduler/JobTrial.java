@@ -18,10 +18,8 @@ import io.stoker.scheduler.queue.QueuedJob;
 import io.stoker.scheduler.queue.Reasons;
 import io.stoker.scheduler.queue.Shape;
 import io.stoker.scheduler.reservation.WindowView;
-import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
@@ -29,8 +27,7 @@ import java.util.Set;
 /// of this cycle, or it is refused and may make others wait. One for each realm and cycle.
 final class JobTrial {
 
-    /// Longer than any job that said how long it runs, and less than what nothing is known of.
-    private static final long FOR_EVER = Long.MAX_VALUE - 1;
+    private static final Placer.Outcome NOWHERE = new Placer.Outcome(0, List.of());
 
     private final Cycle cycle;
     private final Realm realm;
@@ -45,9 +42,7 @@ final class JobTrial {
     private Optional<Blocker> blocker = Optional.empty();
     private boolean firstRefused;
     private final Set<Demand.Key> passedOver = new LinkedHashSet<>();
-
-    /// The shortest job of each shape that found no room beside what is kept.
-    private final Map<Shape, Long> tooLong = new LinkedHashMap<>();
+    private final Set<Demand> passedOverDemands = new LinkedHashSet<>();
 
     JobTrial(Cycle cycle, Realm realm, TimeGuard guard) {
         this.cycle = cycle;
@@ -65,6 +60,18 @@ final class JobTrial {
     /// {@return the demands of which a job was left out of this cycle alone}
     Set<Demand.Key> passedOver() {
         return passedOver;
+    }
+
+    void passOver(Demand demand) {
+        // Hashing the key would cost more than the rest of such a turn.
+        if (passedOverDemands.add(demand)) {
+            passedOver.add(demand.key());
+        }
+    }
+
+    /// {@return whether a job was refused, which has decided if others may pass}
+    boolean anyRefused() {
+        return firstRefused || guard.head().isPresent();
     }
 
     /// {@return whether all others must wait for a job that was refused}
@@ -113,7 +120,7 @@ final class JobTrial {
             return false;
         }
         if (queue.isSetAside(head.job())) {
-            passedOver.add(demand.key());
+            passOver(demand);
             cycle.skip(shape);
             return false;
         }
@@ -139,8 +146,7 @@ final class JobTrial {
 
     private boolean seek(Demand demand, QueuedJob head) {
         Shape shape = head.shape();
-        long runs = runs(head);
-        if (runs >= tooLong.getOrDefault(shape, Long.MAX_VALUE)) {
+        if (head.runMillis() >= shape.placed().tooLongMillis()) {
             leaveOut(demand, head);
             return false;
         }
@@ -152,13 +158,16 @@ final class JobTrial {
             leaveOut(demand, head);
             return false;
         }
-        Placer.Outcome outcome = sizes.place(head, shape.key().at(head.job(), now), target);
+        Placer.Outcome outcome =
+                room == TimeGuard.Room.TOO_LITTLE
+                        ? NOWHERE
+                        : sizes.place(head, shape.key().at(head.job(), now), target);
         guard.leave();
         if (outcome.workers().isEmpty()) {
             outcome = takePromised(guard.promisedPlace(head), outcome);
         }
         view.clear();
-        boolean guarded = room == TimeGuard.Room.GUARDED || shut;
+        boolean guarded = room != TimeGuard.Room.OPEN || shut;
         if (!outcome.workers().isEmpty()) {
             free.settle(shape.key().topology(), outcome.workers());
             cycle.placements.add(new GangPlacement(head.job().jobId(), outcome.workers()));
@@ -167,7 +176,7 @@ final class JobTrial {
                     head.job(), sizes.gpuMilli(head.job().spec(), outcome.workers().size()));
             cycle.pass(shape);
         } else if (guarded && target.fitting() >= sizes.least(shape.key())) {
-            tooLong.put(shape, runs);
+            shape.placed().setTooLongMillis(head.runMillis());
             if (room == TimeGuard.Room.OPEN) {
                 view.reason(head.job(), now).ifPresent(why -> cycle.barred.put(shape.key(), why));
                 // What is free is reserved, but others may make room elsewhere.
@@ -187,8 +196,11 @@ final class JobTrial {
     }
 
     private Placer.Outcome takePromised(List<Allocation> place, Placer.Outcome otherwise) {
+        if (place.isEmpty()) {
+            return otherwise;
+        }
         int mark = free.mark();
-        boolean allFree = !place.isEmpty();
+        boolean allFree = true;
         for (Allocation worker : place) {
             allFree = allFree && free.fits(worker);
             if (allFree) {
@@ -203,15 +215,10 @@ final class JobTrial {
         return otherwise;
     }
 
-    private static long runs(QueuedJob job) {
-        long remaining = job.job().remainingMillis();
-        return remaining == 0 ? FOR_EVER : remaining;
-    }
-
     /// Leaves the job out of this cycle alone: another of its shape may end in time.
     private void leaveOut(Demand demand, QueuedJob job) {
         guard.refused(job);
-        passedOver.add(demand.key());
+        passOver(demand);
         if (guard.hearsAll() && guard.asksForMore()) {
             cycle.pass(job.shape());
         } else {

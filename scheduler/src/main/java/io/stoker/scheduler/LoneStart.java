@@ -5,11 +5,11 @@ import io.stoker.model.GangPlacement;
 import io.stoker.model.JobSpec;
 import io.stoker.model.Plan;
 import io.stoker.model.PolicySpec;
-import io.stoker.model.QueueSpec;
 import io.stoker.scheduler.capacity.Fingerprint;
 import io.stoker.scheduler.capacity.FreeIndex;
 import io.stoker.scheduler.placement.Placer;
 import io.stoker.scheduler.queue.QueuedJob;
+import io.stoker.scheduler.quota.QueueGate;
 import io.stoker.scheduler.running.Tenants;
 import io.stoker.scheduler.state.Policies;
 import io.stoker.scheduler.state.SchedulerState;
@@ -62,6 +62,7 @@ final class LoneStart {
                                 now,
                                 1,
                                 0,
+                                Cycle.TURN_WORK + workers.size(),
                                 1,
                                 List.of(),
                                 Optional.empty(),
@@ -82,15 +83,10 @@ final class LoneStart {
 
     /// {@return whether only room decides whether the job starts, and with how many workers}
     private static boolean unlimited(JobSpec job, Tenants tenants) {
-        QueueSpec queue = tenants.spec(job.queue());
+
         return job.reservation().isEmpty()
                 && job.task().isEmpty()
                 && !job.elastic().active()
-                && !tenants.anyQuota()
-                && !queue.limitsUsers()
-                && !queue.hasBudget()
-                && !queue.limits().any()
-                && queue.maxGpuMilli() == 0
-                && queue.maxJobsRunning() == 0;
+                && QueueGate.isUnlimited(tenants, job.queue());
     }
 }

@@ -8,7 +8,6 @@ import io.stoker.scheduler.capacity.Target;
 import io.stoker.scheduler.preemption.Preemption;
 import io.stoker.scheduler.queue.Demand;
 import io.stoker.scheduler.queue.Line;
-import io.stoker.scheduler.queue.PlainLine;
 import io.stoker.scheduler.queue.Reasons;
 import io.stoker.scheduler.queue.Shape;
 import java.util.ArrayList;
@@ -18,7 +17,8 @@ import java.util.Optional;
 /// The part of a cycle that concerns one realm. Realms share no nodes.
 ///
 /// Who is tried, in which order, is for a walk to say: [DemandWalk] where one order ranks all jobs,
-/// [TurnWalk] where each kind of job takes its turn. [JobTrial] says what becomes of one job.
+/// [TurnWalk] where each kind of job takes its turn or jobs are backfilled. [JobTrial] says what
+/// becomes of one job.
 final class RealmPass {
 
     private final Cycle cycle;
@@ -42,10 +42,7 @@ final class RealmPass {
                         cycle.now);
         this.guard =
                 PromiseGuard.over(
-                        TimeGuard.of(cycle.policy.backfill(), room),
-                        cycle.promised(),
-                        cycle.free,
-                        cycle.now);
+                        TimeGuard.of(cycle.policy, room), cycle.promised(), cycle.free, cycle.now);
         this.trial = new JobTrial(cycle, realm, guard);
     }
 
@@ -55,9 +52,11 @@ final class RealmPass {
             guard.before().ifPresent(cycle.blocked::add);
             return;
         }
-        if (turns.isPresent() || guard.hearsAll()) {
-            new TurnWalk(cycle, realm, guard, trial, turns.orElseGet(PlainLine::new)).run();
+        boolean backfills = cycle.policy.backfill().equals("easy") && !cycle.policy.elastic();
+        if (turns.isPresent() || guard.hearsAll() || backfills) {
+            new TurnWalk(cycle, realm, guard, trial, turns).run();
         } else {
+            cycle.queue.lanes().finish(realm, 0);
             new DemandWalk(cycle, realm, guard, trial).run();
         }
         cycle.preemption.ifPresent(Preemption::forgetDisplaced);
@@ -72,7 +71,7 @@ final class RealmPass {
         }
         Optional<Reasons.Blocked> behindHead = behindHead();
         behindHead.ifPresent(cycle.blocked::add);
-        guard.end(behindHead);
+        guard.end(behindHead, !cycle.goesOn());
     }
 
     private Optional<Reasons.Blocked> behindHead() {

@@ -3,18 +3,27 @@ package io.stoker.scheduler;
 import io.stoker.model.Realm;
 import io.stoker.scheduler.backfill.TimeGuard;
 import io.stoker.scheduler.queue.Demand;
+import io.stoker.scheduler.queue.Lane;
 import io.stoker.scheduler.queue.Line;
+import io.stoker.scheduler.queue.OrderedLine;
 import io.stoker.scheduler.queue.PendingQueue;
+import io.stoker.scheduler.queue.PlainLine;
 import io.stoker.scheduler.queue.QueuedJob;
 import io.stoker.scheduler.queue.Shape;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /// Tries the jobs of one realm with each shape taking its turn, as a [Line] says: where queues
-/// decide and not only jobs, or where each refused job may be promised a place. Shapes that were
-/// refused in an earlier cycle take their turn too, as the ones that may make others wait.
+/// decide and not only jobs, or where jobs are backfilled. Shapes that were refused in an earlier
+/// cycle take their turn too, as the ones that may make others wait. [LaneFeed] leaves out the
+/// turns that would decide nothing.
+///
+/// A walk that exceeds [Cycle#BUDGET] ends there. The next one spends half a budget on the front of
+/// the queue, so that the first jobs keep their reservations and get what came free, and then goes
+/// on where this one ended.
 final class TurnWalk {
-
     private final Cycle cycle;
     private final Realm realm;
     private final PendingQueue queue;
@@ -22,36 +31,111 @@ final class TurnWalk {
     private final JobTrial trial;
     private final Line line;
 
-    TurnWalk(Cycle cycle, Realm realm, TimeGuard guard, JobTrial trial, Line line) {
+    /// Empty where the line must see all shapes.
+    private final Optional<LaneFeed> feed;
+
+    /// Whether one order ranks all jobs under EASY. A shape for which gangs are stopped then gets
+    /// no reservation for its next job, as in [DemandWalk].
+    private final boolean oneOrder;
+
+    private final Set<Shape> claimed = new LinkedHashSet<>();
+    private boolean toResume;
+    private boolean resumed;
+    private long limit;
+
+    TurnWalk(Cycle cycle, Realm realm, TimeGuard guard, JobTrial trial, Optional<Line> turns) {
         this.cycle = cycle;
         this.realm = realm;
         this.queue = cycle.queue;
         this.guard = guard;
         this.trial = trial;
-        this.line = line;
+        this.line = turns.orElseGet(PlainLine::new);
+        this.oneOrder = turns.isEmpty() && !guard.hearsAll();
+        this.feed =
+                line instanceof OrderedLine ordered
+                        ? Optional.of(new LaneFeed(cycle, guard, trial, ordered))
+                        : Optional.empty();
     }
 
     void run() {
-        for (Demand demand : queue.demands(realm)) {
-            demand.refused().forEach(line::add);
-            for (Shape shape : List.copyOf(demand.ready().items())) {
-                if (queue.paused(shape.key().queue())) {
-                    JobTrial.pause(demand, shape);
-                } else {
-                    line.add(shape);
-                }
-            }
-        }
+        start();
+        boolean suspended = false;
         while (cycle.placements.size() < cycle.mostPlacements) {
             Optional<Shape> next = line.next();
-            if (next.isEmpty() || trial.allWait()) {
+            suspended = next.isPresent() && !trial.allWait() && cycle.work() > limit && mustStop();
+            if (next.isEmpty() || trial.allWait() || suspended) {
                 while (trial.movesDisplaced(Optional.empty(), Optional.empty())) {
                     // Those who were stopped take what is left.
                 }
-                return;
+                break;
             }
-            takeTurn(next.get());
+            visit(next.get());
         }
+        long version = cycle.free.version(realm) + queue.changes();
+        if (suspended) {
+            queue.lanes().suspend(realm, version);
+        }
+        if (suspended || queue.lanes().finish(realm, version)) {
+
+            cycle.goOn();
+        }
+    }
+
+    private void start() {
+        List<Lane> lanes = queue.lanes().of(realm, queue.shapes());
+        toResume = queue.lanes().isUnfinished(realm);
+        limit = cycle.work() + (toResume ? Cycle.BUDGET / 2 : Cycle.BUDGET);
+        for (Lane lane : lanes) {
+            boolean paused = queue.paused(lane.at(0).key().queue());
+            if (paused ? !lane.at(0).demand().ready().isEmpty() : feed.isEmpty()) {
+                for (int at = 0; at < lane.end(); at = lane.next(at)) {
+                    enter(lane.at(at), paused);
+                }
+            }
+        }
+        feed.ifPresent(lazily -> lazily.start(lanes));
+    }
+
+    private void enter(Shape shape, boolean paused) {
+        if (paused && shape.rest() == Shape.Rest.READY) {
+            JobTrial.pause(shape.demand(), shape);
+        } else if (!paused && LaneFeed.takesTurns(shape)) {
+            line.add(shape);
+        }
+    }
+
+    /// The budget is spent. Nobody is jumped over before it is known who must not be passed.
+    private boolean mustStop() {
+        if (!toResume) {
+            return true;
+        }
+        if (trial.anyRefused() && (guard.hearsAll() || !guard.asksForMore())) {
+            toResume = false;
+            resumed = true;
+            limit = cycle.work() + Cycle.BUDGET / 2;
+            guard.resume();
+            feed.ifPresent(LaneFeed::resume);
+        }
+        return false;
+    }
+
+    private void visit(Shape shape) {
+        Lane lane = shape.lane();
+        if (resumed && lane.hadTurn(shape.head())) {
+            boolean tried = mayBeTried(shape) || guard.hearsAll() && guard.asksForMore();
+            cycle.move(shape, cursor -> cursor.skipWhile(lane::hadTurn));
+            trial.passOver(shape.demand());
+            againOrLeave(shape, tried);
+        } else {
+            lane.reach(shape.head());
+            cycle.count(Cycle.TURN_WORK);
+            boolean exhausted = shape.demand().exhausted().isPresent();
+            takeTurn(shape);
+            if (!exhausted && shape.demand().exhausted().isPresent()) {
+                feed.ifPresent(lazily -> lazily.exhausted(shape.demand()));
+            }
+        }
+        feed.ifPresent(lazily -> lazily.after(shape));
     }
 
     private void takeTurn(Shape shape) {
@@ -59,10 +143,12 @@ final class TurnWalk {
         if (!mayBeTried(shape)) {
             if (trial.makesRoom(shape)) {
                 tookPlace(shape);
-            } else {
-                trial.refused(shape.head());
-                passResting(shape);
+                return;
             }
+            if (!claimed.contains(shape)) {
+                trial.refused(shape.head());
+            }
+            passResting(shape);
             return;
         }
         if (trial.waitsBehind(demand)) {
@@ -81,7 +167,8 @@ final class TurnWalk {
             return;
         }
         if (mayBeTried(shape) && !shape.placed().atEnd()) {
-            line.again(shape);
+            feed.ifPresent(lazily -> lazily.skipTooLong(shape));
+            againOrLeave(shape, true);
         } else {
             passResting(shape);
         }
@@ -89,29 +176,31 @@ final class TurnWalk {
 
     /// The head got a place that others must leave first; the next of its kind takes its turn.
     private void tookPlace(Shape shape) {
+        if (oneOrder && !mayBeTried(shape)) {
+            claimed.add(shape);
+        }
         line.holds(shape, trial.keptLast());
-        if (shape.placed().atEnd()) {
-            line.leaves(shape);
-        } else {
+        againOrLeave(shape, true);
+    }
+
+    private void againOrLeave(Shape shape, boolean again) {
+        if (again && !shape.placed().atEnd()) {
             line.again(shape);
+        } else {
+            line.leaves(shape);
         }
     }
 
-    private static boolean mayBeTried(Shape shape) {
+    static boolean mayBeTried(Shape shape) {
         return shape.rest() == Shape.Rest.READY && shape.demand().exhausted().isEmpty();
     }
 
     /// The first job of a shape stands for all, unless each is to be promised something.
     private void passResting(Shape shape) {
-        boolean refusedOnly =
-                shape.rest() == Shape.Rest.READY || shape.rest() == Shape.Rest.REFUSED;
-        if (guard.hearsAll() && guard.asksForMore() && refusedOnly && !shape.placed().atEnd()) {
+        boolean each = guard.hearsAll() && guard.asksForMore() && LaneFeed.takesTurns(shape);
+        if (each && !shape.placed().atEnd()) {
             cycle.pass(shape);
         }
-        if (guard.hearsAll() && guard.asksForMore() && refusedOnly && !shape.placed().atEnd()) {
-            line.again(shape);
-        } else {
-            line.leaves(shape);
-        }
+        againOrLeave(shape, each);
     }
 }

@@ -1,11 +1,12 @@
 package io.stoker.scheduler.backfill;
 
 import io.stoker.model.Allocation;
+import io.stoker.scheduler.queue.Openings;
 import io.stoker.scheduler.queue.Promises;
 import io.stoker.scheduler.queue.Promises.Promise;
 import io.stoker.scheduler.queue.QueuedJob;
 import io.stoker.scheduler.queue.Reasons;
-import java.util.Comparator;
+import io.stoker.scheduler.queue.Shape;
 import java.util.List;
 import java.util.Optional;
 
@@ -23,8 +24,8 @@ import java.util.Optional;
 ///
 /// The first [#MOST_COUNTED] jobs in the order are promised a start where a count of slots is exact
 /// ([SlotTimetable]: the soonest there is), else the first [#MOST_PLACED] ([PlaceTimetable]: a
-/// bound). Jobs behind them may start when they harm no promise, and move up as those before them
-/// start.
+/// bound). The policy's `backfillDepth` replaces both numbers. Jobs behind them may start when they
+/// harm no promise, and move up as those before them start.
 ///
 /// Worked example: 4 GPUs; A holds 3 until t=10. B wants 4 for 10: promised t=10. C wants 2 for 10:
 /// promised t=20. D wants 1 for 10 and starts at once. E wants 1 for 15: it would run into B's
@@ -44,11 +45,14 @@ final class ConservativeBackfill implements TimeGuard {
     private final Promises promises;
     private final Promises.Stamp stamp;
     private final boolean quiet;
+    private final int depth;
     private Optional<Plan> plan = Optional.empty();
     private Optional<QueuedJob> head = Optional.empty();
     private int heard;
 
-    ConservativeBackfill(GuardRoom room) {
+    /// @param depth how many jobs are promised a start; 0 for the default
+    ConservativeBackfill(GuardRoom room, int depth) {
+        this.depth = depth;
         this.room = room;
         this.promises = room.queue().promises();
         this.stamp =
@@ -88,17 +92,12 @@ final class ConservativeBackfill implements TimeGuard {
                         room.free().openNodes(room.realm()),
                         slots.isPresent());
         boolean leftRoom = dropThoseGone();
-        List<Promise> known =
-                promises.all(room.realm()).stream()
-                        .sorted(
-                                Comparator.comparingLong(Promise::startAt)
-                                        .thenComparingLong(Promise::jobId))
-                        .toList();
+        List<Promise> known = promises.all(room.realm()).stream().sorted(Promise.BY_START).toList();
         if (!table.enter(known)) {
             promises.breakAll(room.realm());
         }
-        int most = slots.isPresent() ? MOST_COUNTED : MOST_PLACED;
-        return new Plan(table, most, unforeseen || leftRoom);
+        int most = depth > 0 ? depth : slots.isPresent() ? MOST_COUNTED : MOST_PLACED;
+        return new Plan(table, most, unforeseen || leftRoom || promises.movesForward(room.realm()));
     }
 
     @Override
@@ -107,9 +106,30 @@ final class ConservativeBackfill implements TimeGuard {
     }
 
     @Override
-    public void end(Optional<Reasons.Blocked> blocked) {
-        // What starts leaves the queue, and the cycle after that is not quiet.
-        promises.settle(room.realm(), stamp, blocked);
+    public void end(Optional<Reasons.Blocked> blocked, boolean complete) {
+        if (complete) {
+            // What starts leaves the queue, and the cycle after that is not quiet.
+            promises.settle(room.realm(), stamp, blocked);
+        } else {
+            promises.suspend(room.realm(), heard, plan().forward());
+        }
+    }
+
+    @Override
+    public void resume() {
+        heard = Math.max(heard, promises.heard(room.realm()));
+    }
+
+    @Override
+    public Optional<Openings> openings(Shape shape, boolean preempts) {
+        return preempts ? Optional.empty() : plan().table().openings(shape);
+    }
+
+    @Override
+    public List<QueuedJob> promisedJobs() {
+        return promises.all(room.realm()).stream()
+                .flatMap(promise -> room.queue().queued(promise.jobId()).stream())
+                .toList();
     }
 
     @Override
@@ -152,16 +172,8 @@ final class ConservativeBackfill implements TimeGuard {
     public Room enter(QueuedJob job) {
         Timetable table = plan().table();
         Optional<Promise> own = promises.of(room.realm(), job.job().jobId());
-        if (own.isEmpty()) {
-            return table.hold(job);
-        }
-        if (!plan().forward() && own.get().startAt() > room.now()) {
-            return Room.NONE;
-        }
-        table.remove(own.get());
-        Room found = table.hold(job);
-        table.add(own.get());
-        return found;
+        boolean waits = own.isPresent() && !plan().forward() && own.get().startAt() > room.now();
+        return waits ? Room.NONE : table.hold(job, own);
     }
 
     @Override
@@ -192,14 +204,12 @@ final class ConservativeBackfill implements TimeGuard {
         Timetable table = plan().table();
         Optional<Promise> own = promises.of(room.realm(), job.job().jobId());
         if (own.isEmpty() || plan().forward()) {
-            own.ifPresent(table::remove);
-            Optional<Promise> next =
-                    table.soonest(job, own.map(Promise::startAt).orElse(Long.MAX_VALUE))
-                            .or(() -> own);
-            next.ifPresent(promise -> {
-                table.add(promise);
-                promises.make(room.realm(), promise);
-            });
+            table.soonest(job, own)
+                    .ifPresent(sooner -> {
+                        own.ifPresent(table::remove);
+                        table.add(sooner);
+                        promises.make(room.realm(), sooner);
+                    });
         }
         if (head.isEmpty() && promises.of(room.realm(), job.job().jobId()).isPresent()) {
             head = Optional.of(job);

@@ -1,8 +1,10 @@
 package io.stoker.scheduler.backfill;
 
 import io.stoker.model.Allocation;
+import io.stoker.scheduler.queue.Openings;
 import io.stoker.scheduler.queue.QueuedJob;
 import io.stoker.scheduler.queue.Reasons;
+import io.stoker.scheduler.queue.Shape;
 import java.util.List;
 import java.util.Optional;
 
@@ -50,7 +52,7 @@ final class EasyBackfill implements TimeGuard {
     }
 
     @Override
-    public void end(Optional<Reasons.Blocked> blocked) {}
+    public void end(Optional<Reasons.Blocked> blocked, boolean complete) {}
 
     @Override
     public Optional<Reasons.Blocked> before() {
@@ -107,6 +109,16 @@ final class EasyBackfill implements TimeGuard {
                 head = Optional.of(job);
             }
         }
+    }
+
+    @Override
+    public Optional<Openings> openings(Shape shape, boolean preempts) {
+        Optional<Openings> openings = kept().outside(shape);
+        if (preempts || shape.demand().target(room.free()).fitting() >= shape.key().workers()) {
+            long inTime = kept().startAt() - room.now();
+            openings.ifPresent(bounds -> bounds.add(inTime, Openings.ANY, Openings.ANY));
+        }
+        return openings;
     }
 
     private Kept kept() {

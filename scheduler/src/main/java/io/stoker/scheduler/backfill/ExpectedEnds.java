@@ -6,10 +6,15 @@ import io.stoker.scheduler.capacity.FreeIndex;
 import io.stoker.scheduler.job.RunningGang;
 import io.stoker.scheduler.running.RunningJobs;
 import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.Iterator;
 import java.util.List;
+import java.util.PriorityQueue;
+import org.jspecify.annotations.Nullable;
 
 /// When running gangs of one realm are expected to give back what they hold, soonest first. Read
-/// once a cycle from [RunningJobs], which keeps them in this order; what the cycle starts joins.
+/// from [RunningJobs], which keeps them in this order, as far as a cycle looks ahead; what the
+/// cycle starts joins.
 ///
 /// A gang past its expected end counts as ending now. One that nobody gave a run time is not
 /// listed: it never ends in this picture.
@@ -26,7 +31,11 @@ public final class ExpectedEnds {
     private final Realm realm;
     private final long now;
     private final List<End> ends = new ArrayList<>();
-    private boolean read;
+    private final PriorityQueue<End> started =
+            new PriorityQueue<>(Comparator.comparingLong(End::at));
+    private @Nullable Iterator<RunningGang> unread;
+    private @Nullable End nextRunning;
+    private int runningRead;
 
     public ExpectedEnds(RunningJobs running, Realm realm, long now) {
         this.running = running;
@@ -36,61 +45,75 @@ public final class ExpectedEnds {
 
     /// A gang starts in this cycle.
     void add(long at, List<Allocation> held) {
-        End end = new End(at, held);
-        if (read) {
-            insert(end);
-        } else {
-            ends.add(end);
-        }
-    }
-
-    private void insert(End end) {
         int place = ends.size();
-        while (place > 0 && ends.get(place - 1).at() > end.at()) {
+        while (place > 0 && ends.get(place - 1).at() > at) {
             place--;
         }
-        ends.add(place, end);
-    }
-
-    /// Most cycles start what fits and never look ahead: only those that do pay for it.
-    private List<End> read() {
-        if (!read) {
-            read = true;
-            List<End> started = List.copyOf(ends);
-            ends.clear();
-            for (RunningGang gang : running.byExpectedEnd()) {
-                if (gang.expectedEndAt() == RunningGang.UNKNOWN_END || ends.size() == MOST_ENDS) {
-                    break;
-                }
-                if (gang.job().spec().realm() == realm) {
-                    ends.add(new End(Math.max(now, gang.expectedEndAt()), gang.held()));
-                }
-            }
-            started.forEach(this::insert);
+        if (place == ends.size()) {
+            started.add(new End(at, held));
+        } else {
+            ends.add(place, new End(at, held));
         }
-        return ends;
     }
 
+    /// {@return whether there is an i-th end}
+    boolean has(int i) {
+        while (i >= ends.size()) {
+            End running = nextRunning();
+            if (!started.isEmpty() && (running == null || started.element().at() < running.at())) {
+                ends.add(started.remove());
+            } else if (running != null) {
+                ends.add(running);
+                nextRunning = null;
+            } else {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private @Nullable End nextRunning() {
+        if (unread == null) {
+            unread = running.byExpectedEnd().iterator();
+        }
+        while (nextRunning == null && runningRead < MOST_ENDS && unread.hasNext()) {
+            RunningGang gang = unread.next();
+            if (gang.expectedEndAt() == RunningGang.UNKNOWN_END) {
+                runningRead = MOST_ENDS;
+            } else if (gang.job().spec().realm() == realm) {
+                runningRead++;
+                nextRunning = new End(Math.max(now, gang.expectedEndAt()), gang.held());
+            }
+        }
+        return nextRunning;
+    }
+
+    /// {@return how many ends there are; reads all of them}
     int size() {
-        return read().size();
+        has(Integer.MAX_VALUE);
+        return ends.size();
     }
 
     long at(int i) {
-        return read().get(i).at();
+        return ends.get(i).at();
     }
 
     List<Allocation> held(int i) {
-        return read().get(i).held();
+        return ends.get(i).held();
     }
 
     /// Gives back, in a transaction, what ends at the time of the i-th end.
     ///
     /// @return the first end after that time
     int vacate(FreeIndex free, int i) {
-        long at = at(i);
+        return vacateUntil(free, i, at(i));
+    }
+
+    /// The same from the i-th end until a time, that time included.
+    int vacateUntil(FreeIndex free, int i, long at) {
         int next = i;
-        while (next < size() && at(next) == at) {
-            read().get(next).held().forEach(free::vacate);
+        while (has(next) && at(next) <= at) {
+            held(next).forEach(free::vacate);
             next++;
         }
         return next;

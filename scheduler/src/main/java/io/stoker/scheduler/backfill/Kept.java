@@ -1,8 +1,11 @@
 package io.stoker.scheduler.backfill;
 
 import io.stoker.model.Allocation;
+import io.stoker.scheduler.queue.Openings;
 import io.stoker.scheduler.queue.QueuedJob;
+import io.stoker.scheduler.queue.Shape;
 import java.util.List;
+import java.util.Optional;
 
 /// What [EasyBackfill] keeps for its head: when it can start, and what others must leave it.
 sealed interface Kept permits KeptSlots, KeptPlace {
@@ -19,6 +22,10 @@ sealed interface Kept permits KeptSlots, KeptPlace {
     ///
     /// @return what the job finds
     TimeGuard.Room hold(QueuedJob other);
+
+    /// {@return bounds on the jobs of this shape's lane that find room although they still run
+    /// then}
+    Optional<Openings> outside(Shape shape);
 
     /// Gives back what [#hold] held.
     void release();

@@ -5,10 +5,15 @@ import io.stoker.scheduler.capacity.FreeIndex;
 import io.stoker.scheduler.capacity.SetAside;
 import io.stoker.scheduler.capacity.Target;
 import io.stoker.scheduler.placement.Placer;
+import io.stoker.scheduler.queue.Demand;
+import io.stoker.scheduler.queue.Openings;
 import io.stoker.scheduler.queue.QueuedJob;
+import io.stoker.scheduler.queue.Shape;
 import io.stoker.scheduler.reservation.WindowView;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.TreeSet;
 
@@ -39,6 +44,10 @@ public final class KeptPlace implements Kept {
     private boolean stale;
     private final List<Allocation> holding = new ArrayList<>();
 
+    /// How many workers of a demand had room outside the place. A cycle only takes room, so these
+    /// are upper bounds until the place changes.
+    private final Map<Demand, Long> fitting = new LinkedHashMap<>();
+
     public KeptPlace(GuardRoom room, ExpectedEnds ends) {
         this.free = room.free();
         this.ends = ends;
@@ -62,6 +71,7 @@ public final class KeptPlace implements Kept {
                                 : anywhere(job, target);
         found.ifPresent(workers -> {
             place = workers;
+            fitting.clear();
             head = Optional.of(job);
         });
         return found.isPresent();
@@ -76,12 +86,47 @@ public final class KeptPlace implements Kept {
     /// wait for that, and leave more of the rest open.
     @Override
     public TimeGuard.Room hold(QueuedJob other) {
+        return holdsFor(other.shape()) ? TimeGuard.Room.GUARDED : TimeGuard.Room.TOO_LITTLE;
+    }
+
+    /// {@return whether enough GPUs may be free outside the place; only then is it held}
+    private boolean holdsFor(Shape shape) {
         if (stale) {
             stale = false;
             head.ifPresent(this::keep);
         }
+        Shape.Key gang = shape.key();
+        int least = !gang.roles().isEmpty() ? 0 : gang.elastic().active() ? 1 : gang.workers();
+        Target target = shape.demand().target(free);
+        if (fitting.getOrDefault(shape.demand(), Long.MAX_VALUE) < least
+                || target.fitting() < least) {
+            return false;
+        }
         place.forEach(kept -> SetAside.of(free, kept, holding));
-        return TimeGuard.Room.GUARDED;
+        fitting.put(shape.demand(), target.fitting());
+        if (target.fitting() < least) {
+            release();
+            return false;
+        }
+        return true;
+    }
+
+    @Override
+    public Optional<Openings> outside(Shape shape) {
+        Openings openings = new Openings();
+        if (holdsFor(shape)) {
+            Target target = shape.demand().target(free);
+            int[] cpuMilli = free.table().freeCpuMilli();
+            long[] memoryMib = free.table().freeMemoryMib();
+            if (target.wholeGpus()) {
+                target.forEachNode(
+                        node -> openings.add(Openings.ANY, cpuMilli[node], memoryMib[node]));
+            } else {
+                openings.add(Openings.ANY, Openings.ANY, Openings.ANY);
+            }
+            release();
+        }
+        return Optional.of(openings);
     }
 
     @Override
@@ -103,7 +148,7 @@ public final class KeptPlace implements Kept {
         List<Allocation> later = new ArrayList<>();
         startAt = now;
         int next = 0;
-        while (freeNow.size() + later.size() < wanted && next < ends.size()) {
+        while (freeNow.size() + later.size() < wanted && ends.has(next)) {
             startAt = ends.at(next);
             next = ends.vacate(free, next);
             int missing = wanted - freeNow.size() - later.size();
@@ -130,7 +175,7 @@ public final class KeptPlace implements Kept {
     /// ends is tried, of the first [#MOST_TRIES].
     private Optional<List<Allocation>> betweenWindows(QueuedJob job, Target target) {
         TreeSet<Long> times = new TreeSet<>();
-        for (int i = 0; i < ends.size() && times.size() < MOST_TRIES; i++) {
+        for (int i = 0; ends.has(i) && times.size() < MOST_TRIES; i++) {
             times.add(ends.at(i));
         }
         for (long turn : view.turnsAfter(now)) {
@@ -140,9 +185,7 @@ public final class KeptPlace implements Kept {
         int start = free.mark();
         int next = 0;
         for (long at : times) {
-            while (next < ends.size() && ends.at(next) <= at) {
-                next = ends.vacate(free, next);
-            }
+            next = ends.vacateUntil(free, next, at);
             if (view.refuses(job.job(), at).isEmpty()) {
                 int mark = free.mark();
                 view.show(job.job(), at);
@@ -162,29 +205,38 @@ public final class KeptPlace implements Kept {
         return found;
     }
 
-    /// More ended gangs leave no less room, so the first time with room is found by halving.
+    /// More ended gangs leave no less room, so the first time with room is found by doubling, then
+    /// by halving. Roles and power budgets are placed by heuristics that may miss room: their
+    /// search halves all ends from the start.
     private Optional<List<Allocation>> together(QueuedJob job, Target target) {
         Optional<List<Allocation>> best = Optional.empty();
+        boolean doubles = job.shape().key().roles().isEmpty() && !free.power().active();
         int low = 0;
-        int high = ends.size() - 1;
-        while (low <= high) {
-            int middle = (low + high) >>> 1;
-            int mark = free.mark();
+        int high = doubles ? Integer.MAX_VALUE : ends.size() - 1;
+        int vacated = 0;
+        int start = free.mark();
+        while (low <= high && ends.has(low)) {
+            int middle =
+                    high != Integer.MAX_VALUE
+                            ? (low + high) >>> 1
+                            : ends.has(2 * low) ? 2 * low : ends.size() - 1;
             long at = ends.at(middle);
-            for (int next = 0; next < ends.size() && ends.at(next) <= at; ) {
-                next = ends.vacate(free, next);
-            }
-            Placer.Outcome outcome =
-                    placer.place(job.job().jobId(), job.shape().key().at(job.job(), at), target);
-            free.rollback(mark);
-            if (outcome.workers().isEmpty()) {
+            int mark = free.mark();
+            int next = ends.vacateUntil(free, vacated, at);
+            List<Allocation> workers =
+                    placer.look(job.job().jobId(), job.shape().key().at(job.job(), at), target);
+            if (workers.isEmpty()) {
+                free.commit(mark);
+                vacated = next;
                 low = middle + 1;
             } else {
+                free.rollback(mark);
                 high = middle - 1;
                 startAt = at;
-                best = Optional.of(outcome.workers());
+                best = Optional.of(workers);
             }
         }
+        free.rollback(start);
         return best;
     }
 }

@@ -1,8 +1,11 @@
 package io.stoker.scheduler.backfill;
 
 import io.stoker.model.Allocation;
+import io.stoker.scheduler.queue.Openings;
 import io.stoker.scheduler.queue.QueuedJob;
+import io.stoker.scheduler.queue.Shape;
 import java.util.List;
+import java.util.Optional;
 
 /// The head's room as a count, where [Slots] are exact. At the head's start `spare` slots are free
 /// that it does not need: jobs that still run then share them.
@@ -24,7 +27,7 @@ final class KeptSlots implements Kept {
     public boolean keep(QueuedJob job) {
         long then = slots.free() - job.shape().key().workers();
         startAt = now;
-        for (int next = 0; next < ends.size() && (then < 0 || ends.at(next) == startAt); next++) {
+        for (int next = 0; ends.has(next) && (then < 0 || ends.at(next) == startAt); next++) {
             startAt = ends.at(next);
             then += slots.of(ends.held(next));
         }
@@ -40,6 +43,11 @@ final class KeptSlots implements Kept {
     @Override
     public TimeGuard.Room hold(QueuedJob other) {
         return other.shape().key().workers() <= spare ? TimeGuard.Room.OPEN : TimeGuard.Room.NONE;
+    }
+
+    @Override
+    public Optional<Openings> outside(Shape shape) {
+        return Optional.empty();
     }
 
     @Override

@@ -44,7 +44,7 @@ final class NoGuard implements TimeGuard {
     }
 
     @Override
-    public void end(Optional<Reasons.Blocked> blocked) {}
+    public void end(Optional<Reasons.Blocked> blocked, boolean complete) {}
 
     @Override
     public Optional<Reasons.Blocked> before() {

@@ -1,19 +1,22 @@
 package io.stoker.scheduler.backfill;
 
 import io.stoker.model.Allocation;
+import io.stoker.model.TopologyRules;
 import io.stoker.scheduler.capacity.FreeIndex;
 import io.stoker.scheduler.capacity.SetAside;
-import io.stoker.scheduler.capacity.Target;
 import io.stoker.scheduler.placement.Placer;
+import io.stoker.scheduler.queue.Demand;
+import io.stoker.scheduler.queue.Openings;
 import io.stoker.scheduler.queue.Promises.Promise;
 import io.stoker.scheduler.queue.QueuedJob;
+import io.stoker.scheduler.queue.Shape;
 import io.stoker.scheduler.reservation.WindowView;
 import java.util.ArrayList;
-import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /// Free room as it will be on each GPU of each node. A promise is a place that the placement in use
 /// found in the state as it is expected to be then, with every other promise that overlaps in time
@@ -21,19 +24,21 @@ import java.util.TreeMap;
 ///
 /// A start found here is a bound, not the best there is: a promise keeps its GPUs although others
 /// might do as well, and a GPU that two promises share one after the other is kept whole for both
-/// times together. At most [#MOST_TRIES] times are tried for one job.
+/// times together. Only the [StartTimes] are tried.
+///
+/// For workers of whole GPUs, [Gaps] tells at which of them and on which nodes there may be room,
+/// and only those nodes are tried out. For others the whole cluster is, at each time.
 final class PlaceTimetable implements Timetable {
-
-    /// Times at which a place is sought for one job; bounds the time of a cycle.
-    static final int MOST_TRIES = 128;
-
     private final FreeIndex free;
     private final ExpectedEnds ends;
     private final Placer placer;
     private final WindowView view;
     private final long now;
-    private final Map<Long, Promise> promises = new TreeMap<>();
+    private final Map<Long, Promise> promises = new LinkedHashMap<>();
     private final List<Allocation> holding = new ArrayList<>();
+    private final StartTimes times;
+    private final Timelines timelines;
+    private final Map<Demand, Gaps> gaps = new LinkedHashMap<>();
 
     PlaceTimetable(GuardRoom room, ExpectedEnds ends) {
         this.free = room.free();
@@ -41,142 +46,244 @@ final class PlaceTimetable implements Timetable {
         this.placer = room.placer();
         this.view = room.view();
         this.now = room.now();
+        this.times = new StartTimes(room, ends);
+        this.timelines = new Timelines(free, ends);
     }
 
     @Override
     public boolean enter(List<Promise> known) {
-        int start = free.mark();
-        boolean room = true;
-        int next = 0;
-        for (Promise promise : known) {
-            while (next < ends.size() && ends.at(next) <= promise.startAt()) {
-                next = ends.vacate(free, next);
-            }
-            room &= promise.startAt() >= now && fits(promise);
-            if (!room) {
-                break;
-            }
-            promises.put(promise.jobId(), promise);
+        if (!known.isEmpty() && known.getFirst().startAt() < now) {
+            return false;
         }
-        free.rollback(start);
+        boolean room = true;
+        for (int i = 0; i < known.size() && room; i++) {
+            Promise promise = known.get(i);
+            timelines.readUntil(promise.startAt());
+            promises.put(promise.jobId(), promise);
+            times.add(promise.endAt());
+            for (Allocation worker : promise.place()) {
+                room &= fits(promise, worker);
+                timelines.add(promise, worker);
+            }
+        }
+        room = room && (!free.power().active() || hasPower(known));
         if (!room) {
-            promises.clear();
+            List.copyOf(promises.values()).forEach(this::remove);
         }
         return room;
     }
 
     /// Those entered before start no later, so they overlap if they have not ended by its start.
-    private boolean fits(Promise promise) {
+    private boolean fits(Promise promise, Allocation worker) {
+        int node = worker.nodeId();
+        if (!free.isOpen(node)) {
+            return false;
+        }
+        NodeTimeline line = timelines.of(node);
+        long at = promise.startAt();
+        if (timelines.allWhole() && Timelines.isWhole(worker)) {
+            return (worker.gpuMask() & ~line.gpus(at, at + 1, null)) == 0
+                    && line.hostRoom(at, at + 1, null, worker.cpuMilli(), worker.memoryMib()) > 0;
+        }
         int mark = free.mark();
-        boolean room = true;
-        for (Promise other : promises.values()) {
-            if (other.endAt() > promise.startAt()) {
-                other.place().forEach(free::occupy);
-            }
-        }
-        for (Allocation worker : promise.place()) {
-            room = room && free.fits(worker);
-            if (room) {
-                free.occupy(worker);
-            }
-        }
+        line.tryOut(at, at + 1, null);
+        boolean fits = free.hasRoomOnNode(worker);
         free.rollback(mark);
+        return fits;
+    }
+
+    /// A power budget spans nodes, so the whole cluster is tried out.
+    private boolean hasPower(List<Promise> known) {
+        int start = free.mark();
+        boolean room = true;
+        int next = 0;
+        for (int i = 0; i < known.size() && room; i++) {
+            Promise promise = known.get(i);
+            next = ends.vacateUntil(free, next, promise.startAt());
+            int mark = free.mark();
+            for (Promise other : known.subList(0, i)) {
+                if (other.endAt() > promise.startAt()) {
+                    other.place().forEach(free::occupy);
+                }
+            }
+            for (Allocation worker : promise.place()) {
+                room = room && free.fits(worker);
+                if (room) {
+                    free.occupy(worker);
+                }
+            }
+            free.rollback(mark);
+        }
+        free.rollback(start);
         return room;
     }
 
     @Override
     public void add(Promise promise) {
         promises.put(promise.jobId(), promise);
+        times.add(promise.endAt());
+        promise.place().forEach(worker -> timelines.add(promise, worker));
     }
 
     @Override
     public void remove(Promise promise) {
         promises.remove(promise.jobId());
+        times.remove(promise.endAt());
+        timelines.remove(promise);
+    }
+
+    /// {@return the gaps for such a job; empty where room on one node depends on more than that
+    /// node and the time}
+    private Optional<Gaps> gaps(Shape shape) {
+        TopologyRules rules = shape.key().topology();
+        boolean local =
+                shape.demand().target(free).wholeGpus()
+                        && shape.key().roles().isEmpty()
+                        && !shape.key().elastic().active()
+                        && rules.exclusive().isEmpty()
+                        && rules.apartKey().isEmpty()
+                        && rules.preferredForMillis() == 0
+                        && view.isPlain()
+                        && !free.anyFences()
+                        && !free.power().active();
+        return local
+                ? Optional.of(
+                        gaps.computeIfAbsent(
+                                shape.demand(), key -> new Gaps(free, timelines, key, now)))
+                : Optional.empty();
     }
 
     @Override
-    public Optional<Promise> soonest(QueuedJob job, long until) {
-        Target target = job.shape().demand().target(free);
-        int wanted = job.shape().key().workers();
-        boolean alike = job.shape().key().roles().isEmpty();
-        if (alike && !target.fitsWhenEmpty(wanted)) {
+    public Optional<Promise> soonest(QueuedJob job, Optional<Promise> own) {
+        long[] all = times.of(job.shape());
+        long until = own.map(Promise::startAt).orElse(Long.MAX_VALUE);
+        if (all.length == 0 || all[0] >= until) {
             return Optional.empty();
         }
+        Optional<Gaps> index = gaps(job.shape());
+        return index.isPresent()
+                ? inGaps(
+                        job,
+                        own.orElse(null),
+                        index.get(),
+                        all[0],
+                        Math.min(all[all.length - 1], until - 1))
+                : atEachTime(job, all, until);
+    }
+
+    private Optional<Promise> inGaps(
+            QueuedJob job, @Nullable Promise own, Gaps index, long first, long last) {
+        for (long at : index.times(job, first, last, own)) {
+            List<NodeTimeline> nodes = index.nodes(job, at, own);
+            if (!nodes.isEmpty()) {
+                long end = ConservativeBackfill.endOf(job, at);
+                int mark = free.mark();
+                List<NodeTimeline> changed = new ArrayList<>(nodes);
+                int visit = timelines.nextVisit();
+                nodes.forEach(line -> line.visit = visit);
+                job.shape()
+                        .demand()
+                        .target(free)
+                        .forEachNode(node -> {
+                            NodeTimeline line = timelines.of(node);
+                            if (line.visit != visit) {
+                                line.visit = visit;
+                                changed.add(line);
+                            }
+                        });
+                changed.forEach(line -> line.tryOut(at, end, own));
+                view.show(job.job(), at);
+                Optional<Promise> found = place(job, at);
+                free.rollback(mark);
+                view.clear();
+                if (found.isPresent()) {
+                    return found;
+                }
+            }
+        }
+        return Optional.empty();
+    }
+
+    private Optional<Promise> atEachTime(QueuedJob job, long[] all, long until) {
         int start = free.mark();
         Optional<Promise> found = Optional.empty();
         int next = 0;
-        int tries = 0;
-        for (long at : times(until)) {
-            while (next < ends.size() && ends.at(next) <= at) {
-                next = ends.vacate(free, next);
-            }
-            if (found.isPresent() || tries == MOST_TRIES) {
-                break;
-            }
-            if (!alike || target.fitting() >= wanted) {
-                tries++;
-                found = placeAt(job, target, at);
+        for (int i = 0; i < all.length && all[i] < until && found.isEmpty(); i++) {
+            next = ends.vacateUntil(free, next, all[i]);
+            if (view.refuses(job.job(), all[i]).isEmpty()) {
+                int mark = free.mark();
+                view.show(job.job(), all[i]);
+                holdOverlapping(job, all[i], new ArrayList<>());
+                found = place(job, all[i]);
+                free.rollback(mark);
+                view.clear();
             }
         }
         free.rollback(start);
         return found;
     }
 
-    /// Room only grows where something ends: a gang, a promised job, a reservation.
-    private List<Long> times(long until) {
-        List<Long> times = new ArrayList<>();
-        for (int i = 0; i < ends.size() && ends.at(i) < until; i++) {
-            times.add(ends.at(i));
-        }
-        for (Promise promise : promises.values()) {
-            if (promise.endAt() < until) {
-                times.add(promise.endAt());
-            }
-        }
-        for (long turn : view.turnsAfter(now)) {
-            if (turn < until) {
-                times.add(turn);
-            }
-        }
-        return times.stream().filter(at -> at >= now).sorted().distinct().toList();
-    }
-
-    private Optional<Promise> placeAt(QueuedJob job, Target target, long at) {
-        long end = ConservativeBackfill.endOf(job, at);
-        if (view.refuses(job.job(), at).isPresent()) {
-            return Optional.empty();
-        }
-        int mark = free.mark();
-        List<Allocation> parts = new ArrayList<>();
-        view.show(job.job(), at);
-        holdOverlapping(at, end, parts);
-        Placer.Outcome outcome =
-                placer.place(job.job().jobId(), job.shape().key().at(job.job(), at), target);
-        free.rollback(mark);
-        view.clear();
-        return outcome.workers().isEmpty()
+    private Optional<Promise> place(QueuedJob job, long at) {
+        Shape shape = job.shape();
+        List<Allocation> workers =
+                placer.look(
+                        job.job().jobId(),
+                        shape.key().at(job.job(), at),
+                        shape.demand().target(free));
+        return workers.isEmpty()
                 ? Optional.empty()
                 : Optional.of(
                         new Promise(
                                 job.job().jobId(),
                                 at,
-                                end,
-                                outcome.workers().size(),
-                                outcome.workers()));
+                                ConservativeBackfill.endOf(job, at),
+                                workers.size(),
+                                workers));
     }
 
-    private void holdOverlapping(long from, long until, List<Allocation> parts) {
+    /// Holds what others are promised while the job runs.
+    private void holdOverlapping(QueuedJob job, long from, List<Allocation> parts) {
+        long until = ConservativeBackfill.endOf(job, from);
         promises.values().stream()
-                .filter(promise -> promise.overlaps(from, until))
-                .sorted(Comparator.comparingLong(Promise::startAt))
+                .filter(promise ->
+                        promise.overlaps(from, until) && promise.jobId() != job.job().jobId())
+                .sorted(Promise.BY_START)
                 .forEach(promise ->
                         promise.place().forEach(worker -> SetAside.of(free, worker, parts)));
     }
 
     @Override
-    public TimeGuard.Room hold(QueuedJob job) {
-        holdOverlapping(now, ConservativeBackfill.endOf(job, now), holding);
+    public TimeGuard.Room hold(QueuedJob job, Optional<Promise> own) {
+        Optional<Gaps> index = promises.isEmpty() ? Optional.empty() : gaps(job.shape());
+        if (index.isPresent()) {
+            index.get().times(job, now, now, own.orElse(null));
+            if (index.get().nodes(job, now, own.orElse(null)).isEmpty() && holdsAnything(job)) {
+                return TimeGuard.Room.TOO_LITTLE;
+            }
+        }
+        holdOverlapping(job, now, holding);
         return holding.isEmpty() ? TimeGuard.Room.OPEN : TimeGuard.Room.GUARDED;
+    }
+
+    /// {@return whether a promise in the job's way has a GPU that is free now}
+    private boolean holdsAnything(QueuedJob job) {
+        long until = ConservativeBackfill.endOf(job, now);
+        long[] freeMask = free.table().freeMask();
+        for (Promise promise : promises.values()) {
+            if (promise.overlaps(now, until) && promise.jobId() != job.job().jobId()) {
+                for (Allocation worker : promise.place()) {
+                    if ((worker.gpuMask() & freeMask[worker.nodeId()]) != 0) {
+                        return true;
+                    }
+                }
+            }
+        }
+        return false;
+    }
+
+    @Override
+    public Optional<Openings> openings(Shape shape) {
+        return gaps(shape).map(index -> index.openings(shape.key().workers()));
     }
 
     @Override
@@ -191,5 +298,7 @@ final class PlaceTimetable implements Timetable {
         if (end != Long.MAX_VALUE) {
             ends.add(end, workers);
         }
+        timelines.started(end, workers);
+        times.forget();
     }
 }

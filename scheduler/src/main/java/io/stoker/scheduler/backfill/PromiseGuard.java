@@ -2,8 +2,10 @@ package io.stoker.scheduler.backfill;
 
 import io.stoker.model.Allocation;
 import io.stoker.scheduler.capacity.FreeIndex;
+import io.stoker.scheduler.queue.Openings;
 import io.stoker.scheduler.queue.QueuedJob;
 import io.stoker.scheduler.queue.Reasons;
+import io.stoker.scheduler.queue.Shape;
 import io.stoker.scheduler.reservation.PromisedPlace;
 import io.stoker.scheduler.reservation.PromisedPlaces;
 import java.util.ArrayList;
@@ -37,7 +39,7 @@ public final class PromiseGuard implements TimeGuard {
     @Override
     public Room enter(QueuedJob job) {
         Room room = inner.enter(job);
-        if (room == Room.NONE) {
+        if (room == Room.NONE || room == Room.TOO_LITTLE) {
             return room;
         }
         boolean overlaps = promised.hold(job.job().jobId(), job.job().spec(), now, free, holding);
@@ -85,8 +87,23 @@ public final class PromiseGuard implements TimeGuard {
     }
 
     @Override
-    public void end(Optional<Reasons.Blocked> blocked) {
-        inner.end(blocked);
+    public void end(Optional<Reasons.Blocked> blocked, boolean complete) {
+        inner.end(blocked, complete);
+    }
+
+    @Override
+    public void resume() {
+        inner.resume();
+    }
+
+    @Override
+    public Optional<Openings> openings(Shape shape, boolean preempts) {
+        return inner.openings(shape, preempts);
+    }
+
+    @Override
+    public List<QueuedJob> promisedJobs() {
+        return inner.promisedJobs();
     }
 
     @Override

@@ -20,7 +20,7 @@ final class SlotTimetable implements Timetable {
         this.now = now;
         at[0] = now;
         free[0] = slots.free();
-        for (int i = 0; i < ends.size(); i++) {
+        for (int i = 0; ends.has(i); i++) {
             int back = slots.of(ends.held(i));
             if (ends.at(i) == at[size - 1]) {
                 free[size - 1] += back;
@@ -102,7 +102,14 @@ final class SlotTimetable implements Timetable {
     }
 
     @Override
-    public Optional<Promise> soonest(QueuedJob job, long until) {
+    public Optional<Promise> soonest(QueuedJob job, Optional<Promise> own) {
+        own.ifPresent(this::remove);
+        Optional<Promise> found = soonest(job, own.map(Promise::startAt).orElse(Long.MAX_VALUE));
+        own.ifPresent(this::add);
+        return found;
+    }
+
+    private Optional<Promise> soonest(QueuedJob job, long until) {
         int wanted = job.shape().key().workers();
         int start = 0;
         while (start < size && at[start] < until) {
@@ -121,10 +128,11 @@ final class SlotTimetable implements Timetable {
     }
 
     @Override
-    public TimeGuard.Room hold(QueuedJob job) {
-        return fits(0, ConservativeBackfill.endOf(job, now), job.shape().key().workers())
-                ? TimeGuard.Room.OPEN
-                : TimeGuard.Room.NONE;
+    public TimeGuard.Room hold(QueuedJob job, Optional<Promise> own) {
+        own.ifPresent(this::remove);
+        boolean fits = fits(0, ConservativeBackfill.endOf(job, now), job.shape().key().workers());
+        own.ifPresent(this::add);
+        return fits ? TimeGuard.Room.OPEN : TimeGuard.Room.NONE;
     }
 
     @Override

@@ -1,8 +1,11 @@
 package io.stoker.scheduler.backfill;
 
 import io.stoker.model.Allocation;
+import io.stoker.model.PolicySpec;
+import io.stoker.scheduler.queue.Openings;
 import io.stoker.scheduler.queue.QueuedJob;
 import io.stoker.scheduler.queue.Reasons;
+import io.stoker.scheduler.queue.Shape;
 import java.util.List;
 import java.util.Optional;
 
@@ -21,6 +24,8 @@ public sealed interface TimeGuard
         OPEN,
         /// What is free and kept for nobody; a refusal says nothing about other jobs of its demand.
         GUARDED,
+        /// As [#GUARDED], and known to be too little: the placer need not look.
+        TOO_LITTLE,
         /// Nothing: the placer need not look.
         NONE
     }
@@ -56,7 +61,23 @@ public sealed interface TimeGuard
     /// Ends the realm's pass, unless it was [#quiet].
     ///
     /// @param blocked who had to wait for whom
-    void end(Optional<Reasons.Blocked> blocked);
+    /// @param complete whether each job had its turn
+    void end(Optional<Reasons.Blocked> blocked, boolean complete);
+
+    /// The pass jumps to where the last one ran out of budget.
+    default void resume() {}
+
+    /// {@return bounds on the jobs of this shape's lane that could start, or have gangs stopped,
+    /// until the cycle next takes a place; empty when none are known}. Asked only when the guard
+    /// has a [#head] and asks for no more.
+    default Optional<Openings> openings(Shape shape, boolean preempts) {
+        return Optional.empty();
+    }
+
+    /// {@return the jobs that may start outside the [#openings]}
+    default List<QueuedJob> promisedJobs() {
+        return List.of();
+    }
 
     /// {@return who had to wait for whom when a pass last ended; while [#quiet] it still holds}
     Optional<Reasons.Blocked> before();
@@ -65,10 +86,10 @@ public sealed interface TimeGuard
     Optional<QueuedJob> head();
 
     /// {@return the guard that a policy names}
-    static TimeGuard of(String backfill, GuardRoom room) {
-        return switch (backfill) {
+    static TimeGuard of(PolicySpec policy, GuardRoom room) {
+        return switch (policy.backfill()) {
             case "easy" -> new EasyBackfill(room);
-            case "conservative" -> new ConservativeBackfill(room);
+            case "conservative" -> new ConservativeBackfill(room, policy.backfillDepth());
             default -> new NoGuard();
         };
     }

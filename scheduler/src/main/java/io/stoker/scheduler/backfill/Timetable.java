@@ -1,8 +1,10 @@
 package io.stoker.scheduler.backfill;
 
 import io.stoker.model.Allocation;
+import io.stoker.scheduler.queue.Openings;
 import io.stoker.scheduler.queue.Promises;
 import io.stoker.scheduler.queue.QueuedJob;
+import io.stoker.scheduler.queue.Shape;
 import java.util.List;
 import java.util.Optional;
 
@@ -21,12 +23,19 @@ sealed interface Timetable permits SlotTimetable, PlaceTimetable {
     /// Takes a promise out.
     void remove(Promises.Promise promise);
 
-    /// {@return the soonest start before `until` with room for the job throughout, if what is
-    /// overdue has ended by now}
-    Optional<Promises.Promise> soonest(QueuedJob job, long until);
+    /// {@return the soonest start before its own promise with room for the job throughout, if what
+    /// is overdue has ended by now}
+    Optional<Promises.Promise> soonest(QueuedJob job, Optional<Promises.Promise> own);
 
     /// Holds whatever the job must not use if it starts now.
-    TimeGuard.Room hold(QueuedJob job);
+    ///
+    /// @param own its promise, which is not in its way
+    TimeGuard.Room hold(QueuedJob job, Optional<Promises.Promise> own);
+
+    /// {@return bounds on the jobs of this shape's lane that could start now without a promise}
+    default Optional<Openings> openings(Shape shape) {
+        return Optional.empty();
+    }
 
     /// Gives back what [#hold] held.
     void release();

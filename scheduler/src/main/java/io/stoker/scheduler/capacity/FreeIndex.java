@@ -40,6 +40,7 @@ public final class FreeIndex {
     private final MostTogether mostTogether = new MostTogether(nodes, classes, roster.domains());
     private int openMarks;
     private long allocatedSum;
+    private long steps;
     private List<Integer> risky = List.of();
 
     /// An index without nodes.
@@ -73,12 +74,18 @@ public final class FreeIndex {
     /// {@return whether all of it could be allocated to new work now: the node is known and open,
     /// no GPU of it is faulty, all that is wanted is free, and no power budget forbids it}
     public boolean fits(Allocation wanted) {
+        return hasRoomOnNode(wanted)
+                && (!power.active() || power.allows(wanted.nodeId(), milliwattsOf(wanted)));
+    }
+
+    /// {@return the same, whatever power budgets say}
+    public boolean hasRoomOnNode(Allocation wanted) {
         int node = wanted.nodeId();
-        return nodes.knows(node)
-                && nodes.open[node]
-                && (wanted.gpuMask() & nodes.faulty[node]) == 0
-                && hasRoom(wanted)
-                && (!power.active() || power.allows(node, milliwattsOf(wanted)));
+        return isOpen(node) && (wanted.gpuMask() & nodes.faulty[node]) == 0 && hasRoom(wanted);
+    }
+
+    public boolean isOpen(int node) {
+        return nodes.knows(node) && nodes.open[node];
     }
 
     /// {@return whether new work could have this place if nobody held it}
@@ -194,6 +201,7 @@ public final class FreeIndex {
 
     private void apply(Allocation held, int sign) {
         int node = held.nodeId();
+        steps++;
         hold(held, sign);
         nodes.holders[node] += sign;
         if (nodes.holders[node] == (sign > 0 ? 1 : 0)) {
@@ -439,6 +447,11 @@ public final class FreeIndex {
     /// {@return sum of the fingerprints of all that was ever allocated and not rolled back}
     public long allocatedSum() {
         return allocatedSum;
+    }
+
+    /// {@return how many changes were made, tried out or taken back so far}
+    public long steps() {
+        return steps;
     }
 
     public NodeClasses classes() {

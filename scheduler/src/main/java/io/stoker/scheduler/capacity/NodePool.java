@@ -2,6 +2,7 @@ package io.stoker.scheduler.capacity;
 
 import io.stoker.model.GpuRequest;
 import io.stoker.model.WorkerRequest;
+import java.util.function.IntConsumer;
 
 /// The open nodes of one class, by how many of certain GPUs are free on them.
 ///
@@ -49,6 +50,13 @@ public final class NodePool {
         freeGpus -= free;
         for (long left = nodes.sharable(node) & mask; left != 0; left &= left - 1) {
             shared.remove(node, nodes.freeMilli(node, Long.numberOfTrailingZeros(left)));
+        }
+    }
+
+    /// Visits the nodes with at least so many wholly free GPUs.
+    void forEachNode(int count, IntConsumer action) {
+        for (int free = count; free < byFree.length; free++) {
+            byFree[free].forEach(action);
         }
     }
 

@@ -2,6 +2,7 @@ package io.stoker.scheduler.capacity;
 
 import io.stoker.model.WorkerRequest;
 import java.util.Arrays;
+import java.util.function.IntConsumer;
 
 /// A set of node numbers that finds its lowest member with enough free CPU and memory.
 ///
@@ -116,6 +117,17 @@ final class NodeSet {
             }
         }
         return NONE;
+    }
+
+    void forEach(IntConsumer action) {
+        for (int block = 0; block < mid.length; block++) {
+            for (long words = mid[block]; words != 0; words &= words - 1) {
+                int word = (block << 6) + Long.numberOfTrailingZeros(words);
+                for (long members = low[word]; members != 0; members &= members - 1) {
+                    action.accept((word << 6) + Long.numberOfTrailingZeros(members));
+                }
+            }
+        }
     }
 
     private int firstInBlock(int block, int cpu, long memory) {

@@ -3,6 +3,7 @@ package io.stoker.scheduler.capacity;
 import io.stoker.model.GpuRequest;
 import io.stoker.model.Realm;
 import java.util.List;
+import java.util.function.IntConsumer;
 
 /// The pools that workers with one GPU request may use, best preference first. It stays right as
 /// nodes change, until a class of nodes appears that was not there when it was made.
@@ -14,6 +15,7 @@ public final class Target {
     private final List<NodeClass> classes;
     private final FreeIndex owner;
     private final int madeAt;
+    private long[] masks = {};
 
     Target(
             FreeIndex owner,
@@ -61,13 +63,12 @@ public final class Target {
 
     /// {@return the GPUs of a node that such workers may use, free or not}
     public long gpusOn(int node) {
-        int own = owner.table().classOf[node];
-        for (NodeClass each : classes) {
-            if (each.number() == own) {
-                return each.mask(gpus);
-            }
+        if (masks.length == 0) {
+            masks = new long[madeAt];
+            classes.forEach(each -> masks[each.number()] = each.mask(gpus));
         }
-        return 0;
+        int own = owner.table().classOf[node];
+        return own >= 0 && own < masks.length ? masks[own] : 0;
     }
 
     /// {@return whether a node that this may use is also one that `other` may use}
@@ -87,6 +88,21 @@ public final class Target {
             most += each.openCount * each.workersByGpus(gpus);
         }
         return most >= workers;
+    }
+
+    /// {@return whether each worker wants one or more whole GPUs}
+    public boolean wholeGpus() {
+        return gpus.count() > 0 && !gpus.fractional() && !gpus.wantsMig();
+    }
+
+    /// Visits the nodes whose free GPUs have room for a worker that wants [#wholeGpus]; a node with
+    /// GPUs of several wanted types once for each.
+    public void forEachNode(IntConsumer action) {
+        for (List<NodePool> tier : tiers) {
+            for (NodePool pool : tier) {
+                pool.forEachNode(gpus.count(), action);
+            }
+        }
     }
 
     boolean anyOpen() {

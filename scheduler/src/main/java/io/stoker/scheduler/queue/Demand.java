@@ -26,6 +26,10 @@ public final class Demand extends IndexedHeap.Item<Demand> {
     private final IndexedHeap<Shape> limited = new IndexedHeap<>();
     private Optional<Target> target = Optional.empty();
     private Optional<Shortage> exhausted = Optional.empty();
+
+    /// What is missing for shapes that a cycle did not try because too few GPUs are free.
+    private Optional<Shortage> untried = Optional.empty();
+
     private Optional<Reasons.OfDemand> reasons = Optional.empty();
     private long refusedAtVersion = NEVER;
 
@@ -41,6 +45,7 @@ public final class Demand extends IndexedHeap.Item<Demand> {
         }
         Demand same = gone.get();
         same.exhausted = Optional.empty();
+        same.untried = Optional.empty();
         same.refusedAtVersion = NEVER;
         same.forgetReasons();
         return same;
@@ -133,6 +138,7 @@ public final class Demand extends IndexedHeap.Item<Demand> {
         if (refusedAtVersion != version) {
             awaken(refused);
             exhausted = Optional.empty();
+            untried = Optional.empty();
             forgetReasons();
             refusedAtVersion = version;
         }
@@ -156,6 +162,7 @@ public final class Demand extends IndexedHeap.Item<Demand> {
         awaken(paused);
         awaken(limited);
         exhausted = Optional.empty();
+        untried = Optional.empty();
         reasons = Optional.empty();
         refusedAtVersion = NEVER;
     }
@@ -178,6 +185,11 @@ public final class Demand extends IndexedHeap.Item<Demand> {
         reasons = Optional.empty();
     }
 
+    public void untried(Shortage shortage) {
+        untried = Optional.of(shortage);
+        reasons = Optional.empty();
+    }
+
     public Target target(FreeIndex free) {
         if (target.isPresent() && target.get().holdsFor(free)) {
             return target.get();
@@ -192,7 +204,8 @@ public final class Demand extends IndexedHeap.Item<Demand> {
         if (reasons.isPresent()) {
             return reasons.get();
         }
-        if (refused.isEmpty() && paused.isEmpty() && limited.isEmpty() && exhausted.isEmpty()) {
+        Optional<Shortage> shortage = exhausted.isPresent() ? exhausted : untried;
+        if (refused.isEmpty() && paused.isEmpty() && limited.isEmpty() && shortage.isEmpty()) {
             Reasons.OfDemand none = Reasons.OfDemand.none(key);
             reasons = Optional.of(none);
             return none;
@@ -200,7 +213,7 @@ public final class Demand extends IndexedHeap.Item<Demand> {
         List<Shape> resting = new ArrayList<>(refused.items());
         resting.addAll(paused.items());
         resting.addAll(limited.items());
-        Reasons.OfDemand made = Reasons.OfDemand.of(key, resting, exhausted);
+        Reasons.OfDemand made = Reasons.OfDemand.of(key, resting, shortage);
         reasons = Optional.of(made);
         return made;
     }

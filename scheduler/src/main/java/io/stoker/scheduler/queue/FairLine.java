@@ -5,21 +5,30 @@ import io.stoker.scheduler.capacity.FreeIndex;
 import io.stoker.scheduler.quota.FairTree;
 import io.stoker.scheduler.running.Tenants;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.PriorityQueue;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /// Turns under the order `fair`: the queue that [FairTree] names, and in it the first job by
 /// priority and ageing, or by the queue's own order.
 ///
 /// Making one costs O(shapes x log shapes + queues); a turn costs O(log shapes + depth of the
 /// tree).
-public final class FairLine implements Line {
+public final class FairLine implements OrderedLine {
 
     private static final long MOST = 1L << 42;
 
+    private static final class Queue {
+        private final PriorityQueue<Shape> shapes =
+                new PriorityQueue<>((a, b) -> a == b ? 0 : a.before(b) ? -1 : 1);
+        private @Nullable QueuedJob last;
+        private boolean done = true;
+    }
+
     private final FairTree tree;
-    private final Map<String, PriorityQueue<Shape>> byQueue = new TreeMap<>();
+    private final Map<String, Queue> byQueue = new TreeMap<>();
 
     public FairLine(Realm realm, FreeIndex free, Tenants tenants, long now) {
         tree =
@@ -35,14 +44,33 @@ public final class FairLine implements Line {
 
     @Override
     public void add(Shape shape) {
-        tree.queued(shape.key.queue(), 1);
         again(shape);
     }
 
     @Override
     public Optional<Shape> next() {
-        return tree.next()
-                .flatMap(queue -> Optional.ofNullable(byQueue.get(queue)).map(PriorityQueue::poll));
+        for (Optional<String> name = tree.next(); name.isPresent(); name = tree.next()) {
+            Queue queue = Objects.requireNonNull(byQueue.get(name.get()));
+            Shape first = queue.shapes.poll();
+            if (first != null) {
+                queue.last = first.head();
+                return Optional.of(first);
+            }
+            queue.done = true;
+            tree.queued(name.get(), -1);
+        }
+        return Optional.empty();
+    }
+
+    @Override
+    public boolean hadTurn(QueuedJob job) {
+        Queue queue = queue(job.shape);
+        return queue.done || queue.last != null && !queue.last.before(job);
+    }
+
+    @Override
+    public void withdraw(Shape shape) {
+        queue(shape).shapes.remove(shape);
     }
 
     @Override
@@ -52,14 +80,21 @@ public final class FairLine implements Line {
 
     @Override
     public void again(Shape shape) {
-        byQueue.computeIfAbsent(
-                        shape.key.queue(),
-                        _ -> new PriorityQueue<>((a, b) -> a == b ? 0 : a.before(b) ? -1 : 1))
-                .add(shape);
+        Queue queue = queue(shape);
+        if (queue.done) {
+            queue.done = false;
+            tree.queued(shape.key.queue(), 1);
+        }
+        queue.shapes.add(shape);
+    }
+
+    private Queue queue(Shape shape) {
+        return byQueue.computeIfAbsent(shape.key.queue(), _ -> new Queue());
     }
 
     @Override
     public void leaves(Shape shape) {
-        tree.queued(shape.key.queue(), -1);
+        // Its queue stays in the tree until its next turn, which the jobs left out would have
+        // taken.
     }
 }

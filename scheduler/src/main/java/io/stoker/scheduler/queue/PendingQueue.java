@@ -30,8 +30,8 @@ import java.util.function.Predicate;
 
 /// Waiting jobs, kept in the policy's order and never sorted again.
 ///
-/// Jobs that cannot be told apart share a [Shape] with a heap of its own; shapes that want the same
-/// GPUs share a [Demand]. Adding and removing cost O(log n). Mutable, one writer.
+/// Jobs that cannot be told apart share a [Shape] with a sorted list of its own; shapes that want
+/// the same GPUs share a [Demand]. Adding and removing cost O(log n). Mutable, one writer.
 ///
 /// Soft state: which shapes were refused and why. Lost at a failover, found again by the next
 /// cycle.
@@ -58,6 +58,7 @@ public final class PendingQueue {
     private final Alarms alarms = new Alarms();
     private final Lapses lapses = new Lapses();
     private final Promises promises = new Promises();
+    private final Lanes lanes = new Lanes();
     private final LearnedMix learned = new LearnedMix();
     private Optional<WorkMix> foreseen = Optional.empty();
     private Reasons reasons = Reasons.NONE;
@@ -118,6 +119,7 @@ public final class PendingQueue {
     }
 
     private void sort() {
+        lanes.clear();
         for (Shape shape : shapes.values()) {
             for (QueuedJob job : shape.jobs.drain()) {
                 lapses.remove(job);
@@ -216,7 +218,9 @@ public final class PendingQueue {
         changes++;
         Shape shape = queued.shape;
         boolean wasHead = shape.jobs.first() == queued;
-        shape.jobs.update(queued);
+        shape.jobs.remove(queued);
+        shape.jobs.add(queued);
+        lanes.changed(shape);
         if (wasHead || shape.jobs.first() == queued) {
             shape.demand.headChanged(shape);
         }
@@ -263,7 +267,7 @@ public final class PendingQueue {
         List<QueuedJob> own = new ArrayList<>();
         for (Shape shape : shapes.values()) {
             if (shape.key.queue().equals(queue)) {
-                own.addAll(shape.jobs.jobs());
+                own.addAll(shape.jobs.items());
             }
         }
         own.forEach(queued -> remove(queued.listedAs));
@@ -369,7 +373,7 @@ public final class PendingQueue {
     public List<PendingJob> inOrder() {
         List<QueuedJob> all = new ArrayList<>();
         for (Shape shape : shapes.values()) {
-            all.addAll(shape.jobs.jobs());
+            all.addAll(shape.jobs.items());
         }
         List<QueuedJob> single = new ArrayList<>();
         for (QueuedJob queued : all) {
@@ -436,6 +440,10 @@ public final class PendingQueue {
         return lapses.next();
     }
 
+    public Lanes lanes() {
+        return lanes;
+    }
+
     public Memory memory() {
         return memory;
     }
@@ -469,6 +477,7 @@ public final class PendingQueue {
     private void unlist(QueuedJob queued) {
         Shape shape = queued.shape;
         shape.moreTasks -= queued.count - 1;
+        lanes.changed(shape);
         boolean wasHead = shape.jobs.first() == queued;
         if (shape.jobs.size() == 1) {
             shape.demand.remove(shape);
@@ -484,6 +493,7 @@ public final class PendingQueue {
     private void list(QueuedJob queued) {
         Shape shape = queued.shape;
         shape.moreTasks += queued.count - 1;
+        lanes.changed(shape);
         boolean first = shape.jobs.isEmpty();
         shape.jobs.add(queued);
         if (first) {

@@ -3,6 +3,7 @@ package io.stoker.scheduler.queue;
 import io.stoker.model.Allocation;
 import io.stoker.model.Realm;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -21,6 +22,12 @@ public final class Promises {
     /// @param place where, if places were chosen; empty where a count of slots is enough
     public record Promise(
             long jobId, long startAt, long endAt, int workers, List<Allocation> place) {
+        public static final Comparator<Promise> BY_START =
+                (one, other) ->
+                        one.startAt != other.startAt
+                                ? Long.compare(one.startAt, other.startAt)
+                                : Long.compare(one.jobId, other.jobId);
+
         public Promise {
             place = List.copyOf(place);
         }
@@ -35,6 +42,12 @@ public final class Promises {
         private long earlyEnds;
         private int openNodes;
         private boolean counted;
+
+        /// How the last pass ended, for one that goes on with it.
+        private int heard;
+
+        private boolean forward;
+
         private Optional<Stamp> settled = Optional.empty();
         private Optional<Reasons.Blocked> blocked = Optional.empty();
     }
@@ -102,10 +115,28 @@ public final class Promises {
                 && in(realm).values().stream().allMatch(promise -> promise.startAt() > now);
     }
 
+    /// {@return how many jobs had been heard when the last pass ended}
+    public int heard(Realm realm) {
+        return basis(realm).heard;
+    }
+
+    /// {@return whether the last pass ran out of budget while it moved promises forward}
+    public boolean movesForward(Realm realm) {
+        return basis(realm).forward;
+    }
+
+    /// A pass ended before everybody was heard.
+    public void suspend(Realm realm, int heard, boolean forward) {
+        basis(realm).settled = Optional.empty();
+        basis(realm).heard = heard;
+        basis(realm).forward = forward;
+    }
+
     /// Everybody was heard, and who had room at this time started.
     ///
     /// @param blocked who had to wait for whom
     public void settle(Realm realm, Stamp stamp, Optional<Reasons.Blocked> blocked) {
+        basis(realm).forward = false;
         basis(realm).settled = Optional.of(stamp);
         basis(realm).blocked = blocked;
     }

@@ -1,5 +1,6 @@
 package io.stoker.scheduler.queue;
 
+import io.stoker.model.WorkerRequest;
 import io.stoker.scheduler.job.PendingJob;
 import io.stoker.scheduler.job.WaitingTasks;
 import io.stoker.scheduler.order.Order;
@@ -11,7 +12,9 @@ import java.util.Optional;
 /// Of an array, [#job] is the first task that the cycle at work has not passed; outside cycles the
 /// first one. Its number is its own, its wish that of the array. What a cycle works with is
 /// [#current], which does not change when the array goes on to its next task.
-public final class QueuedJob {
+public final class QueuedJob extends SortedBlocks.Item<QueuedJob> {
+    /// Longer than any job that said how long it runs, and less than what nothing is known of.
+    private static final long FOR_EVER = Long.MAX_VALUE - 1;
 
     /// The number it is listed under: the job's, or the array's.
     final long listedAs;
@@ -19,7 +22,6 @@ public final class QueuedJob {
     final Shape shape;
     final Optional<WaitingTasks> tasks;
     PendingJob job;
-    int position;
 
     /// How many it stands for, and how many of them the cycle at work has passed.
     int count;
@@ -95,9 +97,13 @@ public final class QueuedJob {
 
     /// {@return whether the cluster's order puts it before another}
     boolean beforeAcross(QueuedJob other) {
-        if (acrossMajor != other.acrossMajor) {
-            return acrossMajor < other.acrossMajor;
-        }
+        return acrossMajor != other.acrossMajor
+                ? acrossMajor < other.acrossMajor
+                : beforeBetweenEquals(other);
+    }
+
+    /// {@return the same where their majors count as equal}
+    boolean beforeBetweenEquals(QueuedJob other) {
         return acrossMinor != other.acrossMinor
                 ? acrossMinor < other.acrossMinor
                 : job.jobId() < other.job.jobId();
@@ -108,6 +114,7 @@ public final class QueuedJob {
         return major;
     }
 
+    @Override
     public boolean before(QueuedJob other) {
         if (major != other.major) {
             return major < other.major;
@@ -157,6 +164,23 @@ public final class QueuedJob {
     /// {@return one task of the array, as a job of its own}
     QueuedJob task(long number) {
         return new QueuedJob(job.withNumber(number), this);
+    }
+
+    /// {@return its declared run time, ms; very long when it has none}
+    @Override
+    public long runMillis() {
+        long remaining = job.remainingMillis();
+        return remaining == 0 ? FOR_EVER : remaining;
+    }
+
+    @Override
+    WorkerRequest worker() {
+        return shape.key.worker();
+    }
+
+    @Override
+    int count() {
+        return count;
     }
 
     public PendingJob job() {

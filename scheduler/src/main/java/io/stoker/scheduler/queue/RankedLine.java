@@ -6,13 +6,14 @@ import java.util.Optional;
 import java.util.PriorityQueue;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
 /// Turns by rank: each queue offers the first of its jobs by its own order, and of these the one
 /// goes that the cluster's order, with the points its queue has for its share, puts first.
 ///
 /// A turn costs O(log shapes + log queues); all queues are ranked again when what they use together
 /// has grown by a part of it.
-public final class RankedLine implements Line {
+public final class RankedLine implements OrderedLine {
 
     /// A queue with shapes in line; its rank stays as it is while it stands in the set.
     private static final class Queue implements Comparable<Queue> {
@@ -20,6 +21,10 @@ public final class RankedLine implements Line {
         private final PriorityQueue<Shape> shapes =
                 new PriorityQueue<>((a, b) -> a == b ? 0 : a.before(b) ? -1 : 1);
         private long major;
+        private long lead;
+
+        /// Its jobs up to this one had their turn, whatever its points are now.
+        private @Nullable Turn reached;
 
         private Queue(String name) {
             this.name = name;
@@ -39,9 +44,20 @@ public final class RankedLine implements Line {
         }
     }
 
+    /// A place in the cluster's order: that of a job, were its major this one.
+    private record Turn(long major, QueuedJob job) {
+        boolean covers(QueuedJob other, long lead) {
+            long others = other.acrossMajor() - lead;
+            return others != major ? others < major : !job.beforeBetweenEquals(other);
+        }
+    }
+
     private final Optional<SharePoints> points;
     private final Map<String, Queue> queues = new TreeMap<>();
     private final TreeSet<Queue> inLine = new TreeSet<>();
+
+    /// The last turn since all queues were ranked.
+    private @Nullable Turn last;
 
     /// @param points what queues have for their shares; empty when shares do not count
     public RankedLine(Optional<SharePoints> points) {
@@ -60,6 +76,7 @@ public final class RankedLine implements Line {
             return Optional.empty();
         }
         Shape shape = first.shapes.remove();
+        last = new Turn(first.major, shape.head());
         enter(first);
         return Optional.of(shape);
     }
@@ -67,8 +84,7 @@ public final class RankedLine implements Line {
     /// Ranks a queue that is not in the set, and puts it there if it offers a job.
     private void enter(Queue queue) {
         if (!queue.shapes.isEmpty()) {
-            long lead = points.map(each -> each.lead(queue.name)).orElse(0L);
-            queue.major = queue.offer().acrossMajor() - lead;
+            queue.major = queue.offer().acrossMajor() - queue.lead;
             inLine.add(queue);
         }
     }
@@ -87,11 +103,42 @@ public final class RankedLine implements Line {
         Queue queue = queue(shape);
         leave(queue);
         points.get().hold(shape.key.queue(), gpuMilli);
+        rank(queue);
         enter(queue);
         if (points.get().recount()) {
             inLine.clear();
+            queues.values().forEach(this::rank);
             queues.values().forEach(this::enter);
+            last = null;
         }
+    }
+
+    /// Gives a queue that is not in the set the points that it has now.
+    private void rank(Queue queue) {
+        if (last != null && (queue.reached == null || !covers(queue.reached, last, queue.lead))) {
+            queue.reached = new Turn(last.major() + queue.lead, last.job());
+        }
+        queue.lead = lead(queue);
+    }
+
+    private static boolean covers(Turn reached, Turn turn, long lead) {
+        return reached.covers(turn.job(), turn.job().acrossMajor() - turn.major() - lead);
+    }
+
+    /// Only where no queue has an order of its own.
+    @Override
+    public boolean hadTurn(QueuedJob job) {
+        Queue queue = queue(job.shape);
+        return last != null && last.covers(job, queue.lead)
+                || queue.reached != null && queue.reached.covers(job, 0);
+    }
+
+    @Override
+    public void withdraw(Shape shape) {
+        Queue queue = queue(shape);
+        leave(queue);
+        queue.shapes.remove(shape);
+        enter(queue);
     }
 
     @Override
@@ -103,7 +150,17 @@ public final class RankedLine implements Line {
     }
 
     private Queue queue(Shape shape) {
-        return queues.computeIfAbsent(shape.key.queue(), Queue::new);
+        Queue queue = queues.get(shape.key.queue());
+        if (queue == null) {
+            queue = new Queue(shape.key.queue());
+            queue.lead = lead(queue);
+            queues.put(queue.name, queue);
+        }
+        return queue;
+    }
+
+    private long lead(Queue queue) {
+        return points.isEmpty() ? 0 : points.get().lead(queue.name);
     }
 
     @Override

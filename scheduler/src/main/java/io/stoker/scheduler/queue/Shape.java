@@ -11,7 +11,9 @@ import io.stoker.model.TopologyRules;
 import io.stoker.model.WorkerRequest;
 import io.stoker.scheduler.job.PendingJob;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /// Waiting jobs that the scheduler cannot tell apart: if one does not fit, none does.
 public final class Shape extends IndexedHeap.Item<Shape> {
@@ -224,8 +226,17 @@ public final class Shape extends IndexedHeap.Item<Shape> {
 
     final Key key;
     final Demand demand;
-    final JobHeap jobs = new JobHeap();
-    final HeapWalk placed = new HeapWalk(jobs);
+    final SortedBlocks<QueuedJob> jobs = new SortedBlocks<>();
+    final JobCursor placed = new JobCursor(jobs);
+
+    /// Its place in [Lanes], and whether that is out of date.
+    Lane.@Nullable Entry entry;
+
+    boolean changed;
+
+    /// The last walk that put it in line.
+    private long walk;
+
     Rest rest = Rest.READY;
 
     /// Tasks of arrays beyond the first of each.
@@ -312,7 +323,24 @@ public final class Shape extends IndexedHeap.Item<Shape> {
         return rest;
     }
 
-    public HeapWalk placed() {
+    /// {@return whether this walk had not put it in line before; it has now}
+    public boolean join(long number) {
+        boolean first = walk != number;
+        walk = number;
+        return first;
+    }
+
+    /// {@return its lane; for walks through [Lanes]}
+    public Lane lane() {
+        return Objects.requireNonNull(entry).lane;
+    }
+
+    /// {@return its last job}
+    public QueuedJob last() {
+        return jobs.last();
+    }
+
+    public JobCursor placed() {
         return placed;
     }
 

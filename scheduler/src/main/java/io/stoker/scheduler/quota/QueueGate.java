@@ -117,6 +117,28 @@ public final class QueueGate {
                 : quotas.flatMap(tree -> refusesQuota(gpuMilli, queue, tree));
     }
 
+    /// {@return whether the queue refuses all jobs of a shape or none: budgets and limits on cost
+    /// look at each job's run time}
+    public boolean treatsAlike(String name) {
+        QueueSpec queue = tenants.spec(name);
+        return !queue.hasBudget() && !queue.limits().any();
+    }
+
+    /// {@return whether the queue never refuses a job}
+    public boolean isUnlimited(String name) {
+        return isUnlimited(tenants, name);
+    }
+
+    public static boolean isUnlimited(Tenants tenants, String name) {
+        QueueSpec queue = tenants.spec(name);
+        return !tenants.anyQuota()
+                && !queue.limitsUsers()
+                && !queue.hasBudget()
+                && !queue.limits().any()
+                && queue.maxGpuMilli() == 0
+                && queue.maxJobsRunning() == 0;
+    }
+
     /// {@return every limit, quota and budget that keeps the job from starting, each by itself}
     public List<PendingReason> allRefusals(PendingJob job, long gpuMilli) {
         JobSpec wants = job.spec();

@@ -1,0 +1,122 @@
+package io.stoker.scheduler.queue;
+
+import io.stoker.model.Realm;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/// The index of waiting shapes by size and declared time ([Lane]). It is made when a cycle first
+/// asks for it; after that a cycle lists again only the shapes that changed.
+///
+/// A round gives each waiting job its turn. It is one cycle, or several where a cycle's budget of
+/// work runs out. Soft state: after a failover a new round begins. Mutable, one writer.
+public final class Lanes {
+    private static final int MIN_CHANGES_KEPT = 1_024;
+
+    private final Map<Lane.Key, Lane> lanes = new LinkedHashMap<>();
+    private final List<Shape> changed = new ArrayList<>();
+
+    /// The version of the cluster at which each unfinished round began.
+    private final Map<Realm, Long> unfinished = new TreeMap<>();
+
+    private boolean kept;
+    private int listed;
+    private long walks;
+
+    /// A job joined or left the shape, or changed its rank.
+    void changed(Shape shape) {
+        if (kept && !shape.changed) {
+            shape.changed = true;
+            changed.add(shape);
+            if (changed.size() > listed + MIN_CHANGES_KEPT) {
+                clear();
+            }
+        }
+    }
+
+    /// Drops the index, which costs nothing until a cycle asks for it again.
+    void clear() {
+        changed.forEach(shape -> shape.changed = false);
+        changed.clear();
+        for (Lane lane : lanes.values()) {
+            for (int at = 0; at < lane.end(); at = lane.next(at)) {
+                lane.at(at).entry = null;
+            }
+        }
+        lanes.clear();
+        listed = 0;
+        kept = false;
+    }
+
+    /// {@return the lanes of a realm, up to date}
+    ///
+    /// @param all the shapes that wait
+    public List<Lane> of(Realm realm, Collection<Shape> all) {
+        if (!kept) {
+            kept = true;
+            changed.addAll(all);
+        }
+        // All leave before any returns: a search must not meet a rank that is out of date.
+        changed.forEach(this::unlist);
+        changed.forEach(this::list);
+        changed.clear();
+        lanes.values().removeIf(lane -> lane.size() == 0);
+        List<Lane> own = new ArrayList<>();
+        for (Lane lane : lanes.values()) {
+            if (lane.key.demand().realm() == realm) {
+                lane.reached = isUnfinished(realm) ? lane.reached : null;
+                own.add(lane);
+            }
+        }
+        return own;
+    }
+
+    private void unlist(Shape shape) {
+        shape.changed = false;
+        if (shape.entry != null) {
+            shape.entry.lane.entries.remove(shape.entry);
+            listed--;
+        }
+    }
+
+    private void list(Shape shape) {
+        if (shape.jobs.isEmpty()) {
+            shape.entry = null;
+            return;
+        }
+        if (shape.entry == null) {
+            shape.entry =
+                    new Lane.Entry(lanes.computeIfAbsent(Lane.Key.of(shape), Lane::new), shape);
+        }
+        shape.entry.lane.entries.add(shape.entry);
+        listed++;
+    }
+
+    /// {@return a number that no walk through the lanes has had}
+    public long nextWalk() {
+        return ++walks;
+    }
+
+    /// {@return whether the realm's last cycle ran out of budget}
+    public boolean isUnfinished(Realm realm) {
+        return unfinished.containsKey(realm);
+    }
+
+    /// The realm's next cycle goes on with this round.
+    ///
+    /// @param version grows with each change that could let a job start
+    public void suspend(Realm realm, long version) {
+        unfinished.putIfAbsent(realm, version);
+    }
+
+    /// Ends the realm's round.
+    ///
+    /// @return whether it took several cycles and the cluster changed meanwhile
+    public boolean finish(Realm realm, long version) {
+        Long began = unfinished.remove(realm);
+        return began != null && began != version;
+    }
+}
