@@ -88,7 +88,8 @@ final class DemandWalk {
 
     /// Lists shapes that were refused with all of their demand, for [#makeRoomBefore].
     private void refusedTogether(Demand demand) {
-        if (demand.exhausted().isPresent()) {
+        if (demand.exhausted().isPresent()
+                && (cycle.preemption.isPresent() || cycle.policy.elastic())) {
             for (Shape shape : demand.ready().items()) {
                 if (!queue.paused(shape.key().queue())) {
                     refusedOnes.add(shape);

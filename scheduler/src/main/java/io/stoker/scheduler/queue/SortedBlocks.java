@@ -82,7 +82,7 @@ final class SortedBlocks<T extends SortedBlocks.Item<T>> {
     /// Only the block of an empty list is empty.
     private final List<Block<T>> blocks = new ArrayList<>(List.of(new Block<>()));
 
-    private List<T> front = blocks.getFirst().items;
+    private @Nullable T first;
     private int size;
 
     int size() {
@@ -95,7 +95,7 @@ final class SortedBlocks<T extends SortedBlocks.Item<T>> {
 
     /// {@return the first item; the list must not be empty}
     T first() {
-        return front.getFirst();
+        return Objects.requireNonNull(first);
     }
 
     /// {@return the last item; the list must not be empty}
@@ -120,6 +120,7 @@ final class SortedBlocks<T extends SortedBlocks.Item<T>> {
             insert(firstAfter(other -> other.before(item)), item);
         }
         size++;
+        first = at(0);
     }
 
     private void insert(int position, T item) {
@@ -143,8 +144,8 @@ final class SortedBlocks<T extends SortedBlocks.Item<T>> {
         size--;
         if (block.items.isEmpty() && size > 0) {
             blocks.remove(block);
-            front = blocks.getFirst().items;
         }
+        first = size == 0 ? null : at(0);
     }
 
     /// Takes all items out.
@@ -152,7 +153,7 @@ final class SortedBlocks<T extends SortedBlocks.Item<T>> {
         List<T> all = items();
         blocks.clear();
         blocks.add(new Block<>());
-        front = blocks.getFirst().items;
+        first = null;
         size = 0;
         return all;
     }
