@@ -24,7 +24,7 @@ import java.util.concurrent.TimeUnit;
 public final class LiveQueueBenchmark implements Benchmark {
 
     private static final long HEARTBEAT_MILLIS = 1_000;
-    private static final int TELEMETRY_EVERY = 5;
+
     private static final int STREAMS_PER_CONNECTION = 250;
     private static final long LEASE_MILLIS = 600_000;
     private static final long FILL_TIMEOUT_SECONDS = 300;
@@ -165,10 +165,8 @@ public final class LiveQueueBenchmark implements Benchmark {
                             .name("heartbeats")
                             .daemon()
                             .start(() -> {
-                                for (int round = 0;
-                                        !Thread.currentThread().isInterrupted();
-                                        round++) {
-                                    agents.speak(0, HEARTBEAT_MILLIS, round % TELEMETRY_EVERY == 0);
+                                while (!Thread.currentThread().isInterrupted()) {
+                                    agents.speak(0, HEARTBEAT_MILLIS, true);
                                 }
                             });
             try {
