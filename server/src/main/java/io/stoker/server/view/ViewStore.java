@@ -52,7 +52,7 @@ public final class ViewStore implements Views {
     private final ConcurrentSkipListMap<Long, FaultImage> faults = new ConcurrentSkipListMap<>();
     private final ConcurrentHashMap<String, Long> externalIds = new ConcurrentHashMap<>();
     private final ConcurrentHashMap<String, Integer> nodeNames = new ConcurrentHashMap<>();
-    private final Map<Integer, List<GpuReading>> telemetry = new ConcurrentHashMap<>();
+    private final Map<Integer, NodeTelemetry> telemetry = new ConcurrentHashMap<>();
     private final Map<Integer, Long> heardAt = new ConcurrentHashMap<>();
     private final CopyOnWriteArrayList<EventListener> listeners = new CopyOnWriteArrayList<>();
     private final WantedDrains drains = new WantedDrains();
@@ -350,7 +350,7 @@ public final class ViewStore implements Views {
 
     /// Takes a node's newest telemetry.
     public void telemetry(int nodeId, List<GpuReading> readings) {
-        telemetry.put(nodeId, List.copyOf(readings));
+        telemetry.computeIfAbsent(nodeId, _ -> new NodeTelemetry()).set(readings);
     }
 
     @Override
@@ -542,7 +542,8 @@ public final class ViewStore implements Views {
 
     @Override
     public List<GpuReading> telemetry(int nodeId) {
-        return telemetry.getOrDefault(nodeId, List.of());
+        NodeTelemetry node = telemetry.get(nodeId);
+        return node == null ? List.of() : node.get();
     }
 
     @Override

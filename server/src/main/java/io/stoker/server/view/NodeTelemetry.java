@@ -1,0 +1,53 @@
+package io.stoker.server.view;
+
+import io.stoker.server.view.Views.GpuReading;
+import java.util.List;
+
+/// The newest readings of one node's GPUs, overwritten in place. Objects that live from one
+/// heartbeat to the next outlast a young collection, so on a large cluster they would fill the old
+/// generation, whose collection stops the controller. Safe on any thread.
+final class NodeTelemetry {
+
+    private static final int FIELDS = 10;
+
+    private long[] values = new long[0];
+
+    synchronized void set(List<GpuReading> readings) {
+        if (values.length != FIELDS * readings.size()) {
+            values = new long[FIELDS * readings.size()];
+        }
+        int at = 0;
+        for (GpuReading gpu : readings) {
+            values[at++] = gpu.index();
+            values[at++] = gpu.available() ? 1 : 0;
+            values[at++] = gpu.simulated() ? 1 : 0;
+            values[at++] = Double.doubleToRawLongBits(gpu.utilizationRatio());
+            values[at++] = gpu.memoryUsedBytes();
+            values[at++] = Double.doubleToRawLongBits(gpu.temperatureCelsius());
+            values[at++] = Double.doubleToRawLongBits(gpu.powerWatts());
+            values[at++] = gpu.energyMillijoules();
+            values[at++] = gpu.xid();
+            values[at++] = gpu.eccUncorrected();
+        }
+    }
+
+    synchronized List<GpuReading> get() {
+        GpuReading[] readings = new GpuReading[values.length / FIELDS];
+        int at = 0;
+        for (int i = 0; i < readings.length; i++) {
+            readings[i] =
+                    new GpuReading(
+                            (int) values[at++],
+                            values[at++] == 1,
+                            values[at++] == 1,
+                            Double.longBitsToDouble(values[at++]),
+                            values[at++],
+                            Double.longBitsToDouble(values[at++]),
+                            Double.longBitsToDouble(values[at++]),
+                            values[at++],
+                            values[at++],
+                            values[at++]);
+        }
+        return List.of(readings);
+    }
+}
