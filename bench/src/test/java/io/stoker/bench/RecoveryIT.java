@@ -65,4 +65,22 @@ class RecoveryIT {
         assertThat(row.get("jobs")).isEqualTo(4);
         assertThat((int) row.get("workersKilled") + (int) row.get("agentsKilled")).isPositive();
     }
+
+    @Test
+    void fullClusterTakesSubmissionsWhileJobsEndAndArePreempted() throws Exception {
+        Map<String, Object> row =
+                onlyRow(
+                        "realistic-live",
+                        "nodes=64",
+                        "queued=300",
+                        "backlog=low",
+                        "speed=1000",
+                        "warmUpSeconds=0",
+                        "seconds=3");
+
+        assertThat((int) row.get("submitted")).isGreaterThan(10);
+        assertThat((int) row.get("waiting")).isGreaterThan(100);
+        assertThat((long) row.get("completed")).isPositive();
+        assertThat((long) row.get("preempted")).isPositive();
+    }
 }

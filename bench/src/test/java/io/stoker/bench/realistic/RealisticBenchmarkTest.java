@@ -6,10 +6,13 @@ import static org.assertj.core.api.Assertions.within;
 
 import io.stoker.bench.harness.Benchmark;
 import io.stoker.bench.harness.Parameters;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -86,6 +89,31 @@ class RealisticBenchmarkTest {
 
         assertThat(rows.getFirst()).doesNotContainKey("toPriority");
         assertThat(rows.getFirst().get("cutOff")).asString().matches("after \\d+ of 400000 jobs");
+    }
+
+    @Test
+    void backfillPassExportsAFullClusterAndItsQueue(@TempDir Path folder) throws Exception {
+        Path file = folder.resolve("jobs.csv");
+        var row =
+                rows(
+                                new BackfillPassBenchmark(),
+                                "nodes=32",
+                                "queued=120",
+                                "rounds=1",
+                                "export=" + file)
+                        .getFirst();
+        List<String[]> jobs =
+                Files.readAllLines(file).stream().skip(1).map(line -> line.split(",", -1)).toList();
+        int[] heldGpus = new int[32];
+        for (String[] job : jobs) {
+            for (String node : job[6].isEmpty() ? new String[0] : job[6].split(" ")) {
+                heldGpus[Integer.parseInt(node)] += Integer.parseInt(job[1]);
+            }
+        }
+
+        assertThat(row).containsEntry("waiting", 120).containsEntry("tested", 120);
+        assertThat(heldGpus).containsOnly(8);
+        assertThat(jobs).filteredOn(job -> job[6].isEmpty()).hasSize(120);
     }
 
     @ParameterizedTest
