@@ -54,6 +54,7 @@ import io.stoker.dist.verb.health.HealthVerb;
 import io.stoker.dist.verb.profile.ProfileVerb;
 import io.stoker.dist.verb.simulate.ChaosVerb;
 import io.stoker.dist.verb.simulate.CompareVerb;
+import io.stoker.dist.verb.simulate.LearnVerb;
 import io.stoker.dist.verb.simulate.SimulateVerb;
 import io.stoker.dist.verb.simulate.TraceVerb;
 import io.stoker.dist.verb.simulate.WhatIfVerb;
@@ -130,6 +131,7 @@ public final class Verbs {
                 SimVerb.verb(),
                 new SimulateVerb(),
                 new CompareVerb(),
+                new LearnVerb(),
                 new WhatIfVerb(),
                 new ChaosVerb(),
                 TraceVerb.verb(),

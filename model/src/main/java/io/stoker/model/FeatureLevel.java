@@ -35,7 +35,7 @@ public final class FeatureLevel {
     /// workers when only its labels change.
     public static final int SIXTH = 6;
 
-    /// The depth of conservative backfilling.
+    /// The depth of conservative backfilling. The order `learned` and its weights.
     public static final int SEVENTH = 7;
 
     /// The newest level that this version understands.
@@ -133,7 +133,9 @@ public final class FeatureLevel {
     }
 
     private static int of(PolicySpec policy) {
-        if (policy.backfillDepth() != 0) {
+        if (policy.backfillDepth() != 0
+                || policy.order().equals(PolicySpec.LEARNED_ORDER)
+                || !policy.weights().isEmpty()) {
             return SEVENTH;
         }
         return policy.health().isEmpty() && !policy.recovers() ? FIRST : SERVICES;

@@ -25,6 +25,8 @@ import java.util.List;
 /// @param recovery how jobs go on after a node or GPU failed: one of [#RECOVERY_MODES]
 /// @param backfillDepth how many waiting jobs conservative backfilling promises a start; 0 for the
 ///   default, which is 100 where each promise needs a place and 10,000 where counting is exact
+/// @param weights the text of a file that `stoker learn` wrote, for the order `learned`; empty for
+///   the built-in weights
 public record PolicySpec(
         String order,
         String place,
@@ -38,7 +40,11 @@ public record PolicySpec(
         long usageHalfLifeMillis,
         String health,
         String recovery,
-        int backfillDepth) {
+        int backfillDepth,
+        String weights) {
+    /// The name of the order that uses [#weights()].
+    public static final String LEARNED_ORDER = "learned";
+
     /// The largest [#backfillDepth()].
     public static final int MAX_BACKFILL_DEPTH = 100_000;
 
@@ -90,7 +96,7 @@ public record PolicySpec(
         }
     }
 
-    /// Policies with the default depth of backfilling.
+    /// Policies with the default depth of backfilling and the built-in weights.
     public PolicySpec(
             String order,
             String place,
@@ -117,7 +123,8 @@ public record PolicySpec(
                 usageHalfLifeMillis,
                 health,
                 recovery,
-                0);
+                0,
+                "");
     }
 
     /// Policies that leave the health mode unset and recovery off.
@@ -184,6 +191,7 @@ public record PolicySpec(
                         + usageHalfLifeMillis)
                 + (recovers() ? ", recovery=" + recovery : "")
                 + (backfillDepth == 0 ? "" : ", backfillDepth=" + backfillDepth)
+                + (weights.isEmpty() ? "" : ", weights=" + Integer.toHexString(weights.hashCode()))
                 + (health.isEmpty() || !recordsHealth() ? "]" : ", health=" + health + "]");
     }
 
@@ -244,6 +252,10 @@ public record PolicySpec(
         return toBuilder().backfillDepth(value).build();
     }
 
+    public PolicySpec withWeights(String value) {
+        return toBuilder().weights(value).build();
+    }
+
     /// Collects the parts of a [PolicySpec]. Mutable, for one thread.
     public static final class Builder {
         private String order;
@@ -259,6 +271,7 @@ public record PolicySpec(
         private String health;
         private String recovery;
         private int backfillDepth;
+        private String weights;
 
         private Builder(PolicySpec from) {
             order = from.order;
@@ -274,6 +287,7 @@ public record PolicySpec(
             health = from.health;
             recovery = from.recovery;
             backfillDepth = from.backfillDepth;
+            weights = from.weights;
         }
 
         public Builder order(String value) {
@@ -341,6 +355,11 @@ public record PolicySpec(
             return this;
         }
 
+        public Builder weights(String value) {
+            weights = value;
+            return this;
+        }
+
         /// {@return the finished value}
         ///
         /// @throws IllegalArgumentException when a part is out of range or two contradict
@@ -358,7 +377,8 @@ public record PolicySpec(
                     usageHalfLifeMillis,
                     health,
                     recovery,
-                    backfillDepth);
+                    backfillDepth,
+                    weights);
         }
     }
 }

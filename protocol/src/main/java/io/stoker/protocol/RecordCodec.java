@@ -152,6 +152,7 @@ final class RecordCodec {
                         .setAgeingPerHour(policy.ageingPerHour())
                         .setReserveAfterMillis(policy.reserveAfterMillis())
                         .setElastic(policy.elastic())
+                        .setWeights(policy.weights())
                         .setBackfillDepth(policy.backfillDepth())
                         .setHealth(policy.health());
         // What an older version would have meant is not written, so its bytes stay the same.
@@ -194,7 +195,8 @@ final class RecordCodec {
                 halfLife(record.getUsageHalfLifeMillis()),
                 record.getHealth(),
                 record.getRecovery().isEmpty() ? "off" : record.getRecovery(),
-                record.getBackfillDepth());
+                record.getBackfillDepth(),
+                record.getWeights());
     }
 
     private static long halfLife(long written) {

@@ -164,7 +164,8 @@ abstract class RandomCluster extends RandomJobs {
                 1 + (positiveLong() >>> 1),
                 text(0, 9),
                 text(1, 9),
-                draws.below(PolicySpec.MAX_BACKFILL_DEPTH + 1));
+                draws.below(PolicySpec.MAX_BACKFILL_DEPTH + 1),
+                text(0, 99));
     }
 
     GeneratorSpec generator() {

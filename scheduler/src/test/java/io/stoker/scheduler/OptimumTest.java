@@ -197,7 +197,8 @@ class OptimumTest {
         "edf, none, 0.17, 0.05",
         "sjf, none, 0.05, 0.06",
         "srtf, none, 0.05, 0.06",
-        "srsf, none, 0.06, 0.06"
+        "srsf, none, 0.06, 0.06",
+        "learned, easy, 0.10, 0.08"
     })
     void ordersByCompletionTimeAndMakespan(
             String order, String backfill, double mostMean, double mostMakespan) {

@@ -22,7 +22,9 @@ public record Policy(String apiVersion, String kind, Spec spec, Choices choices)
             @Values({"off", "auto", "spare", "shrink", "restart", "wait"}) String recovery,
             @Doc(
                             "how many waiting jobs conservative backfilling promises a start, up to 100,000; 0 for the default")
-                    int backfillDepth) {}
+                    int backfillDepth,
+            @Doc("of the order `learned`: `built-in`, or the checksum of the cluster's own")
+                    String weights) {}
 
     public record Choices(
             List<String> order,

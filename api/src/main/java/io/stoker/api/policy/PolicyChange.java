@@ -24,4 +24,6 @@ public record PolicyChange(
         @Doc(
                         "how many waiting jobs conservative backfilling promises a start, up to 100,000; 0 for the default")
                 @Nullable Integer backfillDepth,
+        @Doc("of the order `learned`: the text of a file that `stoker learn` wrote, or `built-in`")
+                @Nullable String weights,
         @Doc("the same keys, one level down") @Nullable Map<String, Object> spec) {}

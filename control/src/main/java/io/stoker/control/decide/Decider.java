@@ -15,6 +15,7 @@ import io.stoker.model.RecoveryCommand.RecoverJob;
 import io.stoker.model.Rejection;
 import io.stoker.model.RightSizeCommand;
 import io.stoker.model.ServiceCommand;
+import io.stoker.scheduler.network.Weights;
 import io.stoker.scheduler.state.Policies;
 import java.util.List;
 
@@ -98,6 +99,16 @@ public final class Decider {
     }
 
     private static Decision setPolicy(Command.SetPolicy c) {
+        // The API and the file readers have said what is damaged; this guards the state.
+        try {
+            Weights.of(c.policy());
+        } catch (IllegalArgumentException damaged) {
+            return Decision.refused(
+                    unknownPolicy(
+                            "weights",
+                            "by this text",
+                            List.of("built-in", "a file of `stoker learn`")));
+        }
         if (Policies.order(c.policy()).isEmpty()) {
             return Decision.refused(
                     unknownPolicy("order", c.policy().order(), Policies.orderNames()));

@@ -137,7 +137,13 @@ class BrainFuzzTest {
                                     code, code == 0 ? Cause.SUCCESS : Cause.USER_ERROR, "")));
         }
         now += random.nextInt(20_000);
-        for (int steps = 0; !commands.isEmpty() || wakeAt <= now; steps++) {
+        int steps = 0;
+        while (!commands.isEmpty() || wakeAt <= now) {
+            // One gang may have 100,000 workers, and each reports once.
+            boolean report =
+                    commands.peek() instanceof Command.ReportWorkerStarted
+                            || commands.peek() instanceof Command.ReportWorkerExited;
+            steps += report ? 0 : 1;
             assertThat(steps).as("the brain comes to rest").isLessThan(100_000);
             if (commands.isEmpty()) {
                 wakeAt = Long.MAX_VALUE;

@@ -1,6 +1,7 @@
 package io.stoker.scheduler.order;
 
 import io.stoker.model.PolicySpec;
+import io.stoker.scheduler.network.Weights;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -19,6 +20,9 @@ public final class OrderTable {
     /// Priority, ageing and the points that queues have for their shares, added up.
     public static final String MULTIFACTOR = "multifactor";
 
+    /// A trained network chooses among the first jobs by `srsf`.
+    public static final String LEARNED = PolicySpec.LEARNED_ORDER;
+
     private static final Map<String, Function<PolicySpec, Order>> ORDERS = orders();
 
     private OrderTable() {}
@@ -36,6 +40,7 @@ public final class OrderTable {
         orders.put("gittins", _ -> GittinsIndex.empty());
         orders.put(FAIR, OrderTable::byPriority);
         orders.put(MULTIFACTOR, OrderTable::byPriority);
+        orders.put(LEARNED, policy -> new LearnedOrder(Weights.of(policy)));
         return orders;
     }
 
@@ -58,7 +63,7 @@ public final class OrderTable {
     /// {@return the orders that a queue may choose for its own jobs}
     public static List<String> ownNames() {
         return ORDERS.keySet().stream()
-                .filter(name -> !name.equals(FAIR) && !name.equals(MULTIFACTOR))
+                .filter(name -> !List.of(FAIR, MULTIFACTOR, LEARNED).contains(name))
                 .toList();
     }
 }

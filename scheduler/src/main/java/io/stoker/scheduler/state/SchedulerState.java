@@ -8,6 +8,8 @@ import io.stoker.model.ReservationImage;
 import io.stoker.model.TopologyRules;
 import io.stoker.model.UsageImage;
 import io.stoker.scheduler.capacity.FreeIndex;
+import io.stoker.scheduler.learned.LearnedLine;
+import io.stoker.scheduler.order.LearnedOrder;
 import io.stoker.scheduler.order.Order;
 import io.stoker.scheduler.order.OrderTable;
 import io.stoker.scheduler.queue.FairLine;
@@ -165,6 +167,10 @@ public record SchedulerState(
     /// {@return the turns of a policy; empty when one order ranks all jobs}
     public Optional<Line> turns(PolicySpec policy, Realm realm, long now) {
         Tenants tenants = running().tenants();
+        if (pending.order() instanceof LearnedOrder learned) {
+            return Optional.of(
+                    new LearnedLine(learned, realm, free, tenants, pending.hasOwnOrders()));
+        }
         return switch (policy.order()) {
             case OrderTable.FAIR -> Optional.of(new FairLine(realm, free(), tenants, now));
             case OrderTable.MULTIFACTOR ->

@@ -151,7 +151,8 @@ class OrdersTest {
                         "las",
                         "gittins",
                         "fair",
-                        "multifactor");
+                        "multifactor",
+                        "learned");
         assertThat(Policies.placementNames()).startsWith("best-fit", "first-fit", "spread");
         assertThat(Policies.order(PolicySpec.DEFAULT.withOrder("lifo"))).isEmpty();
         assertThat(Policies.placement("fit")).isEmpty();

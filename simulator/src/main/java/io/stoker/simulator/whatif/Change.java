@@ -9,6 +9,7 @@ import io.stoker.model.NodeState;
 import io.stoker.model.QueueSpec;
 import io.stoker.model.Realm;
 import io.stoker.model.StateImage;
+import io.stoker.scheduler.network.Weights;
 import io.stoker.simulator.failure.FailureProfile;
 import io.stoker.simulator.failure.MoreOften;
 import java.util.ArrayList;
@@ -47,7 +48,7 @@ public sealed interface Change {
 
     /// Other policies.
     ///
-    /// @param values by the keys of `stoker policy`
+    /// @param values by the keys of `stoker policy`; `weights` has the text of the file, or none
     record Policy(SortedMap<String, String> values) implements Change {
         public Policy {
             values = java.util.Collections.unmodifiableSortedMap(new TreeMap<>(values));
@@ -56,8 +57,15 @@ public sealed interface Change {
         @Override
         public String words() {
             return values.entrySet().stream()
-                    .map(each -> each.getKey() + "=" + each.getValue())
+                    .map(each -> each.getKey() + "=" + shown(each.getKey(), each.getValue()))
                     .collect(Collectors.joining(" "));
+        }
+
+        private static String shown(String key, String value) {
+            if (!key.equals("weights")) {
+                return value;
+            }
+            return value.isEmpty() ? "built-in" : Weights.parse(value).checksum();
         }
 
         @Override

@@ -29,6 +29,7 @@ final class PolicyKeys {
             case "backfill" -> policy.backfill(value);
             case "backfillDepth" ->
                     policy.backfillDepth(whole(key, value, PolicySpec.MAX_BACKFILL_DEPTH));
+            case "weights" -> policy.weights(value);
             case "preemption" -> policy.preemption(value);
             case "defragment" -> policy.defragment(value);
             case "health" -> policy.health(value);
@@ -45,7 +46,7 @@ final class PolicyKeys {
             default ->
                     throw new IllegalArgumentException(
                             ("--set: there is no policy \"%s\"; there is order, place, backfill, backfillDepth, preemption, defragment,"
-                                            + " health, recovery, elastic, strict, ageingPerHour, reserveAfterSeconds, usageHalfLifeSeconds")
+                                            + " health, recovery, elastic, strict, ageingPerHour, reserveAfterSeconds, usageHalfLifeSeconds, weights")
                                     .formatted(key));
         }
     }

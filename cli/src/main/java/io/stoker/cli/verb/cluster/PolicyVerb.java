@@ -8,9 +8,11 @@ import io.stoker.cli.core.Options;
 import io.stoker.cli.core.Session;
 import io.stoker.cli.output.Listing;
 import io.stoker.cli.verb.Servers;
+import io.stoker.scheduler.network.Weights;
 import io.stoker.spec.document.Quantities;
 import io.stoker.spec.document.Suggestions;
 import io.stoker.spec.json.Json;
+import io.stoker.spec.text.WeightsFile;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -29,7 +31,8 @@ public final class PolicyVerb extends NamedVerb {
                 List.of(
                         "stoker policy",
                         "stoker policy order=fair place=fgd",
-                        "stoker policy backfill=easy preemption=priority"));
+                        "stoker policy backfill=easy preemption=priority",
+                        "stoker policy order=learned backfill=easy weights=ours.weights"));
     }
 
     @Override
@@ -45,14 +48,15 @@ public final class PolicyVerb extends NamedVerb {
         if (!arguments.positionals().isEmpty()) {
             policy =
                     client.changePolicy(
-                                    changes(arguments.positionals(), policy.at("spec")).members())
+                                    changes(arguments.positionals(), policy.at("spec"), session)
+                                            .members())
                             .json();
         }
         listing().print(session, Listing.format(arguments), policy, settings(policy));
         return ExitCode.OK;
     }
 
-    private static Json.Obj changes(List<String> words, Json now) {
+    private static Json.Obj changes(List<String> words, Json now, Session session) {
         Map<String, Json> changes = new LinkedHashMap<>();
         for (String word : words) {
             int equals = word.indexOf('=');
@@ -67,9 +71,21 @@ public final class PolicyVerb extends NamedVerb {
                                 .formatted(
                                         key, Suggestions.hint(key, keys), String.join(", ", keys)));
             }
-            changes.put(key, value(word.substring(equals + 1), now.at(key)));
+            String text = word.substring(equals + 1);
+            changes.put(
+                    key, key.equals("weights") ? weights(text, session) : value(text, now.at(key)));
         }
         return new Json.Obj(changes);
+    }
+
+    /// The controller gets the file's text, since it may run on another machine.
+    private static Json weights(String name, Session session) {
+        try {
+            String text = WeightsFile.read(name, session::path, Weights::normalized);
+            return Json.of(text.isEmpty() ? WeightsFile.BUILT_IN : text);
+        } catch (IllegalArgumentException wrong) {
+            throw CliFailure.usage(String.valueOf(wrong.getMessage()));
+        }
     }
 
     /// A value in the type that the key has now; the controller says what is wrong with it.

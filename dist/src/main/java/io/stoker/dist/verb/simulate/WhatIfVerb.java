@@ -9,11 +9,13 @@ import io.stoker.cli.core.Session;
 import io.stoker.cli.output.Listing;
 import io.stoker.model.ArrayTask;
 import io.stoker.model.StateImage;
+import io.stoker.scheduler.network.Weights;
 import io.stoker.simulator.edge.experiment.ExperimentException;
 import io.stoker.simulator.edge.trace.TraceException;
 import io.stoker.simulator.whatif.Change;
 import io.stoker.simulator.whatif.Outlook;
 import io.stoker.simulator.whatif.WhatIf;
+import io.stoker.spec.text.WeightsFile;
 import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.List;
@@ -96,7 +98,7 @@ public final class WhatIfVerb extends NamedVerb {
     @Override
     public int run(Arguments arguments, Session session) {
         try {
-            List<Change> changes = changes(arguments);
+            List<Change> changes = changes(arguments, session);
             List<List<Change>> columns =
                     arguments.has("--together") && !changes.isEmpty()
                             ? List.of(changes)
@@ -132,11 +134,12 @@ public final class WhatIfVerb extends NamedVerb {
         return values;
     }
 
-    private static List<Change> changes(Arguments arguments) {
+    private static List<Change> changes(Arguments arguments, Session session) {
         List<Change> changes = new ArrayList<>();
         TreeMap<String, String> together = new TreeMap<>();
         for (String set : arguments.texts("--set")) {
             Map<String, String> values = SimulateVerb.pairs(List.of(set.split(",")), "--set");
+            values.computeIfPresent("weights", (_, name) -> weights(name, session));
             together.putAll(values);
             if (!arguments.has("--together")) {
                 changes.add(new Change.Policy(new TreeMap<>(values)));
@@ -171,6 +174,14 @@ public final class WhatIfVerb extends NamedVerb {
         WhatIfSource.span(arguments, "--checkpoint")
                 .ifPresent(every -> changes.add(new Change.Checkpoint(every)));
         return changes;
+    }
+
+    private static String weights(String name, Session session) {
+        try {
+            return WeightsFile.read(name, session::path, Weights::normalized);
+        } catch (IllegalArgumentException wrong) {
+            throw CliFailure.usage(String.valueOf(wrong.getMessage()));
+        }
     }
 
     private static BigDecimal number(String option, String text) {

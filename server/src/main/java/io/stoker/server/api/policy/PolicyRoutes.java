@@ -8,6 +8,7 @@ import io.stoker.model.AccessRole;
 import io.stoker.model.Command;
 import io.stoker.model.FeatureLevel;
 import io.stoker.model.PolicySpec;
+import io.stoker.scheduler.network.Weights;
 import io.stoker.scheduler.state.Policies;
 import io.stoker.server.api.resource.ResourceApi;
 import io.stoker.server.http.Asking;
@@ -18,6 +19,7 @@ import io.stoker.server.http.Request;
 import io.stoker.server.http.Route;
 import io.stoker.server.view.Views;
 import io.stoker.spec.document.Fields;
+import io.stoker.spec.text.WeightsFile;
 import java.util.List;
 import java.util.Optional;
 
@@ -71,7 +73,8 @@ public final class PolicyRoutes implements ResourceApi {
                         now.usageHalfLifeMillis() / 1000.0,
                         now.healthMode(),
                         now.recovery(),
-                        now.backfillDepth()),
+                        now.backfillDepth(),
+                        weightsName(now)),
                 new Policy.Choices(
                         Policies.orderNames(),
                         Policies.placementNames(),
@@ -94,6 +97,9 @@ public final class PolicyRoutes implements ResourceApi {
         if (wanted.backfillDepth() != 0) {
             asking.requireFeatureLevel(FeatureLevel.SEVENTH, "backfill depths");
         }
+        if (wanted.order().equals(PolicySpec.LEARNED_ORDER) || !wanted.weights().isEmpty()) {
+            asking.requireFeatureLevel(FeatureLevel.SEVENTH, "learned orders");
+        }
         if (!wanted.equals(before)) {
             asking.ask(at -> new Command.SetPolicy(at, wanted, Callers.by(request)));
         }
@@ -114,6 +120,7 @@ public final class PolicyRoutes implements ResourceApi {
                                                         0,
                                                         PolicySpec.MAX_BACKFILL_DEPTH)
                                                 .orElse(before.backfillDepth()))
+                        .withWeights(weights(before, fields))
                         .withPreemption(fields.text("preemption").orElse(before.preemption()))
                         .withDefragment(fields.text("defragment").orElse(before.defragment()))
                         .withHealth(
@@ -138,5 +145,20 @@ public final class PolicyRoutes implements ResourceApi {
                                         .orElse(before.usageHalfLifeMillis()));
         inner.ifPresent(Fields::finish);
         return changed;
+    }
+
+    private static String weightsName(PolicySpec policy) {
+        return policy.weights().isEmpty() ? WeightsFile.BUILT_IN : Weights.of(policy).checksum();
+    }
+
+    /// The name that a reply gave changes nothing, so that a client can send back what it read.
+    private static String weights(PolicySpec before, Fields fields) {
+        String given = fields.text("weights").orElse(weightsName(before));
+        if (given.equals(weightsName(before))) {
+            return before.weights();
+        }
+        return given.equals(WeightsFile.BUILT_IN)
+                ? ""
+                : fields.made("weights", before.weights(), () -> Weights.normalized(given));
     }
 }

@@ -5,6 +5,7 @@ import io.stoker.model.NodeSpec;
 import io.stoker.model.PolicySpec;
 import io.stoker.model.QueueSpec;
 import io.stoker.model.edge.SmallFile;
+import io.stoker.scheduler.network.Weights;
 import io.stoker.scheduler.state.Policies;
 import io.stoker.simulator.edge.trace.TraceFolder;
 import io.stoker.simulator.fleet.FleetModel;
@@ -18,6 +19,7 @@ import io.stoker.simulator.workload.SavingArrivals;
 import io.stoker.spec.document.Quantities;
 import io.stoker.spec.document.Tree;
 import io.stoker.spec.text.TextInput;
+import io.stoker.spec.text.WeightsFile;
 import java.io.IOException;
 import java.nio.charset.MalformedInputException;
 import java.nio.file.NoSuchFileException;
@@ -73,6 +75,7 @@ public final class Experiments {
                     "pools",
                     "queues",
                     "order",
+                    "weights",
                     "place",
                     "strict",
                     "ageingPerHour",
@@ -108,7 +111,7 @@ public final class Experiments {
     private static final Map<String, List<String>> NOT_YET =
             new java.util.TreeMap<>(
                     Map.of(
-                            "order", List.of("fair", "learned"),
+                            "order", List.of("fair"),
                             "place", List.of("topology", "thermal")));
 
     private final TraceFolder traces;
@@ -201,7 +204,7 @@ public final class Experiments {
         World world =
                 World.of(nodes).toBuilder()
                         .fleet(fleet)
-                        .policy(policy(fields))
+                        .policy(policy(fields).withWeights(weights(fields, folder)))
                         .queues(queues)
                         .tariff(PricesReader.read(fields, nodes))
                         .powerBudgets(PowerReader.read(fields, nodes))
@@ -309,6 +312,16 @@ public final class Experiments {
                         fields.duration("reserveAfter").orElse(normal.reserveAfterMillis()))
                 .withUsageHalfLifeMillis(
                         fields.duration("usageHalfLife").orElse(normal.usageHalfLifeMillis()));
+    }
+
+    private static String weights(Section fields, Path folder) {
+        try {
+            return fields.text("weights")
+                    .map(name -> WeightsFile.read(name, folder::resolve, Weights::normalized))
+                    .orElse("");
+        } catch (IllegalArgumentException wrong) {
+            throw new ExperimentException(fields.at("weights"), String.valueOf(wrong.getMessage()));
+        }
     }
 
     /// {@return the kind of preemption; YAML reads a bare `off` as false}

@@ -24,6 +24,7 @@ record RepackKeys(Overhead overhead, int slowdownMilli) {
                     "reserveAfter",
                     "backfill",
                     "backfillDepth",
+                    "weights",
                     "preemption",
                     "defragment",
                     "health",
