@@ -156,7 +156,7 @@ public final class FreeIndex {
     }
 
     /// {@return the GPUs of a node, free or not; 0 for a node nobody added}
-    long gpusOf(int node) {
+    public long gpusOf(int node) {
         return nodes.knows(node) ? classAt(node).allGpus() : 0;
     }
 

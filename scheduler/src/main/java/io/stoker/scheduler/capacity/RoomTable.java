@@ -7,16 +7,21 @@ import io.stoker.model.Realm;
 import io.stoker.model.WorkerRequest;
 import io.stoker.scheduler.job.ChangeLog;
 import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
 
 /// How many workers of one kind have room on each node and in each domain.
 ///
 /// Counted once, then kept by what the log of changes says: a gang that comes or goes costs a few
 /// additions a worker, and finding the tightest rack of 12,500 nodes reads one number a rack. A
-/// transaction that was rolled back leaves no trace. Mutable, one writer.
+/// transaction that was rolled back leaves no trace. A table that is new or far behind counts only
+/// the nodes with enough free GPUs, which are few in a full cluster. Mutable, one writer.
 public final class RoomTable {
 
     /// Bits of [#tightness] that count GPUs.
     public static final int GPU_BITS = 7;
+
+    /// Nodes of one page of [#fits].
+    private static final int PAGE = 64;
 
     private final NodeTable nodes;
     private final NodeClasses classes;
@@ -25,7 +30,10 @@ public final class RoomTable {
     private final WorkerRequest request;
     private final long[] barred;
     private long[][] masksOfClass = new long[0][];
-    private int[] fits = new int[0];
+
+    /// By node, in pages; a page that never had room is null.
+    private int[] @Nullable [] fits = new int[0][];
+
     private final long[][] sums = new long[Domains.LEVELS][0];
     private long readUpTo;
     private long madeFor = -1;
@@ -58,7 +66,13 @@ public final class RoomTable {
     public RoomTable without(long[] hiddenNodes) {
         RoomTable copy = new RoomTable(nodes, classes, domains, realm, request, hiddenNodes);
         copy.masksOfClass = masksOfClass;
-        copy.fits = fits.clone();
+        copy.fits = new int[fits.length][];
+        for (int page = 0; page < fits.length; page++) {
+            int[] own = fits[page];
+            if (own != null) {
+                copy.fits[page] = own.clone();
+            }
+        }
         for (int level = 0; level < Domains.LEVELS; level++) {
             copy.sums[level] = sums[level].clone();
         }
@@ -67,7 +81,7 @@ public final class RoomTable {
         for (int word = 0; word < hiddenNodes.length; word++) {
             for (long left = hiddenNodes[word]; left != 0; left &= left - 1) {
                 int node = (word << 6) + Long.numberOfTrailingZeros(left);
-                if (node < copy.fits.length) {
+                if (node < fits.length * PAGE) {
                     copy.put(node, 0);
                 }
             }
@@ -95,45 +109,67 @@ public final class RoomTable {
 
     /// {@return how many workers have room on a node, by the last [#refresh]}
     public int on(int node) {
-        return fits[node];
+        int[] page = fits[node / PAGE];
+        return page == null ? 0 : page[node % PAGE];
     }
 
     /// {@return how many workers have room in a domain, by the last [#refresh]}
     public long in(Level level, int number) {
-        return level == Level.NODE ? fits[number] : sums[level.ordinal()][number];
+        return level == Level.NODE ? on(number) : sums[level.ordinal()][number];
     }
 
     /// Reads what changed since it was last read.
     public void refresh() {
-        if (madeFor != domains.version() || fits.length != nodes.limit()) {
-            make();
-            return;
-        }
         ChangeLog log = nodes.moved;
-        if (log.holds(readUpTo)) {
-            long end = log.written();
+        long end = log.written();
+        if (madeFor != domains.version() || fits.length != Math.ceilDiv(nodes.limit(), PAGE)) {
+            masksOfClass = new long[classes.count()][];
+            madeFor = domains.version();
+            recount();
+        } else if (!log.holds(readUpTo) || isFarBehind(end - readUpTo)) {
+            recount();
+        } else {
             for (long at = readUpTo; at < end; at++) {
                 look(log.at(at));
             }
+        }
+        readUpTo = end;
+    }
+
+    /// {@return whether a recount costs less than reading so many changes}
+    private boolean isFarBehind(long changes) {
+        long left = changes - fits.length / 4 - classes.count();
+        if (left <= 0 || !wholeGpus()) {
+            return left > nodes.limit();
+        }
+        for (int number = 0; number < classes.count(); number++) {
+            left -= classes.at(number).pools().getFirst().fitting(request.gpus());
+        }
+        return left > 0;
+    }
+
+    /// {@return whether a worker wants one or more whole GPUs}
+    public boolean wholeGpus() {
+        GpuRequest gpus = request.gpus();
+        return gpus.count() > 0 && !gpus.fractional() && !gpus.wantsMig();
+    }
+
+    private void recount() {
+        fits = new int[Math.ceilDiv(nodes.limit(), PAGE)][];
+        for (int level = Level.RACK.ordinal(); level < Domains.LEVELS; level++) {
+            sums[level] = new long[domains.count(Domains.level(level))];
+        }
+        if (wholeGpus()) {
+            for (int number = 0; number < classes.count(); number++) {
+                // The first pool of a class has all its GPUs.
+                NodePool all = classes.at(number).pools().getFirst();
+                all.forEachNode(request.gpus().count(), this::look);
+            }
         } else {
-            for (int node = 0; node < fits.length; node++) {
+            for (int node = 0; node < nodes.limit(); node++) {
                 look(node);
             }
         }
-        readUpTo = log.written();
-    }
-
-    private void make() {
-        masksOfClass = new long[classes.count()][];
-        fits = new int[nodes.limit()];
-        for (int level = 0; level < Domains.LEVELS; level++) {
-            sums[level] = new long[domains.count(Domains.level(level))];
-        }
-        for (int node = 0; node < fits.length; node++) {
-            look(node);
-        }
-        readUpTo = nodes.moved.written();
-        madeFor = domains.version();
     }
 
     private void look(int node) {
@@ -141,11 +177,16 @@ public final class RoomTable {
     }
 
     private void put(int node, int room) {
-        int change = room - fits[node];
+        int change = room - on(node);
         if (change == 0) {
             return;
         }
-        fits[node] = room;
+        int[] page = fits[node / PAGE];
+        if (page == null) {
+            page = new int[PAGE];
+            fits[node / PAGE] = page;
+        }
+        page[node % PAGE] = room;
         for (int level = Level.RACK.ordinal(); level < Domains.LEVELS; level++) {
             int number = domains.numberOf(Domains.level(level), node);
             if (number != Domains.NONE) {

@@ -4,6 +4,7 @@ import io.stoker.scheduler.job.PendingJob;
 import io.stoker.scheduler.job.RunningGang;
 import io.stoker.scheduler.preemption.Rivalry.Rival;
 import io.stoker.scheduler.running.HolderTable;
+import io.stoker.scheduler.running.OfferBounds;
 import java.util.Set;
 
 /// The waiting job that room is searched for, in numbers: a look at an entry of [HolderTable] tells
@@ -92,24 +93,22 @@ final class Challenger {
     Rival rival(long[] row, int node, int entry) {
         return new Rival(
                 holders.gang(node, entry),
-                major(row, entry),
-                minor(row, entry),
+                holders.major(row, entry),
+                holders.minor(row, entry),
                 HolderTable.price(row, entry, now));
     }
 
     /// {@return how the gang compares to a rival: below 0 when it is further behind, whatever they
     /// cost}
     int compareRanks(long[] row, int entry, Rival other) {
-        int majors = Long.compare(major(row, entry), other.major());
-        return majors != 0 ? majors : Long.compare(minor(row, entry), other.minor());
+        int majors = Long.compare(holders.major(row, entry), other.major());
+        return majors != 0 ? majors : Long.compare(holders.minor(row, entry), other.minor());
     }
 
-    private long major(long[] row, int entry) {
-        // The complement turns the order round without overflow.
-        return byOrder ? ~HolderTable.orderMajor(row, entry) : HolderTable.priority(row, entry);
-    }
-
-    private long minor(long[] row, int entry) {
-        return byOrder ? ~HolderTable.orderMinor(row, entry) : 0;
+    /// {@return the limits outside which no gang is stopped for the job}
+    OfferBounds.Reach reach() {
+        return mayReclaim
+                ? new OfferBounds.Reach(Long.MAX_VALUE, Long.MIN_VALUE)
+                : new OfferBounds.Reach(byOrder ? Long.MAX_VALUE : mostPriority, major);
     }
 }

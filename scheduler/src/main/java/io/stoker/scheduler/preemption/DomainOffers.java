@@ -2,20 +2,12 @@ package io.stoker.scheduler.preemption;
 
 import io.stoker.scheduler.preemption.Offers.Offer;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.PriorityQueue;
 
 /// The best offers of one domain that make room for a gang there, and no more than it takes.
 /// Mutable.
 final class DomainOffers {
-
-    /// The cheapest domain first: the one whose last victim is furthest behind, then by price.
-    static final Comparator<DomainOffers> FIRST =
-            Comparator.comparingLong(DomainOffers::major)
-                    .thenComparingLong(DomainOffers::minor)
-                    .thenComparingLong(DomainOffers::price)
-                    .thenComparingInt(DomainOffers::number);
 
     private final int number;
     private final long wanted;
@@ -68,15 +60,16 @@ final class DomainOffers {
         }
     }
 
-    private long major() {
+    /// {@return the rank of the last victim}
+    long major() {
         return worstFirst.isEmpty() ? Long.MIN_VALUE : worst().last().major();
     }
 
-    private long minor() {
+    long minor() {
         return worstFirst.isEmpty() ? Long.MIN_VALUE : worst().last().minor();
     }
 
-    private long price() {
+    long price() {
         return price;
     }
 

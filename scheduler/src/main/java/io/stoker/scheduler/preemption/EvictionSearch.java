@@ -119,25 +119,29 @@ final class EvictionSearch {
         if (!anybody) {
             return new Result.Nothing(Long.MAX_VALUE);
         }
-        boolean takenOver = shares && known.isPresent() && offers.takeOver(known.get());
-        if (!takenOver) {
-            steps += offers.steps();
+        boolean tried = shares && known.isPresent();
+        boolean takenOver = tried && offers.takeOver(known.get());
+        if (tried && !takenOver) {
+            steps += offers.takeSteps();
             offers = offers(spare);
-            offers.gather(mostSteps - steps);
         }
-        steps += offers.steps();
-        List<DomainOffers> domains = offers.enough();
-        Optional<Result.Found> found = countable ? count(domains) : Optional.empty();
+        DomainRanking domains = offers.gather(mostSteps - steps, takenOver);
+        Optional<Result.Found> found = countable ? count(domains, offers) : Optional.empty();
         if (found.isPresent() && spare > 0) {
-            left = Optional.of(spare(domains.getFirst(), takenOver ? known : Optional.empty()));
+            left = Optional.of(spare(domains.get(0), takenOver ? known : Optional.empty()));
         }
-        if (found.isEmpty() && (!countable || !domains.isEmpty()) && steps <= mostSteps) {
-            found = tryOut(candidates(domains, offers.everybody()));
+        if (found.isEmpty() && (!countable || domains.has(0)) && !isOverBudget(offers)) {
+            List<Rival> candidates = candidates(domains, offers.everybody());
+            found = isOverBudget(offers) ? found : tryOut(candidates);
         }
-        if (steps > mostSteps) {
-            return new Result.Expired(steps);
-        }
-        return found.isPresent() ? found.get() : new Result.Nothing(offers.againAt());
+        Result result = found.isPresent() ? found.get() : new Result.Nothing(offers.againAt());
+        return isOverBudget(offers) ? new Result.Expired(steps) : result;
+    }
+
+    /// {@return whether the steps are used up, with those that `offers` took meanwhile}
+    private boolean isOverBudget(Offers offers) {
+        steps += offers.takeSteps();
+        return steps > mostSteps;
     }
 
     private Offers offers(long spare) {
@@ -178,12 +182,10 @@ final class EvictionSearch {
         return level == Level.ISLAND ? Level.NODE : level;
     }
 
-    private Optional<Result.Found> count(List<DomainOffers> domains) {
+    private Optional<Result.Found> count(DomainRanking domains, Offers offers) {
         Level level = level();
-        for (DomainOffers domain : domains) {
-            if (steps > mostSteps) {
-                break;
-            }
+        for (int i = 0; domains.has(i) && !isOverBudget(offers); i++) {
+            DomainOffers domain = domains.get(i);
             VictimSet victims =
                     new VictimSet(
                             rooms,
@@ -210,10 +212,10 @@ final class EvictionSearch {
 
     /// {@return everybody who may be stopped, in the order in which they are tried: first those of
     /// the domains that could hold the gang by plain numbers, and whoever else is there}
-    private List<Rival> candidates(List<DomainOffers> domains, List<Rival> everybody) {
+    private List<Rival> candidates(DomainRanking domains, List<Rival> everybody) {
         Map<Long, Rival> inOrder = new LinkedHashMap<>();
-        for (DomainOffers domain : domains) {
-            for (Offer offer : domain.bestFirst()) {
+        for (int i = 0; domains.has(i); i++) {
+            for (Offer offer : domains.get(i).bestFirst()) {
                 offer.rivals().forEach(each -> inOrder.putIfAbsent(each.gang().epoch(), each));
             }
         }

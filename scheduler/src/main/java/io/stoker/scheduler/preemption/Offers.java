@@ -10,10 +10,10 @@ import io.stoker.scheduler.capacity.RoomTable;
 import io.stoker.scheduler.job.RunningGang;
 import io.stoker.scheduler.preemption.Rivalry.Rival;
 import io.stoker.scheduler.running.HolderTable;
+import io.stoker.scheduler.running.OfferBounds;
 import io.stoker.scheduler.running.RunningJobs;
 import io.stoker.scheduler.running.RunningJobs.Holding;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -23,9 +23,9 @@ import java.util.Map;
 /// more, for the second, and so on, the rivals that make room for it.
 ///
 /// Of each domain only the best offers are kept that make room for the gang ([DomainOffers]). Most
-/// nodes can not beat those: a look at the numbers of who is there ([HolderTable]) bounds from
-/// below what an offer would cost, and only the others are looked at closer. So 12,500 full nodes
-/// cost one look at 100,000 entries and some dozens of closer ones.
+/// nodes can not beat those. Nodes are visited in the order of their [OfferBounds] until a bound is
+/// worse than the offers in hand; where the gang must stay in one domain, domains are
+/// ([DomainRanking]).
 final class Offers {
 
     /// Room for more workers on one node.
@@ -58,7 +58,7 @@ final class Offers {
     private Rival[] rivals = new Rival[MOST_RIVALS];
     private final long now;
     private int steps;
-    private long againAt = Long.MAX_VALUE;
+    private int reported;
 
     /// @param level the level of the domains that are told apart
     /// @param workers how many workers a domain is to have room for
@@ -87,64 +87,83 @@ final class Offers {
         }
     }
 
-    /// {@return nodes and workers looked at}
-    int steps() {
-        return steps;
+    /// {@return nodes and workers looked at since the last call}
+    int takeSteps() {
+        int taken = steps - reported;
+        reported = steps;
+        return taken;
     }
 
-    /// Looks at the nodes, until it has taken more than `mostSteps`.
-    void gather(int mostSteps) {
-        int limit = Math.min(holders.nodeLimit(), free.nodeLimit());
-        long[] hope = hope(limit);
-        for (int node = 0; node < limit && steps <= mostSteps; node++) {
-            int domain = free.domains().numberOf(level, node);
-            if (domain != Domains.NONE
-                    && domains[domain].wanted() > 0
-                    && hope[domain] >= domains[domain].wanted()
-                    && holders.size(node) > 0
-                    && rooms.takesWork(node)) {
-                steps++;
-                if (mayHelp(node, domains[domain])) {
-                    look(node, domains[domain]);
-                }
+    /// Looks at the nodes, until it has taken more than `mostSteps`. Below the level of the cluster
+    /// it does so only as the domains are asked for.
+    ///
+    /// @param known whether [#takeOver] has found the offers already
+    /// @return the domains that could hold the gang
+    DomainRanking gather(int mostSteps, boolean known) {
+        int each = rooms.wholeGpus() ? request.gpus().count() : 1;
+        OfferBounds bounds = holders.bounds(each, free);
+        OfferBounds.Reach reach = challenger.reach();
+        DomainRanking ranking =
+                new DomainRanking(
+                        bounds,
+                        reach,
+                        this::nodesOf,
+                        domain -> gatherIn(domain, bounds, mostSteps),
+                        rooms.wholeGpus()
+                                ? Math.max(1, bounds.maxGpus() / each)
+                                : Integer.MAX_VALUE);
+        for (DomainOffers domain : domains) {
+            if (known || domain.wanted() <= 0) {
+                ranking.addGathered(domain);
+            } else if (level != Level.CLUSTER) {
+                ranking.add(domain);
+            } else if (domain.number() == free.domains().cluster(rooms.realm())) {
+                gatherCheapestFirst(domain, bounds, mostSteps);
+                ranking.addGathered(domain);
+            }
+        }
+        steps += ranking.steps();
+        return ranking;
+    }
+
+    private int[] nodesOf(int domain) {
+        return free.domains().at(level, domain).nodes();
+    }
+
+    private void gatherCheapestFirst(DomainOffers domain, OfferBounds bounds, int mostSteps) {
+        OfferBounds.Cursor cursor = bounds.new Cursor(challenger.reach());
+        for (int node = cursor.next();
+                node >= 0 && steps <= mostSteps && !isBeaten(node, bounds, domain);
+                node = cursor.next()) {
+            visit(node, domain);
+        }
+    }
+
+    private void gatherIn(DomainOffers domain, OfferBounds bounds, int mostSteps) {
+        OfferBounds.Reach reach = challenger.reach();
+        for (int node : nodesOf(domain.number())) {
+            if (steps <= mostSteps
+                    && bounds.mayOffer(node, reach)
+                    && !isBeaten(node, bounds, domain)) {
+                visit(node, domain);
             }
         }
     }
 
-    /// {@return for each domain how many more workers there could be room for at most, counting the
-    /// GPUs of all who may be stopped}. A large gang that has no hope costs this and no more.
-    private long[] hope(int limit) {
-        long[] most = new long[domains.length];
-        int each = request.gpus().count();
-        if (each == 0 || request.gpus().fractional() || request.gpus().wantsMig()) {
-            Arrays.fill(most, Long.MAX_VALUE);
-            return most;
+    private static boolean isBeaten(int node, OfferBounds bounds, DomainOffers best) {
+        if (!best.full()) {
+            return false;
         }
-        for (int node = 0; node < limit; node++) {
-            int domain = free.domains().numberOf(level, node);
-            if (domain == Domains.NONE || domains[domain].wanted() <= 0) {
-                continue;
-            }
-            if (domains[domain].wanted() == 1) {
-                most[domain] = 1;
-            } else if (rooms.takesWork(node)) {
-                most[domain] += (rooms.usableGpus(node) + gpusToCome(node)) / each;
-            }
-        }
-        return most;
+        Offer worst = best.worst();
+        Rival last = worst.last();
+        return bounds.compare(node, last.major(), last.minor(), worst.price(), worst.node()) > 0;
     }
 
-    private int gpusToCome(int node) {
-        long[] row = holders.row(node);
-        int gpus = 0;
-        for (int entry = 0; entry < holders.size(node); entry++) {
-            if (challenger.takes(row, node, entry)) {
-                gpus += HolderTable.gpus(row, entry);
-            } else {
-                againAt = Math.min(againAt, challenger.takesFrom(row, node, entry));
-            }
+    private void visit(int node, DomainOffers domain) {
+        steps++;
+        if (rooms.takesWork(node) && mayHelp(node, domain)) {
+            look(node, domain);
         }
-        return gpus;
     }
 
     /// Takes over what another search left, and looks only at nodes that changed since.
@@ -182,23 +201,32 @@ final class Offers {
         return gain >= domain.wanted();
     }
 
-    /// {@return the domains that could hold the gang, the cheapest first}
-    List<DomainOffers> enough() {
-        return Arrays.stream(domains)
-                .filter(DomainOffers::enough)
-                .sorted(DomainOffers.FIRST)
-                .toList();
-    }
-
     /// {@return whether some domain has room for as many workers without any offer}
     boolean needless() {
-        return Arrays.stream(domains).anyMatch(domain -> domain.wanted() <= 0);
+        for (DomainOffers domain : domains) {
+            if (domain.wanted() <= 0) {
+                return true;
+            }
+        }
+        return false;
     }
 
-    /// {@return when the first gang that was looked at may be stopped, of those that have not run
-    /// for their minimum time, epoch ms; far in the future for never}
+    /// {@return when the first gang in a domain without room may be stopped, of those that have not
+    /// run for their minimum time, epoch ms; far in the future for never}
     long againAt() {
-        return againAt;
+        long first = Long.MAX_VALUE;
+        for (int node = holders.nextProtected(0);
+                node >= 0;
+                node = holders.nextProtected(node + 1)) {
+            int domain = free.domains().numberOf(level, node);
+            if (domain != Domains.NONE && domains[domain].wanted() > 0 && rooms.takesWork(node)) {
+                steps++;
+                for (int entry = 0; entry < holders.size(node); entry++) {
+                    first = Math.min(first, challenger.takesFrom(holders.row(node), node, entry));
+                }
+            }
+        }
+        return first;
     }
 
     /// {@return everybody who may be stopped, who goes first first}
@@ -234,7 +262,6 @@ final class Offers {
         boolean full = best.full();
         for (int entry = 0; entry < size; entry++) {
             if (!challenger.takes(row, node, entry)) {
-                againAt = Math.min(againAt, challenger.takesFrom(row, node, entry));
                 continue;
             }
             int behind = full ? challenger.compareRanks(row, entry, best.worst().last()) : -1;
@@ -266,7 +293,8 @@ final class Offers {
         return Math.max(1, gpus.count() * (rooms.on(node) + 1L) - rooms.usableGpus(node));
     }
 
-    private void look(int node, DomainOffers best) {
+    /// Adds the offers of one node.
+    void look(int node, DomainOffers best) {
         int count = readRivals(node);
         steps += count;
         rooms.read(node, room);

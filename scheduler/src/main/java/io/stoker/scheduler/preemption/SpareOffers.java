@@ -13,8 +13,8 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /// The offers that a search found beyond those it took, for the next gang that wants the same: so a
-/// hundred gangs that come together cost about one look at the cluster, not a hundred. They hold
-/// within one cycle, as long as nothing but these gangs takes a place. Mutable.
+/// hundred gangs that come together cost about one search, not a hundred. They hold within one
+/// cycle, as long as nothing but these gangs takes a place. Mutable.
 final class SpareOffers {
 
     /// Offers that are kept at most, in workers.

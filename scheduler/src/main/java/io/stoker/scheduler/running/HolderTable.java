@@ -1,5 +1,6 @@
 package io.stoker.scheduler.running;
 
+import io.stoker.scheduler.capacity.FreeIndex;
 import io.stoker.scheduler.job.ChangeLog;
 import io.stoker.scheduler.job.LostWork;
 import io.stoker.scheduler.job.PendingJob;
@@ -11,6 +12,7 @@ import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 
 /// Who might be stopped on each node, as plain numbers: a row a node with an entry a gang, those
 /// furthest behind first. A search reads these rows instead of gangs, jobs and their rules, which
@@ -37,6 +39,7 @@ public final class HolderTable {
     private static final int SINCE = 5;
     private static final int GPU_BITS = 8;
     private static final int MOST_GPUS = (1 << GPU_BITS) - 1;
+    private static final int BLOCK = 64;
     private static final long[] NOTHING = {};
     private static final RunningGang[] NOBODY = {};
 
@@ -46,8 +49,21 @@ public final class HolderTable {
     private long[][] rows = new long[0][];
     private RunningGang[][] gangs = new RunningGang[0][];
     private int[] sizes = new int[0];
-    private long[] readAt = new long[0];
+
+    /// By node: the GPUs of gangs that are not about to give them back.
+    private long[] heldMasks = new long[0];
+
+    /// By node: when its row must be read again.
     private long[] turnsAt = new long[0];
+
+    /// By block of nodes: the earliest of [#turnsAt].
+    private long[] blockTurnsAt = new long[0];
+
+    /// By block of nodes: a time by which all gangs there have run for their minimum time.
+    private long[] protectedUntil = new long[0];
+
+    private final ChangeLog changes = new ChangeLog(4_096);
+    private final Map<Integer, OfferBounds> boundsByGpus = new TreeMap<>();
     private long readUpTo;
     private long now;
 
@@ -57,50 +73,64 @@ public final class HolderTable {
 
     /// Brings the rows up to date.
     public void refresh(Ranks wanted, long at) {
-        now = at;
         ChangeLog log = running.moved();
-        boolean all = !wanted.equals(ranks) || !log.holds(readUpTo);
+        boolean all = !wanted.equals(ranks) || !log.holds(readUpTo) || at < now;
+        now = at;
         ranks = wanted;
         grow(running.nodeLimit());
         long end = log.written();
         for (long change = all ? end : readUpTo; change < end; change++) {
-            readAt[log.at(change)] = Long.MAX_VALUE;
+            invalidate(log.at(change));
         }
-        for (int node = 0; node < rows.length; node++) {
-            if (all || at >= turnsAt[node] || at < readAt[node]) {
-                read(node);
+        for (int block = 0; block < blockTurnsAt.length; block++) {
+            if (all || at >= blockTurnsAt[block]) {
+                long earliest = Long.MAX_VALUE;
+                for (int node = block * BLOCK; node < (block + 1) * BLOCK; node++) {
+                    if (all || at >= turnsAt[node]) {
+                        read(node);
+                    }
+                    earliest = Math.min(earliest, turnsAt[node]);
+                }
+                blockTurnsAt[block] = earliest;
             }
         }
         readUpTo = end;
     }
 
+    private void invalidate(int node) {
+        turnsAt[node] = Long.MIN_VALUE;
+        blockTurnsAt[node / BLOCK] = Long.MIN_VALUE;
+    }
+
     private void grow(int limit) {
         int before = rows.length;
         if (limit > before) {
-            int size = Math.max(limit, before * 2);
+            int size = Math.ceilDiv(Math.max(limit, before * 2), BLOCK) * BLOCK;
             rows = Arrays.copyOf(rows, size);
             gangs = Arrays.copyOf(gangs, size);
             sizes = Arrays.copyOf(sizes, size);
-            readAt = Arrays.copyOf(readAt, size);
+            heldMasks = Arrays.copyOf(heldMasks, size);
+            blockTurnsAt = Arrays.copyOf(blockTurnsAt, size / BLOCK);
+            protectedUntil = Arrays.copyOf(protectedUntil, size / BLOCK);
             turnsAt = Arrays.copyOf(turnsAt, size);
             Arrays.fill(rows, before, size, NOTHING);
             Arrays.fill(gangs, before, size, NOBODY);
-            Arrays.fill(readAt, before, size, Long.MAX_VALUE);
+            Arrays.fill(turnsAt, before, size, Long.MIN_VALUE);
+            Arrays.fill(blockTurnsAt, before / BLOCK, size / BLOCK, Long.MIN_VALUE);
         }
     }
 
     private void read(int node) {
         List<Holding> holdings = running.on(node);
         sizes[node] = 0;
-        readAt[node] = now;
+        heldMasks[node] = 0;
+        changes.add(node);
         turnsAt[node] = Long.MAX_VALUE;
         for (int i = 0; i < holdings.size(); i++) {
             RunningGang gang = holdings.get(i).gang();
-            boolean mayEverYield =
-                    gang.live()
-                            && gang.leaving().isEmpty()
-                            && gang.job().spec().preemption().preemptible();
-            if (mayEverYield) {
+            boolean stays = gang.live() && gang.leaving().isEmpty();
+            heldMasks[node] |= stays ? holdings.get(i).allocation().gpuMask() : 0;
+            if (stays && gang.job().spec().preemption().preemptible()) {
                 int entry = gang.held().size() > 1 ? find(node, gang) : -1;
                 int known = entry >= 0 ? entry : enter(node, gang);
                 addGpus(node, known, holdings.get(i).allocation().gpuCount());
@@ -147,6 +177,9 @@ public final class HolderTable {
         row[from + PRIORITY_QUEUE_GPUS] =
                 (long) job.priority() << 32 | (long) queueNumber(job.spec().queue()) << GPU_BITS;
         row[from + MAY_STOP_AT] = gang.mayStopAt();
+        if (gang.mayStopAt() != Long.MAX_VALUE) {
+            protectedUntil[node / BLOCK] = Math.max(protectedUntil[node / BLOCK], gang.mayStopAt());
+        }
         boolean grows = gang.heldGpuMilli() > 0 && LostWork.grows(gang, now);
         row[from + RATE] = grows ? gang.heldGpuMilli() : 0;
         row[from + SINCE] =
@@ -173,9 +206,55 @@ public final class HolderTable {
             int entry = find(node, gang);
             if (entry >= 0) {
                 rows[node][entry * WIDTH + MAY_STOP_AT] = Long.MAX_VALUE;
-                readAt[node] = Long.MAX_VALUE;
+                heldMasks[node] &= ~gang.held().get(i).gpuMask();
+                invalidate(node);
+                changes.add(node);
             }
         }
+    }
+
+    /// {@return the bounds for workers of so many whole GPUs, up to date with the rows; those for
+    /// one GPU hold for any worker}
+    public OfferBounds bounds(int gpus, FreeIndex free) {
+        OfferBounds bounds = boundsByGpus.computeIfAbsent(gpus, _ -> new OfferBounds(this, gpus));
+        bounds.refresh(free);
+        return bounds;
+    }
+
+    /// {@return the first node from this one on where a gang may not have run for its minimum time
+    /// yet, or -1}
+    public int nextProtected(int from) {
+        for (int block = from / BLOCK; block < protectedUntil.length; block++) {
+            if (protectedUntil[block] > now) {
+                return Math.max(from, block * BLOCK);
+            }
+        }
+        return -1;
+    }
+
+    /// {@return the nodes whose rows changed}
+    ChangeLog changes() {
+        return changes;
+    }
+
+    /// {@return the time of the last [#refresh], epoch ms}
+    long now() {
+        return now;
+    }
+
+    int heldGpus(int node) {
+        return Long.bitCount(heldMasks[node]);
+    }
+
+    /// {@return the gang's rank as a victim: lower goes first}
+    public long major(long[] row, int entry) {
+        // The complement turns the order round without overflow.
+        return ranks.byOrder() ? ~orderMajor(row, entry) : priority(row, entry);
+    }
+
+    /// {@return the same, between equal majors}
+    public long minor(long[] row, int entry) {
+        return ranks.byOrder() ? ~orderMinor(row, entry) : 0;
     }
 
     public int nodeLimit() {

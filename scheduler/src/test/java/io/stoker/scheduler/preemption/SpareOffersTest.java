@@ -56,11 +56,13 @@ class SpareOffersTest {
     }
 
     @Test
-    void aHundredCostLittleMoreThanOne() {
+    void noneOfThemScansTheCluster() {
         fill();
         int one = plan(1, 8).report().searched();
         int all = plan(19, 8).report().searched();
 
-        assertThat(all).as("nodes and workers looked at").isLessThan(one * 6);
+        int scan = NODES * (1 + 8);
+        assertThat(one).as("nodes and workers looked at for one").isLessThan(scan / 4);
+        assertThat(all).as("for nineteen more").isLessThan(19 * scan / 4);
     }
 }
