@@ -160,7 +160,7 @@ final class LaneFeed {
     private void offer(Feed feed) {
         feed.offered = null;
         Lane lane = feed.lane;
-        if (trial.waitsBehind(feed.first.demand())) {
+        if (trial.waitsBehind(feed.first.demand()) && !guard.asksForMore()) {
             return;
         }
         while (find(feed) < lane.end()) {

@@ -20,9 +20,9 @@ import java.util.Set;
 /// cycle take their turn too, as the ones that may make others wait. [LaneFeed] leaves out the
 /// turns that would decide nothing.
 ///
-/// A walk that exceeds [Cycle#BUDGET] ends there. The next one spends half a budget on the front of
-/// the queue, so that the first jobs keep their reservations and get what came free, and then goes
-/// on where this one ended.
+/// A walk that exceeds [Cycle#BUDGET] ends there. The next one finds the job that must not be
+/// passed, and then goes on where this one ended. If the cluster changed between the two, it first
+/// spends half a budget on the front of the queue, which gets what came free.
 final class TurnWalk {
     private final Cycle cycle;
     private final Realm realm;
@@ -71,20 +71,25 @@ final class TurnWalk {
             }
             visit(next.get());
         }
-        long version = cycle.free.version(realm) + queue.changes();
+
         if (suspended) {
-            queue.lanes().suspend(realm, version);
+            queue.lanes().suspend(realm, version(), cycle.placements.size());
         }
-        if (suspended || queue.lanes().finish(realm, version)) {
+        if (suspended || queue.lanes().finish(realm, version())) {
 
             cycle.goOn();
         }
     }
 
+    private long version() {
+        return cycle.free.version(realm) + queue.changes();
+    }
+
     private void start() {
         List<Lane> lanes = queue.lanes().of(realm, queue.shapes());
         toResume = queue.lanes().isUnfinished(realm);
-        limit = cycle.work() + (toResume ? Cycle.BUDGET / 2 : Cycle.BUDGET);
+        long front = queue.lanes().isDisturbed(realm, version()) ? Cycle.BUDGET / 2 : 0;
+        limit = cycle.work() + (toResume ? front : Cycle.BUDGET);
         for (Lane lane : lanes) {
             boolean paused = queue.paused(lane.at(0).key().queue());
             if (paused ? !lane.at(0).demand().ready().isEmpty() : feed.isEmpty()) {

@@ -49,6 +49,7 @@ final class ConservativeBackfill implements TimeGuard {
     private Optional<Plan> plan = Optional.empty();
     private Optional<QueuedJob> head = Optional.empty();
     private int heard;
+    private boolean resumed;
 
     /// @param depth how many jobs are promised a start; 0 for the default
     ConservativeBackfill(GuardRoom room, int depth) {
@@ -92,12 +93,11 @@ final class ConservativeBackfill implements TimeGuard {
                         room.free().openNodes(room.realm()),
                         slots.isPresent());
         boolean leftRoom = dropThoseGone();
-        List<Promise> known = promises.all(room.realm()).stream().sorted(Promise.BY_START).toList();
-        if (!table.enter(known)) {
+        if (!table.enter(promises.all(room.realm()))) {
             promises.breakAll(room.realm());
         }
         int most = depth > 0 ? depth : slots.isPresent() ? MOST_COUNTED : MOST_PLACED;
-        return new Plan(table, most, unforeseen || leftRoom || promises.movesForward(room.realm()));
+        return new Plan(table, most, unforeseen || leftRoom);
     }
 
     @Override
@@ -111,13 +111,18 @@ final class ConservativeBackfill implements TimeGuard {
             // What starts leaves the queue, and the cycle after that is not quiet.
             promises.settle(room.realm(), stamp, blocked);
         } else {
-            promises.suspend(room.realm(), heard, plan().forward());
+            promises.suspend(room.realm(), heard, forward() || promises.movesForward(room.realm()));
         }
     }
 
     @Override
     public void resume() {
         heard = Math.max(heard, promises.heard(room.realm()));
+        resumed = true;
+    }
+
+    private boolean forward() {
+        return plan().forward() || resumed && promises.movesForward(room.realm());
     }
 
     @Override
@@ -172,7 +177,7 @@ final class ConservativeBackfill implements TimeGuard {
     public Room enter(QueuedJob job) {
         Timetable table = plan().table();
         Optional<Promise> own = promises.of(room.realm(), job.job().jobId());
-        boolean waits = own.isPresent() && !plan().forward() && own.get().startAt() > room.now();
+        boolean waits = own.isPresent() && !forward() && own.get().startAt() > room.now();
         return waits ? Room.NONE : table.hold(job, own);
     }
 
@@ -203,7 +208,7 @@ final class ConservativeBackfill implements TimeGuard {
         heard++;
         Timetable table = plan().table();
         Optional<Promise> own = promises.of(room.realm(), job.job().jobId());
-        if (own.isEmpty() || plan().forward()) {
+        if (own.isEmpty() || forward()) {
             table.soonest(job, own)
                     .ifPresent(sooner -> {
                         own.ifPresent(table::remove);

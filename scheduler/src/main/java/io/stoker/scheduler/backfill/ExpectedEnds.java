@@ -36,6 +36,7 @@ public final class ExpectedEnds {
     private @Nullable Iterator<RunningGang> unread;
     private @Nullable End nextRunning;
     private int runningRead;
+    private boolean anyStarted;
 
     public ExpectedEnds(RunningJobs running, Realm realm, long now) {
         this.running = running;
@@ -45,6 +46,7 @@ public final class ExpectedEnds {
 
     /// A gang starts in this cycle.
     void add(long at, List<Allocation> held) {
+        anyStarted = true;
         int place = ends.size();
         while (place > 0 && ends.get(place - 1).at() > at) {
             place--;
@@ -54,6 +56,10 @@ public final class ExpectedEnds {
         } else {
             ends.add(place, new End(at, held));
         }
+    }
+
+    boolean anyStarted() {
+        return anyStarted;
     }
 
     /// {@return whether there is an i-th end}
@@ -102,14 +108,9 @@ public final class ExpectedEnds {
         return ends.get(i).held();
     }
 
-    /// Gives back, in a transaction, what ends at the time of the i-th end.
+    /// Gives back, in a transaction, what ends from the i-th end until a time, that time included.
     ///
     /// @return the first end after that time
-    int vacate(FreeIndex free, int i) {
-        return vacateUntil(free, i, at(i));
-    }
-
-    /// The same from the i-th end until a time, that time included.
     int vacateUntil(FreeIndex free, int i, long at) {
         int next = i;
         while (has(next) && at(next) <= at) {

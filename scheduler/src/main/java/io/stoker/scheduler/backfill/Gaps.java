@@ -10,7 +10,9 @@ import io.stoker.scheduler.queue.Promises.Promise;
 import io.stoker.scheduler.queue.QueuedJob;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
@@ -22,6 +24,18 @@ import org.jspecify.annotations.Nullable;
 final class Gaps {
     /// Longer than any declared run time; a job without one needs a gap without end.
     private static final long ENDLESS = Long.MAX_VALUE / 2;
+
+    private static final long[] NO_TIMES = {};
+
+    /// A search that found too few gaps: one for a longer job would find no more.
+    private record Miss(int changes, long first, long last, long runs) {
+        boolean covers(int changesNow, long otherFirst, long otherLast, long otherRuns) {
+            return changes == changesNow
+                    && first == otherFirst
+                    && last >= otherLast
+                    && runs <= otherRuns;
+        }
+    }
 
     /// A list of gaps, in no order.
     private static final class Table {
@@ -65,6 +79,10 @@ final class Gaps {
     private final Table all = new Table();
     private final Table found = new Table();
     private final List<NodeTimeline> withRoom = new ArrayList<>();
+
+    /// By number of workers.
+    private final Map<Integer, Miss> misses = new LinkedHashMap<>();
+
     private int changesRead;
     private long readUntil = Long.MIN_VALUE;
 
@@ -101,6 +119,11 @@ final class Gaps {
         update(last);
         long runs = Math.min(job.runMillis(), ENDLESS);
         found.size = 0;
+        int wanted = job.shape().key().workers();
+        Miss miss = misses.get(wanted);
+        if (own == null && miss != null && miss.covers(changesRead, first, last, runs)) {
+            return NO_TIMES;
+        }
         for (int i = all.size - 1; i >= 0; i--) {
             long start = Math.max(first, all.from[i]);
             if (start <= last & all.until[i] - start >= runs) {
@@ -114,7 +137,11 @@ final class Gaps {
         if (own != null) {
             addOwn(own, first, last, runs);
         }
-        return openTimes(job.shape().key().workers());
+        long[] times = openTimes(wanted);
+        if (times.length == 0 && own == null && last > now) {
+            misses.put(wanted, new Miss(changesRead, first, last, runs));
+        }
+        return times;
     }
 
     /// The job's own promise makes the gaps of its nodes look shorter than they are.
@@ -137,7 +164,10 @@ final class Gaps {
         for (int i = 0; i < found.size; i++) {
             total += found.workers[i];
         }
-        long[] times = Arrays.copyOf(found.from, total < wanted ? 0 : found.size);
+        if (total < wanted) {
+            return NO_TIMES;
+        }
+        long[] times = Arrays.copyOf(found.from, found.size);
         Arrays.sort(times);
         int size = 0;
         for (int i = 0; i < times.length; i++) {

@@ -6,10 +6,12 @@ import io.stoker.scheduler.capacity.SetAside;
 import io.stoker.scheduler.capacity.Target;
 import io.stoker.scheduler.placement.Placer;
 import io.stoker.scheduler.queue.Demand;
+import io.stoker.scheduler.queue.Memory;
 import io.stoker.scheduler.queue.Openings;
 import io.stoker.scheduler.queue.QueuedJob;
 import io.stoker.scheduler.queue.Shape;
 import io.stoker.scheduler.reservation.WindowView;
+import io.stoker.scheduler.score.IndexedPlacement;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -33,6 +35,7 @@ public final class KeptPlace implements Kept {
     /// Times tried for one job while anything is reserved; bounds the time of a cycle.
     static final int MOST_TRIES = 256;
 
+    private final GuardRoom room;
     private final FreeIndex free;
     private final ExpectedEnds ends;
     private final Placer placer;
@@ -51,6 +54,7 @@ public final class KeptPlace implements Kept {
     public KeptPlace(GuardRoom room, ExpectedEnds ends) {
         this.free = room.free();
         this.ends = ends;
+        this.room = room;
         this.placer = room.placer();
         this.view = room.view();
         this.now = room.now();
@@ -64,17 +68,53 @@ public final class KeptPlace implements Kept {
             return false;
         }
         Optional<List<Allocation>> found =
-                !view.isPlain()
-                        ? betweenWindows(job, target)
-                        : job.shape().key().together()
-                                ? together(job, target)
-                                : anywhere(job, target);
+                view.isPlain() ? remembered(job, target) : betweenWindows(job, target);
         found.ifPresent(workers -> {
             place = workers;
             fitting.clear();
             head = Optional.of(job);
         });
         return found.isPresent();
+    }
+
+    /// A cycle that only a new job called for finds what the last one did.
+    private Optional<List<Allocation>> remembered(QueuedJob job, Target target) {
+        Shape.Key gang = job.shape().key();
+        Optional<IndexedPlacement> placement = placer.indexed(gang.queue());
+        boolean repeats =
+                placement.isPresent()
+                        && gang.topology().preferredForMillis() == 0
+                        && ends.has(0)
+                        && ends.at(0) > now;
+        if (!repeats || ends.anyStarted()) {
+            return search(job, target);
+        }
+        var basis =
+                new Memory.Basis(
+                        gang,
+                        placement.get(),
+                        room.running().version(),
+                        free.version(gang.realm()),
+                        free.allocatedSum(),
+                        free.risky());
+        Memory memory = room.queue().memory();
+        Optional<Memory.Reservation> known = memory.reservation(basis);
+        if (known.isPresent()) {
+            startAt = known.get().startAt();
+            return Optional.of(known.get().place());
+        }
+        Optional<List<Allocation>> found = search(job, target);
+        if (found.isPresent() && startAt > now) {
+            memory.remember(new Memory.Reservation(basis, startAt, found.get()));
+        }
+        return found;
+    }
+
+    private Optional<List<Allocation>> search(QueuedJob job, Target target) {
+        UsefulEnds useful = new UsefulEnds(free, ends, job.shape());
+        return job.shape().key().together()
+                ? together(job, target, useful)
+                : anywhere(job, target, useful);
     }
 
     @Override
@@ -104,6 +144,12 @@ public final class KeptPlace implements Kept {
         }
         place.forEach(kept -> SetAside.of(free, kept, holding));
         fitting.put(shape.demand(), target.fitting());
+        if (fitting.size() == 1) {
+            // One hold answers for all demands.
+            room.queue()
+                    .demands(room.realm())
+                    .forEach(each -> fitting.put(each, each.target(free).fitting()));
+        }
         if (target.fitting() < least) {
             release();
             return false;
@@ -140,7 +186,7 @@ public final class KeptPlace implements Kept {
         stale |= inTime;
     }
 
-    private Optional<List<Allocation>> anywhere(QueuedJob job, Target target) {
+    private Optional<List<Allocation>> anywhere(QueuedJob job, Target target, UsefulEnds useful) {
         int wanted = job.shape().key().workers();
         int start = free.mark();
         List<Allocation> freeNow =
@@ -150,7 +196,7 @@ public final class KeptPlace implements Kept {
         int next = 0;
         while (freeNow.size() + later.size() < wanted && ends.has(next)) {
             startAt = ends.at(next);
-            next = ends.vacate(free, next);
+            next = useful.vacateUntil(next, startAt);
             int missing = wanted - freeNow.size() - later.size();
             if (target.fitting() >= missing) {
                 later.addAll(
@@ -208,7 +254,7 @@ public final class KeptPlace implements Kept {
     /// More ended gangs leave no less room, so the first time with room is found by doubling, then
     /// by halving. Roles and power budgets are placed by heuristics that may miss room: their
     /// search halves all ends from the start.
-    private Optional<List<Allocation>> together(QueuedJob job, Target target) {
+    private Optional<List<Allocation>> together(QueuedJob job, Target target, UsefulEnds useful) {
         Optional<List<Allocation>> best = Optional.empty();
         boolean doubles = job.shape().key().roles().isEmpty() && !free.power().active();
         int low = 0;
@@ -222,7 +268,7 @@ public final class KeptPlace implements Kept {
                             : ends.has(2 * low) ? 2 * low : ends.size() - 1;
             long at = ends.at(middle);
             int mark = free.mark();
-            int next = ends.vacateUntil(free, vacated, at);
+            int next = useful.vacateUntil(vacated, at);
             List<Allocation> workers =
                     placer.look(job.job().jobId(), job.shape().key().at(job.job(), at), target);
             if (workers.isEmpty()) {

@@ -1,7 +1,6 @@
 package io.stoker.scheduler.backfill;
 
 import io.stoker.model.Allocation;
-import io.stoker.model.TopologyRules;
 import io.stoker.scheduler.capacity.FreeIndex;
 import io.stoker.scheduler.capacity.SetAside;
 import io.stoker.scheduler.placement.Placer;
@@ -135,17 +134,10 @@ final class PlaceTimetable implements Timetable {
     /// {@return the gaps for such a job; empty where room on one node depends on more than that
     /// node and the time}
     private Optional<Gaps> gaps(Shape shape) {
-        TopologyRules rules = shape.key().topology();
         boolean local =
-                shape.demand().target(free).wholeGpus()
-                        && shape.key().roles().isEmpty()
-                        && !shape.key().elastic().active()
-                        && rules.exclusive().isEmpty()
-                        && rules.apartKey().isEmpty()
-                        && rules.preferredForMillis() == 0
-                        && view.isPlain()
-                        && !free.anyFences()
-                        && !free.power().active();
+                UsefulEnds.isLocal(free, shape)
+                        && shape.key().topology().preferredForMillis() == 0
+                        && view.isPlain();
         return local
                 ? Optional.of(
                         gaps.computeIfAbsent(
@@ -254,7 +246,11 @@ final class PlaceTimetable implements Timetable {
 
     @Override
     public TimeGuard.Room hold(QueuedJob job, Optional<Promise> own) {
-        Optional<Gaps> index = promises.isEmpty() ? Optional.empty() : gaps(job.shape());
+        // An elastic gang may start with fewer workers.
+        Optional<Gaps> index =
+                promises.isEmpty() || job.shape().key().elastic().active()
+                        ? Optional.empty()
+                        : gaps(job.shape());
         if (index.isPresent()) {
             index.get().times(job, now, now, own.orElse(null));
             if (index.get().nodes(job, now, own.orElse(null)).isEmpty() && holdsAnything(job)) {

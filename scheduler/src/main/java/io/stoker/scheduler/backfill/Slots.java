@@ -1,10 +1,8 @@
 package io.stoker.scheduler.backfill;
 
 import io.stoker.model.Allocation;
-import io.stoker.model.WorkerRequest;
 import io.stoker.scheduler.capacity.FreeIndex;
 import io.stoker.scheduler.capacity.Target;
-import io.stoker.scheduler.job.RunningGang;
 import io.stoker.scheduler.queue.Shape;
 import java.util.List;
 import java.util.Optional;
@@ -45,12 +43,8 @@ final class Slots {
         if (any.isEmpty()) {
             return Optional.empty();
         }
-        WorkerRequest worker = any.get().key().worker();
-        for (RunningGang gang : room.running().byExpectedEnd()) {
-            if (gang.job().spec().realm() == room.realm()
-                    && !gang.job().spec().worker().equals(worker)) {
-                return Optional.empty();
-            }
+        if (!room.running().allWant(room.realm(), any.get().key().worker())) {
+            return Optional.empty();
         }
         return Optional.of(new Slots(room.free(), any.get().demand().target(room.free())));
     }

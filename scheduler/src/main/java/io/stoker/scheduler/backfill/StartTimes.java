@@ -93,7 +93,9 @@ final class StartTimes {
             known.clear();
         }
         int workers = shape.key().roles().isEmpty() ? shape.key().workers() : 0;
-        Known own = known.computeIfAbsent(new Size(shape.demand(), workers), this::enoughFrom);
+        Known own =
+                known.computeIfAbsent(
+                        new Size(shape.demand(), workers), _ -> enoughFrom(shape, workers));
         if (!own.valid) {
             own.valid = true;
             own.times = from(own.from);
@@ -101,16 +103,17 @@ final class StartTimes {
         return own.times;
     }
 
-    private Known enoughFrom(Size wanted) {
-        Target target = wanted.demand().target(free);
-        if (!target.fitsWhenEmpty(wanted.workers())) {
+    private Known enoughFrom(Shape shape, int workers) {
+        Target target = shape.demand().target(free);
+        if (!target.fitsWhenEmpty(workers)) {
             return new Known(NEVER);
         }
         long at = now;
         int mark = free.mark();
-        for (int next = 0; target.fitting() < wanted.workers() && at != NEVER; ) {
+        UsefulEnds useful = new UsefulEnds(free, ends, shape);
+        for (int next = 0; target.fitting() < workers && at != NEVER; ) {
             at = ends.has(next) ? ends.at(next) : NEVER;
-            next = ends.vacateUntil(free, next, at);
+            next = useful.vacateUntil(next, at);
         }
         free.rollback(mark);
         return new Known(at);

@@ -36,9 +36,6 @@ public final class Domains {
         private int[] nodes = EMPTY;
         private int size;
 
-        /// Nodes of it that something is held on.
-        int busy;
-
         /// Busy nodes whose holder keeps this domain to itself.
         int kept;
 

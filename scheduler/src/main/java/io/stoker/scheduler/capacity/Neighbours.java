@@ -57,13 +57,6 @@ public final class Neighbours {
 
     /// Somebody stands on the node now, or nobody does any more.
     void busy(int node, int change) {
-        for (int level = Level.NODE.ordinal(); level < Domains.LEVELS; level++) {
-            Level each = Domains.level(level);
-            int number = domains.numberOf(each, node);
-            if (number != Domains.NONE) {
-                domains.at(each, number).busy += change;
-            }
-        }
         if (keptAt(node) != SHARED) {
             keep(node, keptAt(node), change);
         }
@@ -208,8 +201,11 @@ public final class Neighbours {
         }
         for (int number = 0; number < domains.count(level); number++) {
             Domains.Domain domain = domains.at(level, number);
-            if (domain.busy > 0) {
-                barAll(domain, barred);
+            for (int node : domain.nodes()) {
+                if (nodes.holders[node] > 0) {
+                    barAll(domain, barred);
+                    break;
+                }
             }
         }
     }

@@ -74,6 +74,13 @@ public final class Placer {
                 queue -> Policies.placement(tenants.placeOf(queue)));
     }
 
+    /// {@return the queue's placement, if it looks at nothing but what is free}
+    public Optional<IndexedPlacement> indexed(String queue) {
+        return ofQueue.apply(queue).orElse(placement) instanceof IndexedPlacement indexed
+                ? Optional.of(indexed)
+                : Optional.empty();
+    }
+
     /// What came of trying.
     ///
     /// @param fitted how many workers found a place

@@ -16,11 +16,14 @@ import java.util.TreeMap;
 public final class Lanes {
     private static final int MIN_CHANGES_KEPT = 1_024;
 
+    /// @param version that of the cluster once the last cycle's plan is carried out
+    /// @param changed whether anything else happened since the round began
+    private record Round(long version, boolean changed) {}
+
     private final Map<Lane.Key, Lane> lanes = new LinkedHashMap<>();
     private final List<Shape> changed = new ArrayList<>();
 
-    /// The version of the cluster at which each unfinished round began.
-    private final Map<Realm, Long> unfinished = new TreeMap<>();
+    private final Map<Realm, Round> unfinished = new TreeMap<>();
 
     private boolean kept;
     private int listed;
@@ -105,18 +108,25 @@ public final class Lanes {
         return unfinished.containsKey(realm);
     }
 
-    /// The realm's next cycle goes on with this round.
+    /// {@return whether anything but its own plan has happened since the unfinished round's last
+    /// cycle}
     ///
-    /// @param version grows with each change that could let a job start
-    public void suspend(Realm realm, long version) {
-        unfinished.putIfAbsent(realm, version);
+    /// @param version grows with each change that could let a job start, and by one with each start
+    public boolean isDisturbed(Realm realm, long version) {
+        Round round = unfinished.get(realm);
+        return round != null && round.version() != version;
+    }
+
+    /// The realm's next cycle goes on with this round.
+    public void suspend(Realm realm, long version, int started) {
+        unfinished.put(realm, new Round(version + started, finish(realm, version)));
     }
 
     /// Ends the realm's round.
     ///
     /// @return whether it took several cycles and the cluster changed meanwhile
     public boolean finish(Realm realm, long version) {
-        Long began = unfinished.remove(realm);
-        return began != null && began != version;
+        Round round = unfinished.remove(realm);
+        return round != null && (round.changed() || round.version() != version);
     }
 }

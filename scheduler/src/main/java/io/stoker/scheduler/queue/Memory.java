@@ -1,6 +1,9 @@
 package io.stoker.scheduler.queue;
 
+import io.stoker.model.Allocation;
 import io.stoker.scheduler.capacity.FreeIndex;
+import io.stoker.scheduler.score.IndexedPlacement;
+import java.util.List;
 import java.util.Optional;
 
 /// What the last cycle leaves for the next one.
@@ -10,6 +13,23 @@ import java.util.Optional;
 /// its plan has been allocated by the time of the next cycle, which sums of fingerprints tell.
 public final class Memory {
 
+    /// All that a reservation under EASY depends on, while no gang is past its expected end.
+    ///
+    /// @param running version of what runs
+    /// @param free version of the nodes
+    /// @param allocatedSum what is held, with what the cycle has taken
+    public record Basis(
+            Shape.Key gang,
+            IndexedPlacement placement,
+            long running,
+            long free,
+            long allocatedSum,
+            List<Integer> risky) {}
+
+    /// When and where the first job that does not fit can start.
+    public record Reservation(Basis basis, long startAt, List<Allocation> place) {}
+
+    private Optional<Reservation> reservation = Optional.empty();
     private Optional<FreeIndex> index = Optional.empty();
     private boolean placed;
     private long sumAfterPlan;
@@ -20,11 +40,20 @@ public final class Memory {
         boolean notCarriedOut = placed && free.allocatedSum() != sumAfterPlan;
         index = Optional.of(free);
         placed = false;
+        reservation = other ? Optional.empty() : reservation;
         return other || notCarriedOut;
     }
 
     public void end(boolean anyPlaced, long allocatedSumWithPlan) {
         placed = anyPlaced;
         sumAfterPlan = allocatedSumWithPlan;
+    }
+
+    public Optional<Reservation> reservation(Basis basis) {
+        return reservation.filter(known -> known.basis().equals(basis));
+    }
+
+    public void remember(Reservation found) {
+        reservation = Optional.of(found);
     }
 }

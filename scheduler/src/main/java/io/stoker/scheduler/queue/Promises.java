@@ -2,12 +2,15 @@ package io.stoker.scheduler.queue;
 
 import io.stoker.model.Allocation;
 import io.stoker.model.Realm;
-import java.util.Collection;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
-import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /// What waiting jobs were promised under conservative backfilling, from one cycle to the next. Soft
 /// state: lost at a failover, after which the new leader promises anew, in the order of the queue.
@@ -37,8 +40,13 @@ public final class Promises {
         }
     }
 
-    /// What a realm's promises were made on.
+    /// A realm's promises, and what they were made on.
     private static final class Basis {
+        private final Map<Long, Promise> byJob = new LinkedHashMap<>();
+
+        /// By start, then by job.
+        private final List<Promise> inOrder = new ArrayList<>();
+
         private long earlyEnds;
         private int openNodes;
         private boolean counted;
@@ -59,32 +67,25 @@ public final class Promises {
     /// @param limits grows whenever what queues hold or may hold changes
     public record Stamp(long room, long queue, long limits) {}
 
-    private final Map<Realm, TreeMap<Long, Promise>> byRealm = new TreeMap<>();
-    private final Map<Realm, Basis> bases = new TreeMap<>();
+    private final Basis[] bases =
+            Stream.of(Realm.values()).map(_ -> new Basis()).toArray(Basis[]::new);
     private long broken;
 
-    private TreeMap<Long, Promise> in(Realm realm) {
-        return byRealm.computeIfAbsent(realm, _ -> new TreeMap<>());
-    }
-
-    /// {@return the promises of a realm by job number; read only}
-    public Collection<Promise> all(Realm realm) {
-        return in(realm).values();
+    /// {@return the promises of a realm, the soonest first; read only}
+    public List<Promise> all(Realm realm) {
+        return basis(realm).inOrder;
     }
 
     /// {@return what a waiting job was promised}
     public Optional<Promise> of(long jobId) {
-        for (TreeMap<Long, Promise> promises : byRealm.values()) {
-            Promise found = promises.get(jobId);
-            if (found != null) {
-                return Optional.of(found);
-            }
-        }
-        return Optional.empty();
+        return Stream.of(bases)
+                .map(basis -> basis.byJob.get(jobId))
+                .filter(Objects::nonNull)
+                .findFirst();
     }
 
     public Optional<Promise> of(Realm realm, long jobId) {
-        return Optional.ofNullable(in(realm).get(jobId));
+        return Optional.ofNullable(basis(realm).byJob.get(jobId));
     }
 
     /// {@return how often promises had to be made again because the world did not keep to what was
@@ -94,17 +95,28 @@ public final class Promises {
     }
 
     public void make(Realm realm, Promise promise) {
-        in(realm).put(promise.jobId(), promise);
+        drop(realm, promise.jobId());
+        basis(realm).byJob.put(promise.jobId(), promise);
+        all(realm)
+                .add(-1 - Collections.binarySearch(all(realm), promise, Promise.BY_START), promise);
     }
 
     /// {@return the job's promise, which it has no more}
     public Optional<Promise> drop(Realm realm, long jobId) {
-        return Optional.ofNullable(in(realm).remove(jobId));
+        Optional<Promise> gone = Optional.ofNullable(basis(realm).byJob.remove(jobId));
+        gone.ifPresent(promise ->
+                all(realm).remove(Collections.binarySearch(all(realm), promise, Promise.BY_START)));
+        return gone;
+    }
+
+    private void clear(Realm realm) {
+        basis(realm).byJob.clear();
+        all(realm).clear();
     }
 
     /// The world is not as it was expected to be: nobody has a promise any more.
     public void breakAll(Realm realm) {
-        in(realm).clear();
+        clear(realm);
         broken++;
     }
 
@@ -112,7 +124,7 @@ public final class Promises {
     /// and nobody's time has come}
     public boolean quiet(Realm realm, Stamp stamp, long now) {
         return basis(realm).settled.equals(Optional.of(stamp))
-                && in(realm).values().stream().allMatch(promise -> promise.startAt() > now);
+                && (all(realm).isEmpty() || all(realm).getFirst().startAt() > now);
     }
 
     /// {@return how many jobs had been heard when the last pass ended}
@@ -147,7 +159,7 @@ public final class Promises {
     }
 
     private Basis basis(Realm realm) {
-        return bases.computeIfAbsent(realm, _ -> new Basis());
+        return bases[realm.ordinal()];
     }
 
     /// Takes note of what promises are made on.
@@ -160,7 +172,7 @@ public final class Promises {
                         || basis.openNodes != openNodes
                         || basis.counted != counted;
         if (basis.counted != counted) {
-            in(realm).clear();
+            clear(realm);
         }
         basis.earlyEnds = earlyEnds;
         basis.openNodes = openNodes;

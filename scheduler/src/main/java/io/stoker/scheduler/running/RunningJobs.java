@@ -62,6 +62,13 @@ public final class RunningJobs {
 
     private Optional<HolderTable> holders = Optional.empty();
 
+    private record Kind(Realm realm, WorkerRequest worker) {}
+
+    /// How many gangs have each kind of worker. Kept once [#allWant] was asked.
+    private final Map<Kind, Integer> kinds = new LinkedHashMap<>();
+
+    private boolean keepsKinds;
+
     /// A gang got its place.
     public void placed(PendingJob job, long epoch, long at, List<Allocation> workers) {
         RunningGang gang = new RunningGang(job, epoch, at, List.copyOf(workers), ++entered);
@@ -73,6 +80,7 @@ public final class RunningJobs {
             byEnd.add(gang);
         }
         rank(gang, 1);
+        countKind(gang, 1);
         tenants.began(job.spec());
         for (Allocation worker : workers) {
             hold(gang, worker);
@@ -246,6 +254,7 @@ public final class RunningJobs {
         }
         if (gang.held().isEmpty()) {
             tenants.ended(gang.job().spec());
+            countKind(gang, -1);
             if (keepsEnds) {
                 byEnd.remove(gang);
             }
@@ -273,6 +282,7 @@ public final class RunningJobs {
     }
 
     private void count(RunningGang gang, boolean joins) {
+        countKind(gang, joins ? 1 : -1);
         for (Allocation worker : gang.held()) {
             if (joins) {
                 tenants.hold(gang.job().spec(), worker);
@@ -446,6 +456,28 @@ public final class RunningJobs {
             }
         }
         return liveByPriority.isEmpty() ? Integer.MAX_VALUE : liveByPriority.firstKey();
+    }
+
+    /// {@return whether all gangs of a realm have such workers}
+    public boolean allWant(Realm realm, WorkerRequest worker) {
+        if (!keepsKinds) {
+            keepsKinds = true;
+            for (RunningGang gang : byEpoch.all()) {
+                countKind(gang, 1);
+            }
+        }
+        return kinds.keySet().stream()
+                .allMatch(kind -> kind.realm() != realm || kind.worker().equals(worker));
+    }
+
+    private void countKind(RunningGang gang, int change) {
+        if (keepsKinds) {
+            JobSpec spec = gang.job().spec();
+            kinds.merge(
+                    new Kind(spec.realm(), spec.worker()),
+                    change,
+                    (a, b) -> a + b == 0 ? null : a + b);
+        }
     }
 
     /// {@return a number that grows with each change}
