@@ -74,6 +74,7 @@ final class Cycle {
     private PromisedPlaces promised;
     private int considered;
     private long work;
+    private long startWork;
     private boolean goesOn;
 
     Cycle(SchedulerState state, PolicySpec policy, long now, int mostPlacements) {
@@ -256,6 +257,16 @@ final class Cycle {
     /// {@return the counted work so far}
     long work() {
         return work + free.steps() + (preemption.isPresent() ? preemption.get().steps() : 0);
+    }
+
+    /// {@return the work that counts against the budget: starts have `mostPlacements` as their
+    /// bound}
+    long spent() {
+        return work() - startWork;
+    }
+
+    void countStart(long steps) {
+        startWork += steps;
     }
 
     void count(long steps) {

@@ -58,7 +58,7 @@ final class DemandWalk {
             // budget.
             if (cycle.preemption.isEmpty()
                     && trial.passedOver().isEmpty()
-                    && cycle.work() > Cycle.BUDGET) {
+                    && cycle.spent() > Cycle.BUDGET) {
                 cycle.goOn();
                 return;
             }

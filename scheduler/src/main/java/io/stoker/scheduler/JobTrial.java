@@ -152,6 +152,7 @@ final class JobTrial {
         }
         Target target = demand.target(free);
         TimeGuard.Room room = guard.enter(head);
+        long before = cycle.work();
         boolean shut = view.show(head.job(), now);
         if (room == TimeGuard.Room.NONE) {
             view.clear();
@@ -172,6 +173,7 @@ final class JobTrial {
             free.settle(shape.key().topology(), outcome.workers());
             cycle.placements.add(new GangPlacement(head.job().jobId(), outcome.workers()));
             guard.placed(head, outcome.workers());
+            cycle.countStart(Cycle.TURN_WORK + cycle.work() - before);
             cycle.gate.placed(
                     head.job(), sizes.gpuMilli(head.job().spec(), outcome.workers().size()));
             cycle.pass(shape);

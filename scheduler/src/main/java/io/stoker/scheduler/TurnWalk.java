@@ -62,7 +62,7 @@ final class TurnWalk {
         boolean suspended = false;
         while (cycle.placements.size() < cycle.mostPlacements) {
             Optional<Shape> next = line.next();
-            suspended = next.isPresent() && !trial.allWait() && cycle.work() > limit && mustStop();
+            suspended = next.isPresent() && !trial.allWait() && cycle.spent() > limit && mustStop();
             if (next.isEmpty() || trial.allWait() || suspended) {
                 while (trial.movesDisplaced(Optional.empty(), Optional.empty())) {
                     // Those who were stopped take what is left.
@@ -89,7 +89,7 @@ final class TurnWalk {
         List<Lane> lanes = queue.lanes().of(realm, queue.shapes());
         toResume = queue.lanes().isUnfinished(realm);
         long front = queue.lanes().isDisturbed(realm, version()) ? Cycle.BUDGET / 2 : 0;
-        limit = cycle.work() + (toResume ? front : Cycle.BUDGET);
+        limit = cycle.spent() + (toResume ? front : Cycle.BUDGET);
         for (Lane lane : lanes) {
             boolean paused = queue.paused(lane.at(0).key().queue());
             if (paused ? !lane.at(0).demand().ready().isEmpty() : feed.isEmpty()) {
@@ -117,7 +117,7 @@ final class TurnWalk {
         if (trial.anyRefused() && (guard.hearsAll() || !guard.asksForMore())) {
             toResume = false;
             resumed = true;
-            limit = cycle.work() + Cycle.BUDGET / 2;
+            limit = cycle.spent() + Cycle.BUDGET / 2;
             guard.resume();
             feed.ifPresent(LaneFeed::resume);
         }

@@ -11,10 +11,10 @@
 /// The caller owns queue and index and is their one writer; planning leaves both as they were. I1:
 /// what is held never exceeds what a node has; `FreeIndex` checks it on every allocation.
 ///
-/// Jobs of one shape wait in one list, and the lists' heads are in a heap, so the cost of finding
-/// the next job depends on the number of shapes. Alike nodes are grouped by free GPUs, so finding a
-/// node scans no nodes. The free index is part of the state; planning borrows it in a transaction,
-/// because a copy would cost more than the cycle.
+/// Jobs of one shape wait in one list, and the lists' heads are in a heap. Backfilling finds the
+/// shapes that could start in `Lanes`, by size and declared time. Alike nodes are grouped by free
+/// GPUs, so finding a node scans no nodes. The free index is part of the state; planning borrows it
+/// in a transaction, because a copy would cost more than the cycle.
 ///
 /// A `Cycle` settles claims and promises, then passes over each realm (`RealmPass`). A walk picks
 /// the next job, and a `JobTrial` asks `QueueGate` (limits, quotas, budgets), `WindowView`

@@ -1,6 +1,9 @@
 package io.stoker.scheduler.running;
 
 import io.stoker.model.Allocation;
+import io.stoker.model.JobSpec;
+import io.stoker.model.Realm;
+import io.stoker.model.WorkerRequest;
 import io.stoker.scheduler.job.ChangeLog;
 import io.stoker.scheduler.job.Endings;
 import io.stoker.scheduler.job.GangOrder;
@@ -9,7 +12,9 @@ import io.stoker.scheduler.job.RunningGang;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.TreeMap;

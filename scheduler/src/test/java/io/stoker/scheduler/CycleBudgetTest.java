@@ -1,0 +1,101 @@
+package io.stoker.scheduler;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.stoker.model.Allocation;
+import io.stoker.model.PendingReason;
+import io.stoker.model.QueueSpec;
+import io.stoker.model.Realm;
+import io.stoker.model.TimeRules;
+import io.stoker.model.WorkerRequest;
+import io.stoker.scheduler.job.PendingJob;
+import io.stoker.scheduler.queue.Promises;
+import io.stoker.scheduler.state.SchedulerState;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// A node of 8 GPUs, of which 6 are held until t=100. The first job wants all 8. Behind it wait
+/// many unlike jobs that would delay it, and last one that ends in time.
+class CycleBudgetTest {
+    private static final int LONG_JOBS = 60_000;
+    private static final long SHORT_JOB = LONG_JOBS + 2;
+    private static final long NOW = 1;
+
+    private static PendingJob job(long id, int gpus, long memoryMib, long runs) {
+        WorkerRequest worker = WorkerRequest.gpus(gpus).withHost(0, memoryMib);
+        return Clusters.job(id, Clusters.spec(1, worker).withTime(new TimeRules(0, 0, 0, runs)));
+    }
+
+    /// @param limited whether the queue has a limit, so that each shape must have its turn
+    private static SchedulerState cluster(boolean limited) {
+        SchedulerState state =
+                SchedulerState.of(Clusters.queue(job(1, 8, 1, 1_000_000)), Clusters.eights(1));
+        Allocation held = Clusters.whole(0, 0, 6);
+        state.free().allocate(held);
+        state.running().placed(job(SHORT_JOB + 1, 6, 0, 100), 1, 0, List.of(held));
+        for (int i = 0; i < LONG_JOBS; i++) {
+            state.pending().add(job(i + 2, 1, 1 + i, 1_000 + i));
+        }
+        state.pending().add(job(SHORT_JOB, 1, LONG_JOBS + 1, 50));
+        state.define(
+                new QueueSpec(job(1, 1, 1, 1).spec().queue(), false)
+                        .withLimits(0, limited ? 9 : 0));
+        return state;
+    }
+
+    private static CyclePlan plan(SchedulerState state, String backfill) {
+        return Planner.plan(state, Clusters.PLAIN.withBackfill(backfill), _ -> false, NOW, 99);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"easy", "conservative"})
+    void jobsThatCannotStartAreNotLookedAt(String backfill) {
+        CyclePlan cycle = plan(cluster(false), backfill);
+
+        assertThat(Clusters.placed(cycle)).containsExactly(SHORT_JOB);
+        assertThat(cycle.report().considered()).isLessThan(110);
+        assertThat(cycle.againAt()).isZero();
+        assertThat(cycle.report().reasonFor(5_002, job(5_002, 1, 5_001, 6_000).spec(), List.of()))
+                .contains(new PendingReason.Priority(1));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"easy,false", "easy,true", "conservative,false", "conservative,true"})
+    void aCycleEndsAtItsBudgetAndTheNextGoesOn(String backfill, boolean disturbed) {
+        SchedulerState state = cluster(true);
+        int cycles = 0;
+        CyclePlan cycle;
+        do {
+            if (disturbed) {
+                state.free().stir();
+            }
+            cycle = plan(state, backfill);
+            assertThat(cycle.report().work()).isLessThan(Cycle.BUDGET + 1_000);
+            assertThat(++cycles).isLessThan(12);
+        } while (cycle.plan().isEmpty() && cycle.againAt() == NOW);
+
+        assertThat(cycles).isGreaterThan(1);
+        assertThat(Clusters.placed(cycle)).containsExactly(SHORT_JOB);
+        // A job that was jumped over may have room since the cluster changed.
+        assertThat(cycle.againAt()).isEqualTo(disturbed ? NOW : 0);
+    }
+
+    @Test
+    void theDepthSaysHowManyJobsArePromisedAStart() {
+        SchedulerState state = cluster(false);
+
+        Planner.plan(
+                state,
+                Clusters.PLAIN.withBackfill("conservative").withBackfillDepth(7),
+                _ -> false,
+                NOW,
+                99);
+
+        assertThat(state.pending().promises().all(Realm.SIMULATED))
+                .extracting(Promises.Promise::jobId)
+                .containsExactly(1L, 2L, 3L, 4L, 5L, 6L, 7L);
+    }
+}
