@@ -8,4 +8,9 @@ public interface GrowthCase {
     /// @param size nodes, queued jobs, queues or tasks, as the case says
     /// @return units of work done since the reset
     long run(int size);
+
+    /// {@return a variant of this case, for cases that have some}
+    default GrowthCase variant(String policy, String mix) {
+        throw new UnsupportedOperationException("this case has no variants");
+    }
 }

@@ -1,5 +1,8 @@
 package io.stoker.bench;
 
+import io.stoker.bench.realistic.Mix;
+import io.stoker.bench.realistic.OverloadedTrace;
+import io.stoker.bench.realistic.PolicySet;
 import io.stoker.bench.rig.MemoryCluster;
 import io.stoker.bench.scheduling.FairBenchmark;
 import io.stoker.bench.scheduling.PreemptBenchmark;
@@ -12,6 +15,9 @@ import io.stoker.model.TopologyRules;
 import io.stoker.model.WorkerRequest;
 import io.stoker.scheduler.Planner;
 import io.stoker.scheduler.state.SchedulerState;
+import io.stoker.simulator.edge.experiment.Experiment;
+import io.stoker.simulator.edge.experiment.ProgressListener;
+import io.stoker.simulator.edge.experiment.Simulation;
 import java.util.ArrayDeque;
 import java.util.Optional;
 
@@ -145,6 +151,27 @@ final class GrowthCases {
                 throw new IllegalStateException("expected eight victims");
             }
             return nodes;
+        }
+    }
+
+    /// A whole simulation of unlike jobs that overload the cluster, 20 for each node, by nodes.
+    public static final class Overloaded implements GrowthCase {
+        private PolicySet policy = PolicySet.PRIORITY;
+        private Mix mix = Mix.GPUS;
+
+        @Override
+        public GrowthCase variant(String policyName, String mixName) {
+            policy = PolicySet.valueOf(policyName);
+            mix = Mix.valueOf(mixName);
+            return this;
+        }
+
+        @Override
+        public long run(int nodes) {
+            Experiment experiment =
+                    new OverloadedTrace(nodes, 20 * nodes, 1, mix).experiment(policy.spec());
+            Steps.reset();
+            return Simulation.measure(experiment, ProgressListener.NONE).measures().jobsCompleted();
         }
     }
 

@@ -2,6 +2,9 @@ package io.stoker.bench;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.ServiceLoader;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
@@ -14,6 +17,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class GrowthTest {
 
     private final CountingLoader loader = new CountingLoader(getClass().getClassLoader());
+    private final Map<List<Object>, Double> simulated = new HashMap<>();
 
     @ParameterizedTest
     @CsvSource({
@@ -35,6 +39,36 @@ class GrowthTest {
                 .isLessThanOrEqualTo(most);
     }
 
+    /// Each bound is about a third above what was counted. Steps leave out the simulator's own
+    /// work, and a large gang blocks most of so small a cluster, so these ratios exceed those of
+    /// CPU time.
+    @ParameterizedTest
+    @CsvSource({
+        "EASY, GPUS, 400, 9.5",
+        "MULTIFACTOR, GPUS, 400, 16.5",
+        "CONSERVATIVE, GPUS, 40, 24.5",
+        "EASY, HOST, 40, 7.2",
+        "EASY, TOPOLOGY, 40, 27",
+    })
+    void policyCostsABoundedMultipleOfPriorityOrderOnUnlikeJobs(
+            String policy, String mix, int nodes, double max) {
+        assertThat(stepsPerJob(policy, mix, nodes) / stepsPerJob("PRIORITY", mix, nodes))
+                .isLessThanOrEqualTo(max);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"PRIORITY, GPUS", "EASY, GPUS", "MULTIFACTOR, GPUS"})
+    void anUnlikeJobCostsLittleMoreWithTenTimesTheNodesAndJobs(String policy, String mix) {
+        assertThat(stepsPerJob(policy, mix, 400) / stepsPerJob(policy, mix, 40))
+                .isLessThanOrEqualTo(1.2);
+    }
+
+    private double stepsPerJob(String policy, String mix, int nodes) {
+        return simulated.computeIfAbsent(
+                List.of(policy, mix, nodes),
+                _ -> stepsPerUnit(load("Overloaded").variant(policy, mix), nodes));
+    }
+
     /// The counter would miss nothing that grows: a case that looks at each node fails.
     @Test
     void seesAScanOfTheNodes() {
@@ -42,13 +76,19 @@ class GrowthTest {
     }
 
     private double stepsPerUnit(String name, int size) {
-        GrowthCase work =
-                ServiceLoader.load(GrowthCase.class, loader).stream()
-                        .filter(one -> one.type().getSimpleName().equals(name))
-                        .findFirst()
-                        .orElseThrow()
-                        .get();
+        return stepsPerUnit(load(name), size);
+    }
+
+    private static double stepsPerUnit(GrowthCase work, int size) {
         long units = work.run(size);
         return (double) Steps.count() / units;
+    }
+
+    private GrowthCase load(String name) {
+        return ServiceLoader.load(GrowthCase.class, loader).stream()
+                .filter(one -> one.type().getSimpleName().equals(name))
+                .findFirst()
+                .orElseThrow()
+                .get();
     }
 }
