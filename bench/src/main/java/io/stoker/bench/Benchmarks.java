@@ -7,6 +7,7 @@ import io.stoker.bench.health.PredictBenchmark;
 import io.stoker.bench.health.WarningsBenchmark;
 import io.stoker.bench.history.HistoryBenchmark;
 import io.stoker.bench.kubernetes.KubernetesBenchmark;
+import io.stoker.bench.learned.LearnedBenchmark;
 import io.stoker.bench.realistic.BackfillPassBenchmark;
 import io.stoker.bench.realistic.LiveQueueBenchmark;
 import io.stoker.bench.realistic.RealisticBenchmark;
@@ -45,6 +46,7 @@ final class Benchmarks {
     static final List<Benchmark> ALL =
             List.of(
                     new RealisticBenchmark(),
+                    new LearnedBenchmark(),
                     new BackfillPassBenchmark(),
                     new LiveQueueBenchmark(),
                     new PlacementBenchmark(),
