@@ -146,4 +146,5 @@ jq -c --arg version "$(slurmctld -V)" --argjson nanos $((after - before)) \
   if [.running, .waiting] != [$running, $waiting] then error("Slurm has \($running) running and \($waiting) waiting jobs") else . end |
   ($nanos / 1e6) as $millis |
   {scheduler: $version, running, waiting, tested: $tested, reserved: $reserved, passCpuMillis: ($millis | round),
-   cpuMillisPerJob: ($millis / $tested * 100 | round / 100), toStokerPerJob: ($millis / $tested / .cpuMillisPerJob * 10 | round / 10)}' "$work/stoker.json"
+   cpuMillisPerReservation: ($millis / $reserved * 100 | round / 100), passToStoker: ($millis / .passCpuMillis | round),
+   reservationToStoker: ($millis / $reserved / .cpuMillisPerReservation | round)}' "$work/stoker.json"

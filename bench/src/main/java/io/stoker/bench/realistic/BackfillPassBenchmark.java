@@ -24,9 +24,9 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /// One pass of conservative backfilling from scratch: every GPU is held by jobs of an
-/// [OverloadedTrace], the rest of its jobs wait, and the first 500 of them get a reservation.
-/// `export` names a CSV file that receives the jobs, so that another scheduler can be given the
-/// same.
+/// [OverloadedTrace], the rest of its jobs wait, and the first 500 of them are tested for a
+/// reservation. `export` names a CSV file that receives the jobs, so that another scheduler can be
+/// given the same.
 public final class BackfillPassBenchmark implements Benchmark {
 
     @Override
@@ -84,7 +84,7 @@ public final class BackfillPassBenchmark implements Benchmark {
                         parameters.whole("queued", 1, 1_000_000),
                         parameters.whole("seed"));
         int rounds = parameters.whole("rounds", 1, 1_000);
-        int tested = 0;
+        int reserved = 0;
         List<Double> millis = new ArrayList<>();
         double wall = 0;
         // As many rounds again come first, for the compiler.
@@ -104,7 +104,7 @@ public final class BackfillPassBenchmark implements Benchmark {
             System.gc();
             long cpuBefore = ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime();
             long wallBefore = System.nanoTime();
-            tested = pass(cluster);
+            reserved = pass(cluster);
             millis.add(
                     (ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime() - cpuBefore)
                             / 1e6);
@@ -118,18 +118,18 @@ public final class BackfillPassBenchmark implements Benchmark {
                         jobs.running().size(),
                         "waiting",
                         jobs.waiting().size(),
-                        "tested",
-                        tested,
+                        "reserved",
+                        reserved,
                         "passCpuMillis",
                         median,
-                        "cpuMillisPerJob",
-                        median / tested,
+                        "cpuMillisPerReservation",
+                        median / reserved,
                         "coldPassCpuMillis",
                         millis.getFirst());
         return new BenchResult(
                 name(),
                 parameters.asMap(),
-                1e3 * tested / median,
+                1e3 * reserved / median,
                 wall,
                 warm.stream().mapToDouble(Double::doubleValue).sum() / 1e3,
                 OptionalDouble.empty(),

@@ -58,14 +58,7 @@ public final class RealisticBenchmark implements Benchmark {
                         "nodes", OverloadedTrace.NODES_PER_RACK, OverloadedTrace.MAX_NODES);
         int jobs = parameters.whole("jobs", 1, OverloadedTrace.MAX_JOBS);
         int growth = parameters.whole("growth", 1, 1_000);
-        if (nodes / growth < OverloadedTrace.NODES_PER_RACK || jobs < growth) {
-            throw new IllegalArgumentException(
-                    "growth: expected at most %d, so that the smaller run has %d nodes and a job, found %d; 1 leaves that run out"
-                            .formatted(
-                                    Math.min(jobs, nodes / OverloadedTrace.NODES_PER_RACK),
-                                    OverloadedTrace.NODES_PER_RACK,
-                                    growth));
-        }
+        requireSmallerRun(nodes, jobs, growth);
         int seed = parameters.whole("seed");
         int limitSeconds = parameters.whole("limitSeconds", 1, 86_400);
         // The baseline always runs, and first.
@@ -77,6 +70,10 @@ public final class RealisticBenchmark implements Benchmark {
             var large = new OverloadedTrace(nodes, jobs, seed, mix);
             var small = new OverloadedTrace(nodes / growth, jobs / growth, seed, mix);
             int baseline = runs.size();
+            if (runs.isEmpty()) {
+                // A baseline that paid for the compiler would flatter every ratio to it.
+                simulate(large, PolicySet.PRIORITY, limitSeconds);
+            }
             for (PolicySet policy : policies) {
                 Optional<Run> smaller = Optional.empty();
                 if (growth > 1) {
@@ -113,6 +110,17 @@ public final class RealisticBenchmark implements Benchmark {
                 cpu,
                 OptionalDouble.empty(),
                 rows);
+    }
+
+    private static void requireSmallerRun(int nodes, int jobs, int growth) {
+        if (nodes / growth < OverloadedTrace.NODES_PER_RACK || jobs < growth) {
+            throw new IllegalArgumentException(
+                    "growth: expected at most %d, so that the smaller run has %d nodes and a job, found %d; 1 leaves that run out"
+                            .formatted(
+                                    Math.min(jobs, nodes / OverloadedTrace.NODES_PER_RACK),
+                                    OverloadedTrace.NODES_PER_RACK,
+                                    growth));
+        }
     }
 
     /// Runs that were cut off did unequal work, and have no ratio.

@@ -111,7 +111,7 @@ class RealisticBenchmarkTest {
             }
         }
 
-        assertThat(row).containsEntry("waiting", 120).containsEntry("tested", 120);
+        assertThat(row).containsEntry("waiting", 120).containsEntry("reserved", 120);
         assertThat(heldGpus).containsOnly(8);
         assertThat(jobs).filteredOn(job -> job[6].isEmpty()).hasSize(120);
     }
