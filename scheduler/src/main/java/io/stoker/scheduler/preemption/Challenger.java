@@ -108,7 +108,8 @@ final class Challenger {
     /// {@return the limits outside which no gang is stopped for the job}
     OfferBounds.Reach reach() {
         return mayReclaim
-                ? new OfferBounds.Reach(Long.MAX_VALUE, Long.MIN_VALUE)
-                : new OfferBounds.Reach(byOrder ? Long.MAX_VALUE : mostPriority, major);
+                ? new OfferBounds.Reach(Long.MAX_VALUE, Long.MAX_VALUE, Long.MIN_VALUE)
+                : new OfferBounds.Reach(
+                        mostPriority, byOrder ? Long.MAX_VALUE : mostPriority, major);
     }
 }

@@ -13,6 +13,7 @@ final class DomainOffers {
     private final long wanted;
     private final long kept;
     private final PriorityQueue<Offer> worstFirst = new PriorityQueue<>(1, Offer.FIRST.reversed());
+    private List<Offer> sorted = List.of();
     private long gain;
     private long price;
 
@@ -50,6 +51,7 @@ final class DomainOffers {
 
     /// Takes an offer, and drops those that it makes needless.
     void add(Offer offer) {
+        sorted = List.of();
         worstFirst.add(offer);
         gain += offer.gain();
         price += offer.price();
@@ -73,10 +75,12 @@ final class DomainOffers {
         return price;
     }
 
-    /// {@return them all, the best first}
+    /// {@return them all, the best first; read only}
     List<Offer> bestFirst() {
-        List<Offer> all = new ArrayList<>(worstFirst);
-        all.sort(Offer.FIRST);
-        return all;
+        if (sorted.isEmpty()) {
+            sorted = new ArrayList<>(worstFirst);
+            sorted.sort(Offer.FIRST);
+        }
+        return sorted;
     }
 }

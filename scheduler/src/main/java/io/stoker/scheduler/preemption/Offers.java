@@ -38,10 +38,12 @@ final class Offers {
 
         /// The best offer first.
         static final Comparator<Offer> FIRST =
-                Comparator.comparingLong((Offer offer) -> offer.last().major())
-                        .thenComparingLong(offer -> offer.last().minor())
-                        .thenComparingLong(Offer::price)
-                        .thenComparingInt(Offer::node);
+                (one, other) -> {
+                    int order = Long.compare(one.last.major(), other.last.major());
+                    order = order != 0 ? order : Long.compare(one.last.minor(), other.last.minor());
+                    order = order != 0 ? order : Long.compare(one.price, other.price);
+                    return order != 0 ? order : one.node - other.node;
+                };
     }
 
     private static final int MOST_RIVALS = 64;
@@ -101,8 +103,8 @@ final class Offers {
     /// @return the domains that could hold the gang
     DomainRanking gather(int mostSteps, boolean known) {
         int each = rooms.wholeGpus() ? request.gpus().count() : 1;
-        OfferBounds bounds = holders.bounds(each, free);
         OfferBounds.Reach reach = challenger.reach();
+        OfferBounds bounds = holders.bounds(each, reach, free);
         DomainRanking ranking =
                 new DomainRanking(
                         bounds,

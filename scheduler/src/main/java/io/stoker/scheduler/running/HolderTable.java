@@ -12,7 +12,6 @@ import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 
 /// Who might be stopped on each node, as plain numbers: a row a node with an entry a gang, those
 /// furthest behind first. A search reads these rows instead of gangs, jobs and their rules, which
@@ -40,6 +39,10 @@ public final class HolderTable {
     private static final int GPU_BITS = 8;
     private static final int MOST_GPUS = (1 << GPU_BITS) - 1;
     private static final int BLOCK = 64;
+
+    /// Beyond so many [OfferBounds], jobs of different priorities share looser ones.
+    private static final int MAX_BOUNDS = 24;
+
     private static final long[] NOTHING = {};
     private static final RunningGang[] NOBODY = {};
 
@@ -63,7 +66,7 @@ public final class HolderTable {
     private long[] protectedUntil = new long[0];
 
     private final ChangeLog changes = new ChangeLog(4_096);
-    private final Map<Integer, OfferBounds> boundsByGpus = new TreeMap<>();
+    private final Map<OfferBounds.Key, OfferBounds> bounds = new LinkedHashMap<>();
     private long readUpTo;
     private long now;
 
@@ -215,10 +218,15 @@ public final class HolderTable {
 
     /// {@return the bounds for workers of so many whole GPUs, up to date with the rows; those for
     /// one GPU hold for any worker}
-    public OfferBounds bounds(int gpus, FreeIndex free) {
-        OfferBounds bounds = boundsByGpus.computeIfAbsent(gpus, _ -> new OfferBounds(this, gpus));
-        bounds.refresh(free);
-        return bounds;
+    public OfferBounds bounds(int gpus, OfferBounds.Reach reach, FreeIndex free) {
+        OfferBounds.Key key = new OfferBounds.Key(gpus, reach.maxPriority());
+        if (!bounds.containsKey(key)) {
+            bounds.values().removeIf(OfferBounds::isIdle);
+            key = bounds.size() < MAX_BOUNDS ? key : new OfferBounds.Key(gpus, Long.MAX_VALUE);
+        }
+        OfferBounds found = bounds.computeIfAbsent(key, made -> new OfferBounds(this, made));
+        found.refresh(free);
+        return found;
     }
 
     /// {@return the first node from this one on where a gang may not have run for its minimum time

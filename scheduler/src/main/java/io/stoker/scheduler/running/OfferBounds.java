@@ -18,12 +18,17 @@ public final class OfferBounds {
 
     /// What a waiting job may stop at most.
     ///
+    /// @param maxPriority no gang of a higher priority
     /// @param maxMajor no gang of a higher rank
     /// @param minOrderMajor no gang that the order puts before this major
-    public record Reach(long maxMajor, long minOrderMajor) {}
+    public record Reach(long maxPriority, long maxMajor, long minOrderMajor) {}
+
+    /// @param gpus whole GPUs of a worker; the bounds for one hold for any worker
+    /// @param maxPriority gangs of a higher priority do not count as victims
+    record Key(int gpus, long maxPriority) {}
 
     private final HolderTable holders;
-    private final int gpus;
+    private final Key key;
     private int leaves;
     private int maxGpus;
     private long roster = -1;
@@ -42,9 +47,15 @@ public final class OfferBounds {
     /// By subtree: the highest order major from which on the gangs of one node hold enough GPUs.
     private long[] latest = {};
 
-    OfferBounds(HolderTable holders, int gpus) {
+    OfferBounds(HolderTable holders, Key key) {
         this.holders = holders;
-        this.gpus = gpus;
+        this.key = key;
+    }
+
+    /// {@return whether it was not refreshed for so long that building another in its place costs
+    /// little for each change}
+    boolean isIdle() {
+        return holders.changes().written() - readUpTo > 16L * leaves;
     }
 
     /// Reads the rows that changed.
@@ -91,7 +102,14 @@ public final class OfferBounds {
         if (node < leaves) {
             read(node);
             for (int tree = (leaves + node) / 2; tree > 0; tree /= 2) {
+                int cheapestBefore = cheapest[tree];
+                long latestBefore = latest[tree];
                 join(tree);
+                if (cheapestBefore != node
+                        && cheapest[tree] == cheapestBefore
+                        && latest[tree] == latestBefore) {
+                    return;
+                }
             }
         }
     }
@@ -117,7 +135,7 @@ public final class OfferBounds {
             return;
         }
         long[] row = holders.row(node);
-        int needed = Math.max(1, gpus - capacity[node] + holders.heldGpus(node));
+        int needed = Math.max(1, key.gpus() - capacity[node] + holders.heldGpus(node));
         long freed = 0;
         long sum = 0;
         long lowest = Long.MAX_VALUE;
@@ -148,7 +166,7 @@ public final class OfferBounds {
         }
     }
 
-    private static long latest(long[] row, int size, int needed) {
+    private long latest(long[] row, int size, int needed) {
         long found = Long.MIN_VALUE;
         for (int entry = 0; entry < size; entry++) {
             long from = HolderTable.orderMajor(row, entry);
@@ -162,8 +180,9 @@ public final class OfferBounds {
     }
 
     /// A gang without GPUs counts as one: its CPU or memory may be all that is missing.
-    private static int weight(long[] row, int entry) {
+    private int weight(long[] row, int entry) {
         return HolderTable.mayStopAt(row, entry) == Long.MAX_VALUE
+                        || HolderTable.priority(row, entry) > key.maxPriority()
                 ? 0
                 : Math.max(1, HolderTable.gpus(row, entry));
     }

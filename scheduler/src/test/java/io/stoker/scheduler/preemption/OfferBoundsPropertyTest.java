@@ -178,7 +178,7 @@ class OfferBoundsPropertyTest {
                         : WorkerRequest.gpus(1 << draws.below(4)).withHost(500 * draws.below(6), 0);
         JobSpec spec =
                 Clusters.spec(draws.happens(0.6) ? 1 : 2 + draws.below(4), worker)
-                        .withPriority(5 * draws.below(4))
+                        .withPriority(2 * draws.below(8))
                         .withPreemption(
                                 new PreemptionRules(
                                         draws.happens(0.9), draws.happens(0.05) ? 60_000 : 0));
