@@ -1,0 +1,109 @@
+package io.stoker.scheduler;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.stoker.model.Allocation;
+import io.stoker.model.Draws;
+import io.stoker.model.GangPlacement;
+import io.stoker.model.JobSpec;
+import io.stoker.model.NodeSpec;
+import io.stoker.model.PolicySpec;
+import io.stoker.model.QueueSpec;
+import io.stoker.model.TimeRules;
+import io.stoker.model.WorkerRequest;
+import io.stoker.scheduler.job.PendingJob;
+import io.stoker.scheduler.order.Orders;
+import io.stoker.scheduler.queue.PendingQueue;
+import io.stoker.scheduler.state.SchedulerState;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class LaneFeedTest {
+    private static JobSpec spec(int workers, int gpus, long runs) {
+        return Clusters.spec(workers, gpus).withTime(new TimeRules(0, 0, 0, runs));
+    }
+
+    /// A limit that is never reached makes each shape take its turn.
+    private static List<GangPlacement> starts(List<PendingJob> jobs, PolicySpec policy, int limit) {
+        NodeSpec node = Clusters.node(Clusters.gpus(8, "H100", 80_000), 64_000, 64);
+        Rehearsal rehearsal = new Rehearsal(Collections.nCopies(6, node));
+        rehearsal.state.define(
+                new QueueSpec(jobs.getFirst().spec().queue(), false).withLimits(0, limit));
+        List<GangPlacement> starts = new ArrayList<>();
+        rehearsal.run(jobs, policy, 60, (_, cycle) -> starts.addAll(cycle.plan().placements()));
+        return starts;
+    }
+
+    @ParameterizedTest
+    @CsvSource({"easy,40", "conservative,6"})
+    void leavingShapesOutChangesNoStart(String backfill, int seeds) {
+        PolicySpec policy = Clusters.PLAIN.withBackfill(backfill).withBackfillDepth(5);
+        for (int seed = 0; seed < seeds; seed++) {
+            Draws draws = Draws.stream(seed, "lanes");
+            List<PendingJob> jobs = new ArrayList<>();
+            for (int id = 1; id <= 400; id++) {
+                int gpus = 1 + draws.below(2);
+                JobSpec spec = spec(draws.happens(0.15) ? 12 : 1, gpus, draws.between(10, 1_000));
+                WorkerRequest worker =
+                        spec.worker()
+                                .withHost(4_000 * (1 + draws.below(5)), 4 * (1 + draws.below(5)));
+                jobs.add(
+                        new PendingJob(
+                                id,
+                                spec.toBuilder().worker(worker).build(),
+                                500,
+                                1 + id / 4,
+                                List.of()));
+            }
+
+            assertThat(starts(jobs, policy, 0))
+                    .as("seed %d", seed)
+                    .hasSize(jobs.size())
+                    .isEqualTo(starts(jobs, policy, 1_000));
+        }
+    }
+
+    /// Job 2 is too long and job 3 takes the last GPUs, which job 4 finds out. Then only the very
+    /// next job of 2's shape may preempt: job 6, unless job 5 stands before it.
+    @ParameterizedTest
+    @CsvSource({"true,0", "false,1"})
+    void aShapeThatSkippedAheadGoesBackWhenGpusRunOut(boolean withLongJob, int evictions) {
+        SchedulerState state =
+                SchedulerState.of(new PendingQueue(new Orders.Priority(0)), Clusters.eights(1));
+        run(state, 100, 900, Clusters.whole(0, 0, 5));
+        run(state, 101, 100, Clusters.whole(0, 5, 1));
+        List<JobSpec> specs =
+                List.of(
+                        spec(1, 8, 50),
+                        spec(1, 1, 1_000),
+                        spec(1, 2, 50),
+                        spec(3, 1, 50),
+                        spec(1, 1, 2_000),
+                        spec(1, 1, 50));
+        for (int id = 1; id <= specs.size(); id++) {
+            if (id != 5 || withLongJob) {
+                state.pending().add(new PendingJob(id, specs.get(id - 1), 500, id, List.of()));
+            }
+        }
+        PolicySpec policy =
+                Clusters.PLAIN
+                        .withOrder("priority")
+                        .withBackfill("easy")
+                        .withPreemption("priority");
+
+        CyclePlan cycle = Planner.plan(state, policy, _ -> false, 10, 99);
+
+        assertThat(Clusters.placed(cycle)).containsExactly(3L);
+        assertThat(cycle.plan().evictions()).hasSize(evictions);
+    }
+
+    private static void run(SchedulerState state, long id, int priority, Allocation held) {
+        JobSpec spec = spec(1, held.gpuCount(), 100);
+        state.free().allocate(held);
+        state.running()
+                .placed(new PendingJob(id, spec, priority, 0, List.of()), id, 1, List.of(held));
+    }
+}
