@@ -44,11 +44,14 @@ class GrowthTest {
     /// CPU time.
     @ParameterizedTest
     @CsvSource({
-        "EASY, GPUS, 400, 9.5",
-        "MULTIFACTOR, GPUS, 400, 16.5",
-        "CONSERVATIVE, GPUS, 40, 24.5",
-        "EASY, HOST, 40, 7.2",
-        "EASY, TOPOLOGY, 40, 27",
+        "EASY, GPUS, 400, 7.1",
+        "MULTIFACTOR, GPUS, 400, 8.4",
+        "CONSERVATIVE, GPUS, 40, 24",
+        "EASY, HOST, 40, 5.4",
+        "MULTIFACTOR, HOST, 40, 23.5",
+        "CONSERVATIVE, HOST, 40, 20",
+        "MULTIFACTOR, TOPOLOGY, 40, 31",
+        "EASY, TOPOLOGY, 40, 15.5",
     })
     void policyCostsABoundedMultipleOfPriorityOrderOnUnlikeJobs(
             String policy, String mix, int nodes, double max) {
