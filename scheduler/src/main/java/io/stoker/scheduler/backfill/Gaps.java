@@ -76,7 +76,8 @@ final class Gaps {
     private final Target target;
     private final int count;
     private final long now;
-    private final Table all = new Table();
+    private final Table open = new Table();
+    private final Table later = new Table();
     private final Table found = new Table();
     private final List<NodeTimeline> withRoom = new ArrayList<>();
 
@@ -104,13 +105,18 @@ final class Gaps {
         if (last > readUntil) {
             // Gaps that begin later than anybody looks would only slow searches down.
             readUntil = timelines.readUntil();
-            all.size = 0;
+            open.size = 0;
+            later.size = 0;
             changesRead = 0;
         }
         changesRead =
                 timelines.forEachChange(
                         changesRead,
-                        line -> line.gaps(now, readUntil, allowed(line), count, null, all::add));
+                        line -> line.gaps(now, readUntil, allowed(line), count, null, this::add));
+    }
+
+    private void add(NodeTimeline node, long from, long until, int workers) {
+        (from == now ? open : later).add(node, from, until, workers);
     }
 
     /// {@return the times from `first` to `last` at which enough gaps are open for the job, in
@@ -124,15 +130,9 @@ final class Gaps {
         if (own == null && miss != null && miss.covers(changesRead, first, last, runs)) {
             return NO_TIMES;
         }
-        for (int i = all.size - 1; i >= 0; i--) {
-            long start = Math.max(first, all.from[i]);
-            if (start <= last & all.until[i] - start >= runs) {
-                if (all.versions[i] == all.nodes[i].version) {
-                    found.add(all.nodes[i], start, all.until[i] - runs, all.workers[i]);
-                } else {
-                    all.remove(i);
-                }
-            }
+        collect(open, first, last, runs);
+        if (last > now) {
+            collect(later, first, last, runs);
         }
         if (own != null) {
             addOwn(own, first, last, runs);
@@ -142,6 +142,19 @@ final class Gaps {
             misses.put(wanted, new Miss(changesRead, first, last, runs));
         }
         return times;
+    }
+
+    private void collect(Table gaps, long first, long last, long runs) {
+        for (int i = gaps.size - 1; i >= 0; i--) {
+            long start = Math.max(first, gaps.from[i]);
+            if (start <= last & gaps.until[i] - start >= runs) {
+                if (gaps.versions[i] == gaps.nodes[i].version) {
+                    found.add(gaps.nodes[i], start, gaps.until[i] - runs, gaps.workers[i]);
+                } else {
+                    gaps.remove(i);
+                }
+            }
+        }
     }
 
     /// The job's own promise makes the gaps of its nodes look shorter than they are.
@@ -221,12 +234,12 @@ final class Gaps {
         Openings each = new Openings();
         LongStream.Builder lengths = LongStream.builder();
         NodeTable table = free.table();
-        for (int i = 0; i < all.size; i++) {
-            int node = all.nodes[i].node;
-            if (all.from[i] == now && all.versions[i] == all.nodes[i].version) {
-                long length = all.until[i] == Long.MAX_VALUE ? Openings.ANY : all.until[i] - now;
+        for (int i = 0; i < open.size; i++) {
+            int node = open.nodes[i].node;
+            if (open.versions[i] == open.nodes[i].version) {
+                long length = open.until[i] == Long.MAX_VALUE ? Openings.ANY : open.until[i] - now;
                 each.add(length, table.freeCpuMilli()[node], table.freeMemoryMib()[node]);
-                for (int worker = 0; worker < all.workers[i]; worker++) {
+                for (int worker = 0; worker < open.workers[i]; worker++) {
                     lengths.add(length);
                 }
             }
