@@ -28,7 +28,9 @@ import org.jspecify.annotations.Nullable;
 /// - in a lane with many shapes, those whose jobs all exceed the guard's [Openings].
 ///
 /// Both look ahead. Where a start changes what they assumed, they go back to the first job whose
-/// turn has not come.
+/// turn has not come. One thing differs from a walk through all jobs: beside a large lane, EASY
+/// renews its reservation right after a start, not at the turn of the next long job. That matters
+/// only if a preemption lies between the two.
 final class LaneFeed {
     /// Lanes up to this size try each shape, which then has a reason of its own.
     static final int SMALL_LANE = 16;
@@ -108,7 +110,9 @@ final class LaneFeed {
     /// No GPUs are left for the demand: the very next job of each shape may ask for preemption.
     void exhausted(Demand demand) {
         for (Shape shape : ahead) {
-            if (shape.demand() == demand && shape.placed().isAhead()) {
+            if (shape.demand() == demand
+                    && shape.rest() == Shape.Rest.READY
+                    && shape.placed().isAhead()) {
                 line.withdraw(shape);
                 cycle.move(shape, cursor -> cursor.rewind(line::hadTurn));
                 if (!shape.placed().atEnd()) {
