@@ -85,9 +85,14 @@ final class DomainRanking {
     }
 
     /// Adds a domain that lacks room and whose offers are not known.
-    void add(DomainOffers domain) {
-        boundsRead += nodesOf.apply(domain.number()).length;
-        bound(domain, Stage.ESTIMATED);
+    ///
+    /// @param candidates how many of its nodes may have an offer
+    void add(DomainOffers domain, int candidates) {
+        boundsRead += candidates;
+        if ((long) candidates * maxGain >= domain.wanted()) {
+            boundsRead += nodesOf.apply(domain.number()).length;
+            bound(domain, Stage.ESTIMATED);
+        }
     }
 
     /// The gang needs offers of some number of nodes, so the domain costs at least that many of the
@@ -96,9 +101,6 @@ final class DomainRanking {
     private void bound(DomainOffers domain, Stage stage) {
         int[] nodes = nodesOf.apply(domain.number());
         int needed = (int) Math.ceilDiv(domain.wanted(), maxGain);
-        if (needed > nodes.length) {
-            return;
-        }
         int[] lowest = new int[needed + 1];
         int size = 0;
         for (int node : nodes) {

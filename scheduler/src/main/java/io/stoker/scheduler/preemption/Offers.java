@@ -114,11 +114,22 @@ final class Offers {
                         rooms.wholeGpus()
                                 ? Math.max(1, bounds.maxGpus() / each)
                                 : Integer.MAX_VALUE);
+        int[] candidates = new int[domains.length];
+        if (level != Level.CLUSTER) {
+            bounds.forEachNode(
+                    reach,
+                    node -> {
+                        int domain = free.domains().numberOf(level, node);
+                        if (domain != Domains.NONE) {
+                            candidates[domain]++;
+                        }
+                    });
+        }
         for (DomainOffers domain : domains) {
             if (known || domain.wanted() <= 0) {
                 ranking.addGathered(domain);
             } else if (level != Level.CLUSTER) {
-                ranking.add(domain);
+                ranking.add(domain, candidates[domain.number()]);
             } else if (domain.number() == free.domains().cluster(rooms.realm())) {
                 gatherCheapestFirst(domain, bounds, mostSteps);
                 ranking.addGathered(domain);

@@ -3,6 +3,7 @@ package io.stoker.scheduler.running;
 import io.stoker.scheduler.capacity.FreeIndex;
 import io.stoker.scheduler.job.ChangeLog;
 import java.util.PriorityQueue;
+import java.util.function.IntConsumer;
 
 /// For each node, a lower bound on the rank and price of victims that make room for one worker of a
 /// given number of GPUs. A tournament tree over the bounds lets a search visit the cheapest nodes
@@ -234,6 +235,23 @@ public final class OfferBounds {
     /// {@return whether a node may have an offer for such a job}
     public boolean mayOffer(int node, Reach reach) {
         return mayOfferBelow(leaves + node, reach);
+    }
+
+    /// Visits the nodes that [#mayOffer], in the order of their numbers.
+    public void forEachNode(Reach reach, IntConsumer action) {
+        forEachBelow(1, reach, action);
+    }
+
+    private void forEachBelow(int tree, Reach reach, IntConsumer action) {
+        if (!mayOfferBelow(tree, reach)) {
+            return;
+        }
+        if (tree >= leaves) {
+            action.accept(tree - leaves);
+        } else {
+            forEachBelow(2 * tree, reach, action);
+            forEachBelow(2 * tree + 1, reach, action);
+        }
     }
 
     private boolean mayOfferBelow(int tree, Reach reach) {
