@@ -329,8 +329,13 @@ class AgentSurvivalTest {
             controller.start(job, 1, 0, spec);
         }
         int busy = Thread.activeCount();
-        Processes.await(
-                () -> controller.said().stream().filter(FromAgent::hasExited).count() == sleepers);
+        Processes.await(() ->
+                controller.said().stream()
+                                .filter(FromAgent::hasExited)
+                                .map(said -> said.getExited().getJobId())
+                                .distinct()
+                                .count()
+                        == sleepers);
 
         double seconds = (System.nanoTime() - before) / 1e9;
         System.out.printf(

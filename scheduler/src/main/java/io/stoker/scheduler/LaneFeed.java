@@ -43,6 +43,7 @@ final class LaneFeed {
         private final Shape first;
         private int position;
         private boolean wentBack;
+        private boolean explained;
         private @Nullable Shape offered;
 
         /// No shape that was left out is within these.
@@ -152,6 +153,7 @@ final class LaneFeed {
     /// Asks the guard what may start now, and searches the lane again if that is more than before.
     private void review(Feed feed) {
         Optional<Openings> before = feed.openings;
+        feed.explained = false;
         feed.openings = guard.openings(feed.first, cycle.preemption.isPresent());
         if (before.isPresent() && feed.openings.filter(before.get()::cover).isEmpty()) {
             feed.position = 0;
@@ -187,7 +189,10 @@ final class LaneFeed {
             int found = feed.lane.find(feed.position, feed.openings.get());
             if (found != feed.position) {
                 cycle.count((found - feed.position) / SHAPES_PER_STEP);
-                explainLeftOut(feed.first);
+                if (!feed.explained) {
+                    feed.explained = true;
+                    explainLeftOut(feed.first);
+                }
             }
             feed.position = found;
         }

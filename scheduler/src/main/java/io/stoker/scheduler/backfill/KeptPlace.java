@@ -261,11 +261,19 @@ public final class KeptPlace implements Kept {
         int high = doubles ? Integer.MAX_VALUE : ends.size() - 1;
         int vacated = 0;
         int start = free.mark();
+        // No place is sought before there are enough GPUs.
+        while (doubles
+                && ends.has(vacated)
+                && (vacated == 0 || target.fitting() < job.shape().key().workers())) {
+            low = vacated;
+            vacated = useful.vacateUntil(vacated, ends.at(vacated));
+        }
+        int first = low;
         while (low <= high && ends.has(low)) {
             int middle =
                     high != Integer.MAX_VALUE
                             ? (low + high) >>> 1
-                            : ends.has(2 * low) ? 2 * low : ends.size() - 1;
+                            : ends.has(2 * low - first) ? 2 * low - first : ends.size() - 1;
             long at = ends.at(middle);
             int mark = free.mark();
             int next = useful.vacateUntil(vacated, at);
