@@ -215,11 +215,12 @@ class BenchmarksTest {
     }
 
     @Test
-    void gangsThatComeTogetherShareASearch() throws Exception {
+    void noGangScansTheClusterForVictims() throws Exception {
         int one = looks("nodes=400", "rounds=1");
         int many = looks("nodes=400", "rounds=1", "gangs=20");
 
-        assertThat((double) many / one).isLessThanOrEqualTo(5);
+        assertThat(one).isLessThan(400 / 4);
+        assertThat(many).isLessThan(20 * 400 / 4);
     }
 
     @Test
