@@ -187,7 +187,8 @@ gpus: 2
 env: {TEXT: "$(RANK) $$"}
 run: |
   echo "rank $RANK of $WORLD_SIZE, $TEXT"
-  [ $RANK = 1 ] || exec nc -l -p $MASTER_PORT
+  mkfifo /dev/shm/open # At the end of its input, nc would hang up before the greeting comes.
+  [ $RANK = 1 ] || exec nc -l -p $MASTER_PORT <>/dev/shm/open
   until echo hello | nc $MASTER_ADDR $MASTER_PORT; do sleep 1; done
 """)
     k.wait("the gang completes", lambda: state(job) not in ("pending", "scheduled", "running"))
