@@ -131,13 +131,14 @@ class BenchmarksTest {
                 .orElseThrow();
     }
 
-    /// The goal of issue 3, with room to spare: 1,000 bytes for each plain job that waits.
+    /// The heap is shared with threads of other tests. Over a million tasks they can add or free 2
+    /// MB without effect, while one `int` for each task fails the test.
     @Test
     void queuedJobTakesLessThanAThousandBytesAndATaskNearlyNone() throws Exception {
-        BenchResult result = small("array", "tasks=20000", "jobs=20000", "rounds=0");
+        BenchResult result = small("array", "tasks=1000000", "jobs=20000", "rounds=0");
 
         assertThat(result.rows()).extracting(row -> row.get("as")).containsExactly("array", "jobs");
-        assertThat(bytesEach(result.rows().getFirst())).isLessThan(20);
+        assertThat(bytesEach(result.rows().getFirst())).isLessThan(3);
         assertThat(bytesEach(result.rows().getLast())).isBetween(200.0, 1_000.0);
     }
 

@@ -15,10 +15,15 @@ import io.stoker.protocol.CommandCodec;
 import io.stoker.protocol.MalformedException;
 import io.stoker.simulator.report.Distribution;
 import java.io.IOException;
+import java.lang.management.ManagementFactory;
+import java.lang.management.MemoryPoolMXBean;
+import java.lang.management.MemoryType;
+import java.lang.management.MemoryUsage;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalDouble;
 import java.util.SortedMap;
@@ -109,10 +114,10 @@ public final class ArrayBenchmark implements Benchmark {
     /// the wire. What readers are shown ([JobImage]) is counted beside.
     private static List<Map<String, Object>> memory(int tasks, int jobs) {
         JobSpec spec = JobSpec.named("bench-job").withRealm(Realm.SIMULATED).withUser("somebody");
-        List<Map<String, Object>> rows = new ArrayList<>();
-        rows.add(row("array", tasks, 1, spec.withArray(ArrayRules.parse("0-" + (tasks - 1)))));
-        rows.add(row("jobs", jobs, jobs, spec));
-        return rows;
+        JobSpec array = spec.withArray(ArrayRules.parse("0-" + (tasks - 1)));
+        // The first use of a class allocates more than an array takes.
+        row("array", tasks, 1, array);
+        return List.of(row("array", tasks, 1, array), row("jobs", jobs, jobs, spec));
     }
 
     private static Map<String, Object> row(String what, int queued, int submits, JobSpec spec) {
@@ -159,11 +164,17 @@ public final class ArrayBenchmark implements Benchmark {
         }
     }
 
+    /// {@return the heap as the collector left it} Current use would also count the allocation
+    /// buffers that other threads have taken since.
     private static long usedBytes() {
-        Runtime runtime = Runtime.getRuntime();
         for (int i = 0; i < 4; i++) {
             System.gc();
         }
-        return runtime.totalMemory() - runtime.freeMemory();
+        return ManagementFactory.getMemoryPoolMXBeans().stream()
+                .filter(pool -> pool.getType() == MemoryType.HEAP)
+                .map(MemoryPoolMXBean::getCollectionUsage)
+                .filter(Objects::nonNull)
+                .mapToLong(MemoryUsage::getUsed)
+                .sum();
     }
 }
