@@ -52,7 +52,7 @@ final class RepackSimulation {
                 experiment.name(),
                 "repack",
                 experiment.world().seed(),
-                engine.finished() ? hash(measures) : "",
+                hash(measures),
                 measures,
                 engine.packings(),
                 0,

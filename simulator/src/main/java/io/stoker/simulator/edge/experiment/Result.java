@@ -17,7 +17,7 @@ import java.util.OptionalDouble;
 /// @param engine `brain`, or `repack` for the idealised cluster of [io.stoker.simulator.repack]
 /// @param seed its seed
 /// @param stateHash SHA-256, hexadecimal, of the brain's last state; of the ends of all jobs when
-///   no brain ran; empty when nobody asked for it, and for an interrupted run
+///   no brain ran; empty when nobody asked for it
 /// @param measures what was measured
 /// @param events what happened in virtual time: arrivals, wake-ups, commits and timers of the fleet
 /// @param journalEntries commands committed

@@ -178,7 +178,7 @@ public final class Simulation {
                 experiment.name(),
                 "brain",
                 experiment.world().seed(),
-                hashes && !interrupted ? cluster.state().digest() : "",
+                hashes ? cluster.state().digest() : "",
                 tally.measures(endAt, cluster.fleet().use(endAt), endless),
                 cluster.steps(),
                 cluster.journalEntries(),

@@ -89,7 +89,7 @@ class LongRunsTest {
         Result result = Simulation.record(experiment, new InterruptAt(steps), folder);
 
         assertThat(result.events()).isEqualTo(cluster.steps());
-        assertThat(result.stateHash()).as("hashing a large state takes seconds").isEmpty();
+        assertThat(result.stateHash()).isEqualTo(cluster.state().digest());
         assertThat(folder.resolve("report.html")).content().contains("interrupted");
     }
 
@@ -109,6 +109,7 @@ class LongRunsTest {
 
         assertThat(result.interrupted()).isTrue();
         assertThat(result.events()).isEqualTo(packings);
+        assertThat(result.stateHash()).hasSize(64);
     }
 
     @Test
