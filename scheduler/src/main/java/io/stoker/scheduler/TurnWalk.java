@@ -72,6 +72,9 @@ final class TurnWalk {
             visit(next.get());
         }
 
+        if (suspended && queue.lanes().isRepeating(realm, version())) {
+            return;
+        }
         if (suspended) {
             queue.lanes().suspend(realm, version(), cycle.placements.size());
         }

@@ -31,13 +31,18 @@ class CycleBudgetTest {
 
     /// @param limited whether the queue has a limit, so that each shape must have its turn
     private static SchedulerState cluster(boolean limited) {
+        return cluster(limited, LONG_JOBS);
+    }
+
+    /// Each long job is shorter than the one before, and so gets a turn within its shape too.
+    private static SchedulerState cluster(boolean limited, int shapes) {
         SchedulerState state =
                 SchedulerState.of(Clusters.queue(job(1, 8, 1, 1_000_000)), Clusters.eights(1));
         Allocation held = Clusters.whole(0, 0, 6);
         state.free().allocate(held);
         state.running().placed(job(SHORT_JOB + 1, 6, 0, 100), 1, 0, List.of(held));
         for (int i = 0; i < LONG_JOBS; i++) {
-            state.pending().add(job(i + 2, 1, 1 + i, 1_000 + i));
+            state.pending().add(job(i + 2, 1, 1 + i % shapes, 100_000 - i));
         }
         state.pending().add(job(SHORT_JOB, 1, LONG_JOBS + 1, 50));
         state.define(
@@ -63,9 +68,15 @@ class CycleBudgetTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"easy,false", "easy,true", "conservative,false", "conservative,true"})
-    void aCycleEndsAtItsBudgetAndTheNextGoesOn(String backfill, boolean disturbed) {
-        SchedulerState state = cluster(true);
+    @CsvSource({
+        "easy,false,60000",
+        "easy,true,60000",
+        "easy,false,100",
+        "conservative,false,100",
+        "conservative,true,60000"
+    })
+    void aCycleEndsAtItsBudgetAndTheNextGoesOn(String backfill, boolean disturbed, int shapes) {
+        SchedulerState state = cluster(true, shapes);
         int cycles = 0;
         CyclePlan cycle;
         do {
@@ -81,6 +92,37 @@ class CycleBudgetTest {
         assertThat(Clusters.placed(cycle)).containsExactly(SHORT_JOB);
         // A job that was jumped over may have room since the cluster changed.
         assertThat(cycle.againAt()).isEqualTo(disturbed ? NOW : 0);
+    }
+
+    /// One realm is in the middle of a round when the other begins, so their rounds end in turns.
+    @Test
+    void twoRealmsOverTheBudgetStopPlanning() {
+        SchedulerState state = cluster(true);
+        state.pending().remove(SHORT_JOB);
+        state.free()
+                .addNode(
+                        1,
+                        Clusters.node(Clusters.gpus(8, "H100", 80_000), 8_000, 1 << 20).toBuilder()
+                                .name("real")
+                                .realm(Realm.REAL)
+                                .build());
+        Allocation held = Clusters.whole(1, 0, 6);
+        state.free().allocate(held);
+        long first = 1_000_000;
+        state.running().placed(real(job(first - 1, 6, 0, 100)), 2, 0, List.of(held));
+        assertThat(plan(state, "easy").againAt()).isEqualTo(NOW);
+        for (int i = 0; i < LONG_JOBS; i++) {
+            state.pending().add(real(job(first + i, i == 0 ? 8 : 1, 1 + i, 1_000 + i)));
+        }
+        int cycles = 1;
+        while (plan(state, "easy").againAt() == NOW) {
+            assertThat(++cycles).isLessThan(12);
+        }
+        assertThat(cycles).isGreaterThan(1);
+    }
+
+    private static PendingJob real(PendingJob job) {
+        return Clusters.job(job.jobId(), job.spec().withRealm(Realm.REAL));
     }
 
     @Test

@@ -6,7 +6,9 @@ import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /// The index of waiting shapes by size and declared time ([Lane]). It is made when a cycle first
 /// asks for it; after that a cycle lists again only the shapes that changed.
@@ -24,6 +26,9 @@ public final class Lanes {
     private final List<Shape> changed = new ArrayList<>();
 
     private final Map<Realm, Round> unfinished = new TreeMap<>();
+
+    /// The version of the cluster at which a realm last finished a round that needs no other.
+    private final Map<Realm, Long> finishedAt = new TreeMap<>();
 
     private boolean kept;
     private int listed;
@@ -117,16 +122,34 @@ public final class Lanes {
         return round != null && round.version() != version;
     }
 
+    /// {@return whether this cycle runs for another realm's round, and this realm has finished one
+    /// with nothing changed since} If it began a round too, the two would never stop planning.
+    public boolean isRepeating(Realm realm, long version) {
+        return !unfinished.isEmpty()
+                && !isUnfinished(realm)
+                && Objects.equals(finishedAt.get(realm), version);
+    }
+
     /// The realm's next cycle goes on with this round.
     public void suspend(Realm realm, long version, int started) {
-        unfinished.put(realm, new Round(version + started, finish(realm, version)));
+        Round round = unfinished.get(realm);
+        unfinished.put(realm, new Round(version + started, changedIn(round, version)));
     }
 
     /// Ends the realm's round.
     ///
     /// @return whether it took several cycles and the cluster changed meanwhile
     public boolean finish(Realm realm, long version) {
-        Round round = unfinished.remove(realm);
+        boolean again = changedIn(unfinished.remove(realm), version);
+        if (again) {
+            finishedAt.remove(realm);
+        } else {
+            finishedAt.put(realm, version);
+        }
+        return again;
+    }
+
+    private static boolean changedIn(@Nullable Round round, long version) {
         return round != null && (round.changed() || round.version() != version);
     }
 }
