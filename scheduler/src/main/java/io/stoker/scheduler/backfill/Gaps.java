@@ -2,7 +2,6 @@ package io.stoker.scheduler.backfill;
 
 import io.stoker.model.WorkerRequest;
 import io.stoker.scheduler.capacity.FreeIndex;
-import io.stoker.scheduler.capacity.NodeTable;
 import io.stoker.scheduler.capacity.Target;
 import io.stoker.scheduler.queue.Demand;
 import io.stoker.scheduler.queue.Openings;
@@ -233,12 +232,10 @@ final class Gaps {
         update(now);
         Openings each = new Openings();
         LongStream.Builder lengths = LongStream.builder();
-        NodeTable table = free.table();
         for (int i = 0; i < open.size; i++) {
-            int node = open.nodes[i].node;
             if (open.versions[i] == open.nodes[i].version) {
                 long length = open.until[i] == Long.MAX_VALUE ? Openings.ANY : open.until[i] - now;
-                each.add(length, table.freeCpuMilli()[node], table.freeMemoryMib()[node]);
+                open.nodes[i].openings(now, open.until[i], each);
                 for (int worker = 0; worker < open.workers[i]; worker++) {
                     lengths.add(length);
                 }

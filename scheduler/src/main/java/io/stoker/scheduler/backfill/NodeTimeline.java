@@ -4,6 +4,7 @@ import io.stoker.model.Allocation;
 import io.stoker.scheduler.capacity.FreeIndex;
 import io.stoker.scheduler.capacity.NodeTable;
 import io.stoker.scheduler.capacity.SetAside;
+import io.stoker.scheduler.queue.Openings;
 import io.stoker.scheduler.queue.Promises.Promise;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -149,15 +150,38 @@ final class NodeTimeline {
         }
     }
 
-    /// Tries out the node as a job finds it that runs from one time to the other; for transactions.
-    void tryOut(long from, long until, @Nullable Promise own) {
-        List<Allocation> parts = new ArrayList<>(0);
-        for (int i = 0; i < size; i++) {
-            if (i < running && spans[i].until() <= from) {
-                free.vacate(spans[i].held());
-            } else if (i >= running && blocks(spans[i], from, until, own)) {
+    /// Adds bounds on the jobs that could start here now and end by `until`: the longer one runs,
+    /// the more CPU and memory promises take from it.
+    void openings(long now, long until, Openings openings) {
+        long cpu = table.freeCpuMilli()[node];
+        long memory = table.freeMemoryMib()[node];
+        for (int i = running; i < size && spans[i].from() < until; i++) {
+            Span span = spans[i];
+            if (span.until() > now) {
+                openings.add(span.from() - now, cpu, memory);
+                cpu = Math.max(0, cpu - span.held().cpuMilli());
+                memory = Math.max(0, memory - span.held().memoryMib());
+            }
+        }
+        openings.add(until == Long.MAX_VALUE ? Openings.ANY : until - now, cpu, memory);
+    }
+
+    /// Holds what is free now of the promises that overlap a job's run.
+    void hold(long from, long until, @Nullable Promise own, List<Allocation> parts) {
+        for (int i = running; i < size; i++) {
+            if (blocks(spans[i], from, until, own)) {
                 SetAside.of(free, spans[i].held(), parts);
             }
         }
+    }
+
+    /// Tries out the node as a job finds it that runs from one time to the other; for transactions.
+    void tryOut(long from, long until, @Nullable Promise own) {
+        for (int i = 0; i < running; i++) {
+            if (spans[i].until() <= from) {
+                free.vacate(spans[i].held());
+            }
+        }
+        hold(from, until, own, new ArrayList<>(0));
     }
 }

@@ -252,23 +252,36 @@ final class PlaceTimetable implements Timetable {
                         ? Optional.empty()
                         : gaps(job.shape());
         if (index.isPresent()) {
-            index.get().times(job, now, now, own.orElse(null));
-            if (index.get().nodes(job, now, own.orElse(null)).isEmpty() && holdsAnything(job)) {
-                return TimeGuard.Room.TOO_LITTLE;
-            }
+            return holdInGaps(job, own.orElse(null), index.get());
         }
         holdOverlapping(job, now, holding);
         return holding.isEmpty() ? TimeGuard.Room.OPEN : TimeGuard.Room.GUARDED;
     }
 
-    /// {@return whether a promise in the job's way has a GPU that is free now}
+    /// Promises on nodes without GPUs for the job cannot change where it is placed.
+    private TimeGuard.Room holdInGaps(QueuedJob job, @Nullable Promise own, Gaps index) {
+        if (!holdsAnything(job)) {
+            return TimeGuard.Room.OPEN;
+        }
+        index.times(job, now, now, own);
+        if (index.nodes(job, now, own).isEmpty()) {
+            return TimeGuard.Room.TOO_LITTLE;
+        }
+        List<NodeTimeline> usable = new ArrayList<>();
+        job.shape().demand().target(free).forEachNode(node -> usable.add(timelines.of(node)));
+        long until = ConservativeBackfill.endOf(job, now);
+        usable.forEach(line -> line.hold(now, until, own, holding));
+        return TimeGuard.Room.GUARDED;
+    }
+
+    /// {@return whether a promise in the job's way has anything that is free now}
     private boolean holdsAnything(QueuedJob job) {
         long until = ConservativeBackfill.endOf(job, now);
-        long[] freeMask = free.table().freeMask();
+
         for (Promise promise : promises.values()) {
             if (promise.overlaps(now, until) && promise.jobId() != job.job().jobId()) {
                 for (Allocation worker : promise.place()) {
-                    if ((worker.gpuMask() & freeMask[worker.nodeId()]) != 0) {
+                    if (SetAside.holdsAnything(free, worker)) {
                         return true;
                     }
                 }

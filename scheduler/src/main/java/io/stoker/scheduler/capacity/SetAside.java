@@ -9,6 +9,19 @@ public final class SetAside {
 
     private SetAside() {}
 
+    /// {@return whether [#of] would hold anything}
+    public static boolean holdsAnything(FreeIndex free, Allocation wanted) {
+        NodeTable table = free.table();
+        int node = wanted.nodeId();
+        for (long left = wanted.gpuMask() & free.gpusOf(node); left != 0; left &= left - 1) {
+            if (table.freeMilli(node, Long.numberOfTrailingZeros(left)) > 0) {
+                return true;
+            }
+        }
+        return Math.min(wanted.cpuMilli(), table.freeCpuMilli()[node]) > 0
+                || Math.min(wanted.memoryMib(), table.freeMemoryMib()[node]) > 0;
+    }
+
     /// Holds all that is free of it. Of a GPU with less left than is wanted it holds the rest.
     ///
     /// @param parts gets what is held now; vacating each of them gives it back
