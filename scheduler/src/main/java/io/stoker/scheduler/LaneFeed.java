@@ -2,11 +2,13 @@ package io.stoker.scheduler;
 
 import io.stoker.scheduler.backfill.TimeGuard;
 import io.stoker.scheduler.capacity.Target;
+import io.stoker.scheduler.preemption.Preemption;
 import io.stoker.scheduler.queue.Demand;
 import io.stoker.scheduler.queue.JobCursor;
 import io.stoker.scheduler.queue.Lane;
 import io.stoker.scheduler.queue.Openings;
 import io.stoker.scheduler.queue.OrderedLine;
+import io.stoker.scheduler.queue.RuledOut;
 import io.stoker.scheduler.queue.Shape;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -21,13 +23,14 @@ import org.jspecify.annotations.Nullable;
 /// Puts the shapes of one realm in line as their turns come near, and leaves out what cannot start.
 ///
 /// Each [Lane] has one shape in line that has not had a turn; after that turn the next one follows.
-/// Once the guard keeps room for somebody, two kinds of turns are left out, as they would decide
+/// Once the guard keeps room for somebody, three kinds of turns are left out, as they would decide
 /// nothing:
 ///
 /// - in a shape, jobs that are no shorter than one that was too long;
-/// - in a lane with many shapes, those whose jobs all exceed the guard's [Openings].
+/// - in a lane with many shapes, those whose jobs all exceed the guard's [Openings];
+/// - there also those that a failed search for victims has [RuledOut].
 ///
-/// Both look ahead. Where a start changes what they assumed, they go back to the first job whose
+/// All look ahead. Where a start changes what they assumed, they go back to the first job whose
 /// turn has not come. One thing differs from a walk through all jobs: beside a large lane, EASY
 /// renews its reservation right after a start, not at the turn of the next long job. That matters
 /// only if a preemption lies between the two.
@@ -49,6 +52,9 @@ final class LaneFeed {
         /// No shape that was left out is within these.
         private Optional<Openings> openings = Optional.empty();
 
+        /// Empty until a search for victims has failed.
+        private Optional<RuledOut> ruledOut = Optional.empty();
+
         private Feed(Lane lane) {
             this.lane = lane;
             this.first = lane.at(0);
@@ -65,6 +71,7 @@ final class LaneFeed {
     private final Set<Shape> ahead = new LinkedHashSet<>();
     private boolean skips;
     private int taken;
+    private int claims;
 
     /// Whether jobs are left out that had their turn in an earlier cycle of this round.
     private boolean resumed;
@@ -125,9 +132,11 @@ final class LaneFeed {
 
     /// A shape had a turn.
     void after(Shape shape) {
-
-        int now =
-                cycle.placements.size() + cycle.preemption.map(by -> by.claims().size()).orElse(0);
+        Feed feed = Objects.requireNonNull(feeds.get(shape.lane()));
+        if (cycle.preemption.isPresent()) {
+            afterPreemption(feed, cycle.preemption.get());
+        }
+        int now = cycle.placements.size() + claims;
         if (skips ? now != taken : maySkip()) {
             taken = now;
             if (!skips && !large.isEmpty()) {
@@ -136,8 +145,32 @@ final class LaneFeed {
             skips = true;
             large.forEach(this::review);
         }
-        Feed feed = Objects.requireNonNull(feeds.get(shape.lane()));
         if (feed.offered == shape) {
+            offer(feed);
+        }
+    }
+
+    /// Once no GPUs are left for a demand, a turn is only a search for victims for the shape's
+    /// first job, and one that fails decides nothing. A claim may open room beside its place.
+    private void afterPreemption(Feed feed, Preemption preemption) {
+        Optional<Preemption.Miss> miss = preemption.takeMiss();
+        if (claims != preemption.claims().size()) {
+            claims = preemption.claims().size();
+            large.forEach(this::forgetMisses);
+        } else if (miss.isPresent()
+                && feed.openings.isPresent()
+                && feed.first.demand().exhausted().isPresent()) {
+            RuledOut out = feed.ruledOut.orElseGet(RuledOut::new);
+            out.add(miss.get().priority(), miss.get().cpuMilli(), miss.get().memoryMib());
+            feed.ruledOut = Optional.of(out);
+        }
+    }
+
+    private void forgetMisses(Feed feed) {
+        if (feed.ruledOut.isPresent()) {
+            feed.ruledOut = Optional.empty();
+            feed.position = feed.lane.firstAfter(line::hadTurn);
+            feed.wentBack = true;
             offer(feed);
         }
     }
@@ -156,7 +189,9 @@ final class LaneFeed {
         feed.explained = false;
         feed.openings = guard.openings(feed.first, cycle.preemption.isPresent());
         if (before.isPresent() && feed.openings.filter(before.get()::cover).isEmpty()) {
-            feed.position = 0;
+            // Without GPUs left, a shape whose first job's turn has gone by gets no other.
+            boolean exhausted = feed.first.demand().exhausted().isPresent();
+            feed.position = exhausted ? feed.lane.firstAfter(line::hadTurn) : 0;
             feed.wentBack = true;
             offer(feed);
         }
@@ -186,7 +221,7 @@ final class LaneFeed {
 
     private int find(Feed feed) {
         if (feed.openings.isPresent() && feed.position < feed.lane.end()) {
-            int found = feed.lane.find(feed.position, feed.openings.get());
+            int found = feed.lane.find(feed.position, feed.openings.get(), feed.ruledOut);
             if (found != feed.position) {
                 cycle.count((found - feed.position) / SHAPES_PER_STEP);
                 if (!feed.explained) {

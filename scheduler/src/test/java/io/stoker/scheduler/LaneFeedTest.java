@@ -11,6 +11,7 @@ import io.stoker.model.PolicySpec;
 import io.stoker.model.QueueSpec;
 import io.stoker.model.TimeRules;
 import io.stoker.model.WorkerRequest;
+import io.stoker.scheduler.capacity.FreeIndex;
 import io.stoker.scheduler.job.PendingJob;
 import io.stoker.scheduler.order.Orders;
 import io.stoker.scheduler.queue.PendingQueue;
@@ -18,6 +19,7 @@ import io.stoker.scheduler.state.SchedulerState;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -66,6 +68,62 @@ class LaneFeedTest {
         }
     }
 
+    @Test
+    void leavingOutFailedSearchesChangesNoPreemption() {
+        int evictions = 0;
+        int leftOut = 0;
+        for (int seed = 0; seed < 300; seed++) {
+            CyclePlan indexed = preemptingCycle(seed, 0);
+            CyclePlan each = preemptingCycle(seed, 1_000);
+
+            assertThat(indexed.plan()).as("seed %d", seed).isEqualTo(each.plan());
+            assertThat(indexed.againAt()).as("seed %d", seed).isEqualTo(each.againAt());
+            evictions += indexed.plan().evictions().size();
+            leftOut += indexed.report().work() < each.report().work() / 2 ? 1 : 0;
+        }
+        assertThat(evictions).isGreaterThan(300);
+        assertThat(leftOut).isGreaterThan(100);
+    }
+
+    /// Four full nodes, a gang that needs all of them, and unlike jobs of which most end in time.
+    private static CyclePlan preemptingCycle(int seed, int limit) {
+        Draws draws = Draws.stream(seed, "misses");
+        FreeIndex free = new FreeIndex();
+        SchedulerState state = SchedulerState.of(new PendingQueue(Clusters.FIFO), free);
+        for (int node = 0; node < 4; node++) {
+            free.addNode(node, Clusters.node(Clusters.gpus(8, "H100", 80_000), 32_000, 32));
+            for (int gpu = 0; gpu < 8; gpu += 2) {
+                int priority = draws.happens(0.25) ? 100 * draws.below(3) : 900;
+                Allocation held =
+                        new Allocation(
+                                0,
+                                node,
+                                3L << gpu,
+                                1_000,
+                                1_000 * (5 + draws.below(4)),
+                                5 + draws.below(4));
+                run(state, 1_000 + 8 * node + gpu, priority, held);
+            }
+        }
+        state.define(new QueueSpec(spec(1, 1, 1).queue(), false).withLimits(0, limit));
+        state.pending().add(new PendingJob(1, spec(4, 8, 50), 0, 1, List.of()));
+        for (int id = 2; id <= 400; id++) {
+            JobSpec spec = spec(1, 1, draws.between(10, 120));
+            WorkerRequest worker =
+                    spec.worker().withHost(1_000 * (4 + draws.below(25)), 4 + draws.below(25));
+            state.pending()
+                    .add(
+                            new PendingJob(
+                                    id,
+                                    spec.withWorker(worker),
+                                    100 * draws.below(4),
+                                    id,
+                                    List.of()));
+        }
+        PolicySpec policy = Clusters.PLAIN.withBackfill("easy").withPreemption("priority");
+        return Planner.plan(state, policy, _ -> false, 10, 99);
+    }
+
     /// Job 2 is too long and job 3 takes the last GPUs, which job 4 finds out. Then only the very
     /// next job of 2's shape may preempt: job 6, unless job 5 stands before it.
     @ParameterizedTest
@@ -104,6 +162,6 @@ class LaneFeedTest {
         JobSpec spec = spec(1, held.gpuCount(), 100);
         state.free().allocate(held);
         state.running()
-                .placed(new PendingJob(id, spec, priority, 0, List.of()), id, 1, List.of(held));
+                .placed(new PendingJob(id, spec, priority, 500, List.of()), id, 1, List.of(held));
     }
 }

@@ -6,6 +6,7 @@ import io.stoker.model.GangPlacement;
 import io.stoker.model.PendingReason;
 import io.stoker.model.PolicySpec;
 import io.stoker.model.Realm;
+import io.stoker.model.WorkerRequest;
 import io.stoker.scheduler.capacity.FreeIndex;
 import io.stoker.scheduler.job.PendingJob;
 import io.stoker.scheduler.job.RunningGang;
@@ -64,6 +65,11 @@ public final class Preemption {
     private Optional<SpareOffers> spare = Optional.empty();
     private int steps;
     private long againAt = Long.MAX_VALUE;
+    private Optional<Miss> miss = Optional.empty();
+
+    /// A job for which no room was found. None would be for a later job of its [Lane] with no
+    /// higher priority and at least this CPU and memory, until somebody gets a place.
+    public record Miss(int priority, int cpuMilli, long memoryMib) {}
 
     /// @param gate what this cycle has placed counts for quotas, too
     public Preemption(
@@ -194,10 +200,14 @@ public final class Preemption {
         PendingJob wanted = shape.head().job();
         boolean roomToCome = !leaving.isEmpty() || !running.stopping().isEmpty();
         if (!roomToCome && !rivalry.mayYield(running, wanted)) {
+            if (!rivalry.lapsed(wanted)) {
+                miss = Optional.of(new Miss(wanted.priority(), 0, 0));
+            }
             return Optional.empty();
         }
         if (!isNews(shape)) {
             shape.searched().ifPresent(memory -> againAt = Math.min(againAt, memory.untilAt()));
+            missed(shape);
             return Optional.empty();
         }
         boolean first = steps == 0;
@@ -210,6 +220,7 @@ public final class Preemption {
                 remember(shape, nothing.againAt());
                 againAt = Math.min(againAt, nothing.againAt());
                 shape.notExpired();
+                missed(shape);
                 yield Optional.empty();
             }
             case EvictionSearch.Result.Expired _ -> {
@@ -223,6 +234,30 @@ public final class Preemption {
                 yield Optional.empty();
             }
         };
+    }
+
+    private void missed(Shape shape) {
+        WorkerRequest worker = shape.key().worker();
+        boolean leastOtherwise =
+                shape.key().topology().isNone()
+                        && worker.networkMbps() == 0
+                        && worker.scratchMib() == 0
+                        && !free.power().active();
+        if (leastOtherwise && allSeeAll && !shape.isExpired()) {
+            miss =
+                    Optional.of(
+                            new Miss(
+                                    shape.head().job().priority(),
+                                    worker.cpuMilli(),
+                                    worker.memoryMib()));
+        }
+    }
+
+    /// {@return the last miss since this was last asked}
+    public Optional<Miss> takeMiss() {
+        Optional<Miss> last = miss;
+        miss = Optional.empty();
+        return last;
     }
 
     private void expired(Shape shape) {

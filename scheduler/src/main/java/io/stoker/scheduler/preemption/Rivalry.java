@@ -176,13 +176,18 @@ final class Rivalry {
     /// {@return whether anybody might yield to that job; one look. Nobody does to one that could
     /// not end in time any more}
     boolean mayYield(RunningJobs running, PendingJob wanted) {
-        if (order.lapsesAt(wanted) <= now) {
+        if (lapsed(wanted)) {
             return false;
         }
         if (mayReclaim(wanted)) {
             return true;
         }
         return running.size() > 0 && running.lowestPriority() <= mostPriority(wanted);
+    }
+
+    /// {@return whether the job could not end in time any more}
+    boolean lapsed(PendingJob job) {
+        return order.lapsesAt(job) <= now;
     }
 
     /// {@return whether everybody who may be stopped for `other` may also be stopped for `one`}

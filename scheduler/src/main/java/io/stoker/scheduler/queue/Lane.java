@@ -1,6 +1,8 @@
 package io.stoker.scheduler.queue;
 
 import io.stoker.model.WorkerRequest;
+import java.util.Optional;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// The shapes of one queue that want the same GPUs for the same number of workers, in the order of
@@ -46,6 +48,11 @@ public final class Lane {
         }
 
         @Override
+        int priority() {
+            return shape.jobs.first().priority();
+        }
+
+        @Override
         int count() {
             return 1;
         }
@@ -83,9 +90,15 @@ public final class Lane {
         return entries.next(position);
     }
 
-    /// {@return the first position from this one on whose shape has an admitted job, or the end}
-    public int find(int from, Openings room) {
-        return entries.find(from, room);
+    /// {@return the first position from this one on whose shape has an admitted job and a first job
+    /// that is not ruled out, or the end}
+    public int find(int from, Openings room, Optional<RuledOut> out) {
+        return entries.find(from, room, out.orElse(RuledOut.NOTHING));
+    }
+
+    /// {@return the position of the first shape whose first job has not had its turn}
+    public int firstAfter(Predicate<QueuedJob> hadTurn) {
+        return entries.firstAfter(entry -> hadTurn.test(entry.shape.jobs.first()));
     }
 
     /// {@return whether the job's turn came earlier in the current round}

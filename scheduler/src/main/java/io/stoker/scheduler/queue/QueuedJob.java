@@ -179,6 +179,11 @@ public final class QueuedJob extends SortedBlocks.Item<QueuedJob> {
     }
 
     @Override
+    int priority() {
+        return job.priority();
+    }
+
+    @Override
     int count() {
         return count;
     }

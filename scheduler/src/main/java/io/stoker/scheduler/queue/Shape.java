@@ -279,6 +279,11 @@ public final class Shape extends IndexedHeap.Item<Shape> {
         demand.move(this, Rest.REFUSED);
     }
 
+    /// {@return whether the last search for gangs to stop was not finished}
+    public boolean isExpired() {
+        return refusal.isPresent();
+    }
+
     /// The search was finished: what was said before it holds again.
     public void notExpired() {
         if (refusal.isPresent() && reason instanceof PendingReason.PreemptionSearchExpired) {

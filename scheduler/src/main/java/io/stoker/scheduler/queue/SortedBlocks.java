@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 final class SortedBlocks<T extends SortedBlocks.Item<T>> {
     private static final int BITS = 6;
     private static final int BLOCK = 1 << BITS;
+    private static final int NUMBERS = 4;
 
     /// Something that a list can hold; in one list at a time.
     abstract static class Item<T extends Item<T>> {
@@ -30,6 +31,8 @@ final class SortedBlocks<T extends SortedBlocks.Item<T>> {
 
         abstract WorkerRequest worker();
 
+        abstract int priority();
+
         /// {@return how many jobs it stands for}
         abstract int count();
     }
@@ -39,12 +42,13 @@ final class SortedBlocks<T extends SortedBlocks.Item<T>> {
 
         private final List<T> items = new ArrayList<>(1);
 
-        /// Run time, CPU and memory of each item in turn; empty after a change.
+        /// Run time, CPU, memory and priority of each item in turn; empty after a change.
         private long[] numbers = NONE;
 
         private long minRunMillis;
         private long minCpuMilli;
         private long minMemoryMib;
+        private long maxPriority;
         private int count;
 
         private void add(int index, T item) {
@@ -61,19 +65,23 @@ final class SortedBlocks<T extends SortedBlocks.Item<T>> {
         }
 
         private void summarize() {
-            numbers = new long[3 * items.size()];
+            numbers = new long[NUMBERS * items.size()];
+            maxPriority = Long.MIN_VALUE;
             minRunMillis = Long.MAX_VALUE;
             minCpuMilli = Long.MAX_VALUE;
             minMemoryMib = Long.MAX_VALUE;
             count = 0;
             for (int i = 0; i < items.size(); i++) {
                 T item = items.get(i);
-                numbers[3 * i] = item.runMillis();
-                numbers[3 * i + 1] = item.worker().cpuMilli();
-                numbers[3 * i + 2] = item.worker().memoryMib();
-                minRunMillis = Math.min(minRunMillis, numbers[3 * i]);
-                minCpuMilli = Math.min(minCpuMilli, numbers[3 * i + 1]);
-                minMemoryMib = Math.min(minMemoryMib, numbers[3 * i + 2]);
+                int at = NUMBERS * i;
+                numbers[at] = item.runMillis();
+                numbers[at + 1] = item.worker().cpuMilli();
+                numbers[at + 2] = item.worker().memoryMib();
+                numbers[at + 3] = item.priority();
+                minRunMillis = Math.min(minRunMillis, numbers[at]);
+                minCpuMilli = Math.min(minCpuMilli, numbers[at + 1]);
+                minMemoryMib = Math.min(minMemoryMib, numbers[at + 2]);
+                maxPriority = Math.max(maxPriority, numbers[at + 3]);
                 count += item.count();
             }
         }
@@ -199,14 +207,21 @@ final class SortedBlocks<T extends SortedBlocks.Item<T>> {
 
     /// {@return the first position from this one on whose item is admitted, or the end}
     int find(int from, Openings room) {
+        return find(from, room, RuledOut.NOTHING);
+    }
+
+    /// {@return the same among the items that are not ruled out}
+    int find(int from, Openings room, RuledOut out) {
         int index = from & BLOCK - 1;
         for (int number = from >> BITS; number < blocks.size(); number++, index = 0) {
             Block<T> block = blocks.get(number).summarized();
-            if (room.admits(block.minRunMillis, block.minCpuMilli, block.minMemoryMib)) {
+            if (room.admits(block.minRunMillis, block.minCpuMilli, block.minMemoryMib)
+                    && !out.covers(block.maxPriority, block.minCpuMilli, block.minMemoryMib)) {
                 long[] numbers = block.numbers;
-                for (int i = 3 * index; i < numbers.length; i += 3) {
-                    if (room.admits(numbers[i], numbers[i + 1], numbers[i + 2])) {
-                        return number << BITS | i / 3;
+                for (int i = NUMBERS * index; i < numbers.length; i += NUMBERS) {
+                    if (room.admits(numbers[i], numbers[i + 1], numbers[i + 2])
+                            && !out.covers(numbers[i + 3], numbers[i + 1], numbers[i + 2])) {
+                        return number << BITS | i / NUMBERS;
                     }
                 }
             }

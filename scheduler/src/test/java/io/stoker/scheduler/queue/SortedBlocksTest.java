@@ -15,12 +15,14 @@ class SortedBlocksTest {
         private final long runs;
         private final WorkerRequest worker;
         private final int count;
+        private final int priority;
 
         Item(long serial, Draws draws) {
             rank = draws.between(0, 50) * 1_000_000 + serial;
             runs = draws.between(1, 1_000);
             worker = WorkerRequest.gpus(1).withHost(draws.below(100), draws.below(100));
             count = draws.happens(0.1) ? 5 : 1;
+            priority = draws.below(3);
         }
 
         @Override
@@ -36,6 +38,11 @@ class SortedBlocksTest {
         @Override
         WorkerRequest worker() {
             return worker;
+        }
+
+        @Override
+        int priority() {
+            return priority;
         }
 
         @Override
@@ -86,15 +93,25 @@ class SortedBlocksTest {
             room.add(bound[0], bound[1], bound[2]);
             bounds.add(bound);
         }
+        RuledOut out = new RuledOut();
+        long[] miss = {draws.below(4) - 1, draws.below(30), draws.below(30)};
+        out.add(miss[0], miss[1], miss[2]);
         int expected = from;
-        while (expected < plain.size() && !within(plain.get(expected), bounds)) {
+        while (expected < plain.size()
+                && (!within(plain.get(expected), bounds) || covered(plain.get(expected), miss))) {
             expected++;
         }
-        int found = blocks.find(position, room);
+        int found = blocks.find(position, room, out);
         assertThat(found == blocks.end() ? plain.size() : plain.indexOf(blocks.at(found)))
                 .isEqualTo(expected);
         assertThat(blocks.count(position, found))
                 .isEqualTo(plain.subList(from, expected).stream().mapToInt(Item::count).sum());
+    }
+
+    private static boolean covered(Item item, long[] miss) {
+        return item.priority <= miss[0]
+                && item.worker.cpuMilli() >= miss[1]
+                && item.worker.memoryMib() >= miss[2];
     }
 
     private static boolean within(Item item, List<long[]> bounds) {
