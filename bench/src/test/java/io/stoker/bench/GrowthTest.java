@@ -48,8 +48,8 @@ class GrowthTest {
         "MULTIFACTOR, GPUS, 400, 8.4",
         "CONSERVATIVE, GPUS, 40, 24",
         "EASY, HOST, 40, 5.4",
-        "MULTIFACTOR, HOST, 40, 23.5",
-        "CONSERVATIVE, HOST, 40, 20",
+        "MULTIFACTOR, HOST, 40, 22",
+        "CONSERVATIVE, HOST, 40, 17.5",
         "MULTIFACTOR, TOPOLOGY, 40, 31",
         "EASY, TOPOLOGY, 40, 15.5",
     })
@@ -60,10 +60,17 @@ class GrowthTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"PRIORITY, GPUS", "EASY, GPUS", "MULTIFACTOR, GPUS"})
-    void anUnlikeJobCostsLittleMoreWithTenTimesTheNodesAndJobs(String policy, String mix) {
+    @CsvSource({
+        "PRIORITY, GPUS, 1.2",
+        "EASY, GPUS, 1.2",
+        "MULTIFACTOR, GPUS, 1.2",
+        "MULTIFACTOR, HOST, 1.2",
+        "CONSERVATIVE, GPUS, 1.5"
+    })
+    void anUnlikeJobCostsLittleMoreWithTenTimesTheNodesAndJobs(
+            String policy, String mix, double max) {
         assertThat(stepsPerJob(policy, mix, 400) / stepsPerJob(policy, mix, 40))
-                .isLessThanOrEqualTo(1.2);
+                .isLessThanOrEqualTo(max);
     }
 
     private double stepsPerJob(String policy, String mix, int nodes) {
