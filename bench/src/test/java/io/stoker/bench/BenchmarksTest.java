@@ -131,8 +131,8 @@ class BenchmarksTest {
                 .orElseThrow();
     }
 
-    /// The heap is shared with threads of other tests. Over a million tasks they can add or free 2
-    /// MB without effect, while one `int` for each task fails the test.
+    /// Other tests leave threads on the same heap. Over a million tasks these may add 2 MiB without
+    /// effect, while one `int` for each task fails the test.
     @Test
     void queuedJobTakesLessThanAThousandBytesAndATaskNearlyNone() throws Exception {
         BenchResult result = small("array", "tasks=1000000", "jobs=20000", "rounds=0");
