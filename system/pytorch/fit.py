@@ -41,6 +41,9 @@ def main() -> None:
     if not endless:
         with open("ranks", "a") as ranks:
             ranks.write(f"{trainer.global_rank}/{trainer.world_size}\n")
+    trainer.strategy.barrier()
+    # Gloo's threads may still be releasing tensors, which aborts the process while Python shuts down.
+    os._exit(0)
 
 
 if __name__ == "__main__":
