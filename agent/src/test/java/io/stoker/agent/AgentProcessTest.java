@@ -409,7 +409,7 @@ class AgentProcessTest {
     }
 
     private void awaitLog(long jobId, String text) {
-        Processes.await(() -> controller.log(jobId, 1, 0).contains(text));
+        controller.awaitRunning(jobId, text);
     }
 
     private long firstNumberInLog(long jobId) {

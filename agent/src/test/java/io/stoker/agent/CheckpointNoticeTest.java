@@ -50,11 +50,6 @@ class CheckpointNoticeTest {
         return AgentProcessTest.script(script).withStop(new StopRules(signal, 20_000));
     }
 
-    private void awaitLines(String text, int count) {
-        Processes.await(
-                () -> controller.log(1, 1, 0).lines().filter(text::equals).count() >= count);
-    }
-
     private String notice() {
         try {
             return Files.readString(directory.resolve("workers/1.1.0/notice"));
@@ -79,7 +74,7 @@ class CheckpointNoticeTest {
                 wait
                 """;
         controller.start(1, 1, 0, saving(signal, script.formatted(signal)));
-        awaitLines("ready", 2);
+        controller.awaitRunning(1, "ready\nready\n");
 
         controller.stop(1, 1, 0, Cause.PREEMPTED, 20_000);
         controller.awaitExited(1, 1, 0);
@@ -102,7 +97,7 @@ class CheckpointNoticeTest {
                         echo ready
                         while :; do sleep 0.05; done
                         """));
-        awaitLines("ready", 1);
+        controller.awaitRunning(1, "ready\n");
 
         controller.stop(1, 1, 0, Cause.PREEMPTED, 20_000);
         controller.awaitExited(1, 1, 0);
@@ -140,7 +135,7 @@ class CheckpointNoticeTest {
                         echo ready
                         while [ ! -e go ]; do sleep 0.05; done
                         """));
-        awaitLines("ready", 1);
+        controller.awaitRunning(1, "ready\n");
         assertThat(notice()).isEqualTo("{\"action\":\"continue\"}\n");
 
         controller.send(

@@ -128,7 +128,7 @@ class ContainerTest {
                                 """)
                         .withStop(new io.stoker.model.StopRules("USR1", 20_000));
         controller.start(1, 1, 0, job);
-        awaitLog("ready");
+        controller.awaitRunning(1, "ready");
 
         controller.stop(1, 1, 0, Cause.PREEMPTED, 2_000);
         WorkerExited exited = controller.awaitExited(1, 1, 0);
@@ -198,10 +198,6 @@ class ContainerTest {
                 .contains("no 'large' in " + directory.resolve("images"));
         assertThat(controller.awaitExited(2, 1, 0).getMessage())
                 .contains("no folder '/no/such/folder'");
-    }
-
-    private void awaitLog(String text) {
-        Processes.await(() -> controller.log(1, 1, 0).contains(text));
     }
 
     private static long sleepers() {

@@ -287,6 +287,13 @@ final class FakeController extends AgentsGrpc.AgentsImplBase implements AutoClos
                 .getStarted();
     }
 
+    /// Waits until a job's first worker has logged a text and is reported as started. The log can
+    /// come first, and the agent sends no checkpoint signal before that report.
+    void awaitRunning(long jobId, String text) {
+        awaitStarted(jobId, 1, 0);
+        Processes.await(() -> log(jobId, 1, 0).contains(text));
+    }
+
     WorkerExited awaitExited(long jobId, long epoch, int rank) {
         return await(
                         "end of job " + jobId,

@@ -88,6 +88,7 @@ class GracePeriodTest {
 
     private void start(JobSpec job) {
         controller.start(FakeController.order(1, 1, 0, job, List.of("localhost"), 0b11, 0).build());
+        controller.awaitStarted(1, 1, 0);
         awaitLines("ready", 1);
     }
 

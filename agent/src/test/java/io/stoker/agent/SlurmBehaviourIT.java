@@ -90,7 +90,7 @@ class SlurmBehaviourIT {
 
     private void listen(String options) {
         start(options, LISTENERS);
-        Processes.await(() -> controller.log(1, 1, 0).contains("listening"));
+        controller.awaitRunning(1, "listening");
     }
 
     private void send(GangWord.Builder word) {
@@ -213,7 +213,7 @@ class SlurmBehaviourIT {
     @Test
     void aScriptWithATrapGetsTermBesideItsSteps() throws IOException {
         start("", "trap 'echo script >> heard' TERM\n" + LISTENERS);
-        Processes.await(() -> controller.log(1, 1, 0).contains("listening"));
+        controller.awaitRunning(1, "listening");
         controller.stop(1, 1, 0, Cause.CANCELLED, 600_000);
 
         assertThat(heard(1)).containsExactly("script");
