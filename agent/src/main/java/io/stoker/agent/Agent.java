@@ -104,6 +104,7 @@ public final class Agent implements AutoCloseable {
     private final Recent<WorkerKey, Boolean> ended = new Recent<>(MOST_REMEMBERED_ENDS);
     private volatile boolean closing;
     private volatile boolean readyToStop;
+    private volatile boolean refusesStarts;
 
     private Agent(AgentConfig config, ControllerLines callable) throws IOException {
         this.config = config;
@@ -376,6 +377,7 @@ public final class Agent implements AutoCloseable {
             lease.forgetOldLease();
         }
         readyToStop = core.readyToStop();
+        refusesStarts = core.refusesStarts();
     }
 
     private void carryOut(AgentAction action) {
@@ -461,11 +463,8 @@ public final class Agent implements AutoCloseable {
     /// @param machineStops whether the workers are about to die with the machine; they are then
     ///   stopped first, so that their jobs move at once
     public void prepareStop(boolean machineStops) {
-        List<WorkerKey> ending =
-                running.stream().filter(key -> machineStops || inside.runs(key)).toList();
         long graceMillis = machineStops ? SHUTDOWN_GRACE_MILLIS : 0;
-        ending.forEach(key -> tell(new AgentInput.StopOrdered(key, Cause.NODE, graceMillis)));
-        await(() -> ending.stream().noneMatch(running::contains), graceMillis + 1_000);
+        stopWorkers(key -> machineStops || inside.runs(key), Cause.NODE, graceMillis);
         tell(new AgentInput.PrepareStop());
         await(() -> readyToStop, PREPARE_STOP_MILLIS);
         // Nodes that have this one as a witness now ask it for extensions of their own.
@@ -479,6 +478,15 @@ public final class Agent implements AutoCloseable {
                             ? "without a time limit"
                             : "for " + seconds + " s");
         }
+    }
+
+    /// Starts are refused first, because the leader gives freed GPUs to the next job at once.
+    private void stopWorkers(Predicate<WorkerKey> selected, Cause cause, long graceMillis) {
+        tell(new AgentInput.RefuseStarts());
+        await(() -> refusesStarts || closing, PREPARE_STOP_MILLIS);
+        List<WorkerKey> ending = running.stream().filter(selected).toList();
+        ending.forEach(key -> tell(new AgentInput.StopOrdered(key, cause, graceMillis)));
+        await(() -> ending.stream().noneMatch(running::contains), graceMillis + 2_000);
     }
 
     private static void await(BooleanSupplier done, long maxMillis) {
@@ -496,10 +504,7 @@ public final class Agent implements AutoCloseable {
     ///
     /// @param graceMillis time between TERM and KILL
     public void closeAndStopWorkers(long graceMillis) {
-        for (WorkerKey key : running) {
-            tell(new AgentInput.StopOrdered(key, Cause.CANCELLED, graceMillis));
-        }
-        await(running::isEmpty, graceMillis + 2_000);
+        stopWorkers(_ -> true, Cause.CANCELLED, graceMillis);
         if (!lease.state().current().isEmpty()) {
             prepareStop(false); // Other nodes may need this one's extensions.
         }

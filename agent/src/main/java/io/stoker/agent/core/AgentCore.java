@@ -71,6 +71,7 @@ public final class AgentCore {
     private long stoppingSince = Long.MAX_VALUE;
 
     private boolean stopSeen;
+    private boolean refusesStarts;
     private long fruitless;
     private final Controllers controllers;
     private Fence fence;
@@ -143,7 +144,7 @@ public final class AgentCore {
             case AgentInput.ReportSeen seen -> reportSeen(seen.report());
             case AgentInput.StartOrdered ordered -> {
                 // The leader repeats the order to the next agent.
-                if (!stopping()) {
+                if (!refusesStarts) {
                     workers.start(now, ordered);
                 }
             }
@@ -164,7 +165,9 @@ public final class AgentCore {
             case AgentInput.WitnessQueried queried -> witnesses.query(now, queried.order());
             case AgentInput.FromPeer peer ->
                     witnesses.received(now, peer.nodeId(), peer.message(), stopping());
+            case AgentInput.RefuseStarts() -> refusesStarts = true;
             case AgentInput.PrepareStop() -> {
+                refusesStarts = true;
                 stoppingSince = Math.min(stoppingSince, now);
                 heartbeatAt = now;
             }
@@ -256,6 +259,11 @@ public final class AgentCore {
             lease.stopGranted(stoppingSince, NodeLease.PLANNED_STOP_MILLIS);
             stopSeen = true;
         }
+    }
+
+    /// {@return whether start orders are ignored because the agent shuts down}
+    public boolean refusesStarts() {
+        return refusesStarts;
     }
 
     /// {@return whether everybody who could has answered [AgentInput.PrepareStop]}

@@ -110,6 +110,9 @@ public sealed interface AgentInput {
     /// An authentic message came from another node.
     record FromPeer(int nodeId, LeaseMessage message) implements AgentInput {}
 
+    /// The agent begins to shut down: it ignores start orders from now on.
+    record RefuseStarts() implements AgentInput {}
+
     /// The agent is about to stop: it asks for a lease that lasts until its successor starts.
     record PrepareStop() implements AgentInput {}
 
