@@ -266,6 +266,8 @@ class RatisJournalTest {
                     .hasMessageContaining("a committed batch was not applied");
             assertThat(journal.leading()).isFalse();
         }
+        // The journal fails its appends before it calls the listener.
+        SeveralMembers.await(() -> failures.stream().findFirst());
         assertThat(failures).containsExactly("journal: a committed batch was not applied");
     }
 

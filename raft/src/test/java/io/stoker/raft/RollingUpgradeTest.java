@@ -107,6 +107,8 @@ class RollingUpgradeTest {
                     .failsWithin(60, TimeUnit.SECONDS);
             assertThat(journal.leading()).isFalse();
         }
+        // The journal fails its appends before it calls the listener.
+        SeveralMembers.await(() -> failures.stream().findFirst());
         assertThat(failures).hasSize(1);
         assertThat(failures.getFirst())
                 .hasMessageContaining("entry 2 of term 1 cannot be read")
