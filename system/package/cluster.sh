@@ -47,6 +47,7 @@ prints() {
 expect() { prints "$@" || fail "expected '$1' from '${*:2}', found: $output"; }
 
 start_controller() {
+  : >"$cluster/controller.out" # The shell of the process may empty the old log only after grep has read it.
   "${environment[@]}" "$stoker" controller "${controller_flags[@]}" >"$cluster/controller.out" 2>&1 &
   pids[controller]=$!
   await "the controller" grep -q 'Stoker is up' "$cluster/controller.out"
@@ -57,6 +58,7 @@ start_agent() {
   local words
   [[ -d $cluster/$1 ]] || joins[$1]=$(cli certs join --name "$1" --address "127.0.0.1:$agents" 2>/dev/null)
   read -r -a words <<<"${joins[$1]}"
+  : >"$cluster/$1.out"
   "${environment[@]}" "$stoker" "${words[@]:1}" --gpus "${2:-1}" --data-dir "$cluster/$1" >"$cluster/$1.out" 2>&1 &
   pids[$1]=$!
   await "agent $1" grep -q "^node $1" "$cluster/$1.out"

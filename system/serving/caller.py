@@ -16,7 +16,7 @@ client = openai.OpenAI(max_retries=0, timeout=120)
 
 def stream(tokens: int) -> str:
     """Returns whole, cut or failed."""
-    chunks = 0
+    chunks, answered = 0, False
     try:
         with client.chat.completions.create(
             model="tiny",
@@ -25,13 +25,13 @@ def stream(tokens: int) -> str:
             stream=True,
             stream_options={"include_usage": True},
         ) as answer:
-            produced = 0
+            produced, answered = 0, True
             for chunk in answer:
                 chunks += 1
                 produced = chunk.usage.completion_tokens if chunk.usage else produced
     except (openai.OpenAIError, httpx.HTTPError) as error:
         print(f"after {chunks} chunks: {error!r}", file=sys.stderr)
-        return "cut" if chunks else "failed"
+        return "cut" if answered else "failed"
     return "whole" if produced == tokens and chunks >= tokens else "cut"
 
 
