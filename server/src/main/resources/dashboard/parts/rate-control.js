@@ -61,13 +61,15 @@ class RateControl extends Part {
   }
 
   async send(change) {
+    const sent = this.draft;
     try {
       const simulation = await simulate(change);
       this.dispatchEvent(new CustomEvent('simulation', { detail: simulation }));
     } catch (problem) {
       tell(problem.title, problem.message, 'danger');
     }
-    this.draft = undefined;
+    // The slider may have moved again while the request was under way.
+    if (this.draft === sent) this.draft = undefined;
   }
 }
 customElements.define('rate-control', RateControl);

@@ -31,6 +31,8 @@ class SimulatorScreen extends Part {
 
   take(simulation) {
     this.simulation.value = simulation;
+    // A poll that began before the change must not bring the old value back.
+    this.simulation.refresh();
     this.requestUpdate();
   }
 

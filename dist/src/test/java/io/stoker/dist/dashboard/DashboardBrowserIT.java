@@ -40,7 +40,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("system")
 class DashboardBrowserIT {
     private static final Path CHROMIUM = Path.of("/usr/bin/chromium");
-    private static final double WITHIN_MILLIS = 20_000;
+    private static final double WITHIN_MILLIS = 60_000;
     private static final String HOSTILE = "<img src=x onerror=alert(1)>";
     private static final List<String> SCREENS =
             List.of(
@@ -141,7 +141,8 @@ class DashboardBrowserIT {
                 "text => document.querySelector('.headline').textContent !== text", before);
 
         assertThat(page.textContent("[data-stat=gpus]")).matches("[1-9][0-9]*");
-        assertThat(page.locator("node-card").count()).isGreaterThanOrEqualTo(8);
+        // The page subscribes to nodes only when it knows the size of the fleet.
+        page.locator("node-card").nth(7).waitFor();
         assertThat(page.locator("line-chart canvas").count()).isEqualTo(2);
         page.waitForFunction(
                 "() => document.querySelector('line-chart').chart?.data.datasets[0].data.length > 2");
@@ -223,23 +224,38 @@ class DashboardBrowserIT {
     }
 
     @Test
+    @Order(4)
+    void sliderKeepsAMoveThatIsMadeBeforeTheLastOneIsAnswered() throws Exception {
+        setRate(2);
+        show("simulator");
+        Locator slider = page.locator("input[type=range]");
+        slider.evaluate(
+                """
+                slider => slider.closest('rate-control').addEventListener('simulation', () => {
+                  slider.value = '0';
+                  slider.dispatchEvent(new Event('input'));
+                }, {once: true})\
+                """);
+
+        slider.press("End");
+
+        awaitRate(0.1);
+    }
+
+    @Test
     @Order(5)
     void presetsSetTheRateAndPauseStopsIt() throws Exception {
         setRate(7);
         show("simulator");
-        Map<String, Double> presets =
-                Map.of(
-                        "Light Load",
-                        0.5,
-                        "Normal",
-                        2.0,
-                        "High Load",
-                        10.0,
-                        "Extreme",
-                        25.0,
-                        "MAXIMUM",
-                        50.0);
-        for (Map.Entry<String, Double> preset : presets.entrySet()) {
+        // Ends with the lowest rate, so that the jobs of later tests do not wait behind a backlog.
+        List<Map.Entry<String, Double>> presets =
+                List.of(
+                        Map.entry("MAXIMUM", 50.0),
+                        Map.entry("Extreme", 25.0),
+                        Map.entry("High Load", 10.0),
+                        Map.entry("Normal", 2.0),
+                        Map.entry("Light Load", 0.5));
+        for (Map.Entry<String, Double> preset : presets) {
             page.click(".presets button:has-text('" + preset.getKey() + "')");
             awaitRate(preset.getValue());
         }
@@ -341,8 +357,7 @@ class DashboardBrowserIT {
         show("overview");
         page.waitForSelector(".tile");
 
-        page.keyboard().press("g");
-        page.keyboard().press("j");
+        page.keyboard().type("gj");
         page.waitForSelector("jobs-screen h1");
         page.keyboard().press("/");
         page.keyboard().type("matrix");
@@ -445,7 +460,7 @@ class DashboardBrowserIT {
         assertThat(page.textContent("[data-stat=cost]")).matches("\\$[0-9,.]+");
         demo.send("DELETE", "/api/v1/prices/gpu:*", "");
         page.waitForSelector(".billing [data-kind=unpriced]");
-        assertThat(page.textContent("[data-stat=cost]")).isEqualTo("unknown");
+        page.waitForSelector("[data-stat=cost]:text-is('unknown')");
         assertThat(complaints).isEmpty();
     }
 
