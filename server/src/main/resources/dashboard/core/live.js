@@ -29,6 +29,7 @@ let retry;
 let wholeNodes = false;
 let resting = false;
 let giveTurnBack;
+let generation = 0;
 const late = new Set();
 
 // Asks for other topics; the stream is opened again only when they differ.
@@ -53,8 +54,9 @@ function restUnlessAlone() {
   });
 }
 
-// Nobody is signed in any more: the stream stays closed until somebody subscribes again.
+// The session has changed: the stream stays closed until somebody subscribes again.
 export function leave() {
+  generation++;
   source?.close();
   source = undefined;
   resting = false;
@@ -85,9 +87,12 @@ function open() {
 
 // A stream that is refused says no more than that; a plain call tells why.
 async function explain() {
+  const asked = generation;
   try {
     await get('/api/v1/cluster');
   } catch (problem) {
+    // A refusal from before a sign-in says nothing about the new session.
+    if (asked !== generation) return;
     live.problem = problem;
     if (problem.status === 401) live.dispatchEvent(new Event('stranger'));
   }

@@ -50,6 +50,7 @@ export async function signIn(by) {
   try {
     const { csrf } = await call('POST', '/api/v1/sessions', by);
     localStorage.setItem(KEY, csrf);
+    leave();
     await look();
   } catch (problem) {
     set({ needed: true, problem });

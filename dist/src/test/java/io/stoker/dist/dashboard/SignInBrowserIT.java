@@ -36,6 +36,24 @@ import org.junit.jupiter.api.io.TempDir;
 class SignInBrowserIT {
     private static final Path CHROMIUM = Path.of("/usr/bin/chromium");
 
+    /// Opens the stream before the sign-in is sent, and hands over the refusal after it has ended.
+    private static final String LATE_REFUSAL =
+            """
+            const send = fetch;
+            let refused;
+            const refusal = new Promise((resolve) => { refused = resolve; });
+            const release = new Promise((resolve) => { window.releaseRefusal = resolve; });
+            window.fetch = async (path, options) => {
+              if (path === '/api/v1/sessions') await refusal;
+              const response = await send(path, options);
+              if (path !== '/api/v1/cluster' || response.ok) return response;
+              const text = await response.text();
+              refused();
+              await release;
+              return {status: response.status, headers: response.headers, text: async () => text};
+            };
+            """;
+
     /// Changes a queue as the dashboard would, but for the word that it was told.
     private static final String FORGED =
             "async (word) => (await fetch('/api/v1/queues/default', {method: 'PUT', body: '{}',"
@@ -106,6 +124,15 @@ class SignInBrowserIT {
             page.click("sign-in button");
             page.waitForSelector("top-bar [data-state=live]");
             assertThat(page.content()).doesNotContain(token);
+
+            Page other = page.context().browser().newPage();
+            other.addInitScript(LATE_REFUSAL);
+            other.navigate(controller.dashboard());
+            other.waitForSelector("top-bar [title^='Sign out']");
+            other.evaluate(
+                    "() => { releaseRefusal(); return new Promise((next) => setTimeout(next)); }");
+            assertThat(other.locator("sign-in").count()).as("sign-in forms").isZero();
+            other.waitForSelector("top-bar [data-state=live]");
         }
     }
 
