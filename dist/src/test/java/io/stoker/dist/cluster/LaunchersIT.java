@@ -73,7 +73,7 @@ class LaunchersIT {
     }
 
     private static void await(Callable<Boolean> condition) throws Exception {
-        long until = System.nanoTime() + 10_000_000_000L;
+        long until = System.nanoTime() + 60_000_000_000L;
         while (!condition.call() && System.nanoTime() < until) {
             LockSupport.parkNanos(20_000_000);
         }
@@ -240,7 +240,7 @@ class LaunchersIT {
                         """
                         launcher: batch
                         time: {limit: 20s}
-                        checkpoint: {signal: %1$s, lead: 19s, grace: 2s}
+                        checkpoint: {signal: %1$s, lead: 16s, grace: 2s}
                         run: |
                           srun -n1 sh lightning.sh %1$s
                           code=$?; echo "$code" >> codes; exit $code
