@@ -3,11 +3,14 @@ package io.stoker.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.stoker.control.Fleet;
 import io.stoker.control.Outcome;
 import io.stoker.model.Command;
+import io.stoker.model.JobImage;
 import io.stoker.model.JobSpec;
 import io.stoker.model.JobState;
 import io.stoker.model.NodeSpec;
+import io.stoker.model.Order;
 import io.stoker.model.Realm;
 import io.stoker.model.WorkerExit;
 import io.stoker.protocol.net.FreePorts;
@@ -20,6 +23,7 @@ import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -35,6 +39,7 @@ class ControllerProcessTest {
         String digestBefore;
         int raftPort = FreePorts.next();
         try (var controller = start(raftPort)) {
+            var ordered = jobsAtFirstOrder(controller);
             ask(controller, at -> new Command.RegisterNode(at, node("n1"), "boot-1", List.of()));
             id =
                     ask(
@@ -45,8 +50,7 @@ class ControllerProcessTest {
             ask(
                     controller,
                     at -> new Command.SubmitJob(at, JobSpec.named("second"), Optional.empty()));
-            long epoch =
-                    controller.shell().views().job(id).orElseThrow().attempts().getLast().epoch();
+            long epoch = ordered.get(10, TimeUnit.SECONDS).getFirst().attempts().getLast().epoch();
             ask(controller, at -> new Command.ReportWorkerStarted(at, id, epoch, 0));
             digestBefore = controller.shell().image().get(5, TimeUnit.SECONDS).jobs().toString();
         }
@@ -63,6 +67,20 @@ class ControllerProcessTest {
             assertThat(controller.shell().views().job(id).orElseThrow().state())
                     .isEqualTo(JobState.COMPLETED);
             assertThat(controller.shell().checkInvariants().get(5, TimeUnit.SECONDS)).isEmpty();
+        }
+    }
+
+    /// The token of a worker is accepted only while the views show its attempt.
+    @Test
+    void showsAnAttemptBeforeItsWorkerIsOrderedToStart() throws Exception {
+        try (var controller = start(FreePorts.next())) {
+            var ordered = jobsAtFirstOrder(controller);
+            ask(controller, at -> new Command.RegisterNode(at, node("n1"), "boot-1", List.of()));
+            ask(
+                    controller,
+                    at -> new Command.SubmitJob(at, JobSpec.named("first"), Optional.empty()));
+
+            assertThat(ordered.get(10, TimeUnit.SECONDS).getFirst().attempts()).hasSize(1);
         }
     }
 
@@ -105,12 +123,38 @@ class ControllerProcessTest {
     }
 
     private ControllerProcess start(int raftPort) throws Exception {
-        return ControllerProcess.start(
-                new ControllerProcess.Config(
-                        JournalConfig.single(directory, "127.0.0.1", raftPort),
-                        new InetSocketAddress("127.0.0.1", FreePorts.next()),
-                        ShellConfig.DEFAULT,
-                        1_000));
+        var controller =
+                ControllerProcess.start(
+                        new ControllerProcess.Config(
+                                JournalConfig.single(directory, "127.0.0.1", raftPort),
+                                new InetSocketAddress("127.0.0.1", FreePorts.next()),
+                                ShellConfig.DEFAULT,
+                                1_000));
+        controller.shell().upToDate().get(10, TimeUnit.SECONDS);
+        return controller;
+    }
+
+    private static CompletableFuture<List<JobImage>> jobsAtFirstOrder(
+            ControllerProcess controller) {
+        var jobs = new CompletableFuture<List<JobImage>>();
+        controller
+                .shell()
+                .attach(
+                        new Fleet() {
+                            @Override
+                            public boolean owns(int nodeId) {
+                                return true;
+                            }
+
+                            @Override
+                            public void carryOut(Order order) {
+                                jobs.complete(List.copyOf(controller.shell().views().jobs()));
+                            }
+
+                            @Override
+                            public void close() {}
+                        });
+        return jobs;
     }
 
     private static long ask(

@@ -84,6 +84,7 @@ public final class LiveShell implements Controller, FleetInbox, AutoCloseable {
     // Owned by the brain's thread from here on.
     private final ControllerCore core;
     private final HeapRoom heap = HeapRoom.ofThisProcess();
+    private final List<Order> orders = new ArrayList<>();
 
     // Read by others.
     private volatile long term;
@@ -362,6 +363,9 @@ public final class LiveShell implements Controller, FleetInbox, AutoCloseable {
                 views.scaling(now, core::scaling);
                 views.health(core.health());
                 views.flush(core.state(), core.leading());
+                // After the views: a worker's token is refused until they show its attempt.
+                orders.forEach(this::send);
+                orders.clear();
                 if (recorder != null) {
                     recorder.turn(core.state(), core.leading());
                 }
@@ -513,7 +517,7 @@ public final class LiveShell implements Controller, FleetInbox, AutoCloseable {
                         note(plan);
                     }
                 }
-                case Effect.Send e -> send(e.order());
+                case Effect.Send e -> orders.add(e.order());
                 case Effect.Publish e -> {
                     views.publish(e.index(), e.at(), e.event(), core.state());
                     if (recorder != null) {
