@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 
 /// Types command lines and keeps what they print.
 public final class Shell {
@@ -54,9 +55,25 @@ public final class Shell {
         return this;
     }
 
-    public Ran run(String... words) {
+    /// A command line that runs in the background, and its output so far.
+    public record Running(
+            CompletableFuture<Ran> end, ByteArrayOutputStream out, ByteArrayOutputStream err) {}
+
+    public Running start(String... words) {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         ByteArrayOutputStream err = new ByteArrayOutputStream();
+        return new Running(
+                CompletableFuture.supplyAsync(
+                        () -> run(out, err, words), Thread.ofPlatform().daemon()::start),
+                out,
+                err);
+    }
+
+    public Ran run(String... words) {
+        return run(new ByteArrayOutputStream(), new ByteArrayOutputStream(), words);
+    }
+
+    private Ran run(ByteArrayOutputStream out, ByteArrayOutputStream err, String... words) {
         Session session =
                 new Session(
                         new ByteArrayInputStream(input.getBytes(StandardCharsets.UTF_8)),

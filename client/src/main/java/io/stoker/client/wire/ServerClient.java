@@ -49,6 +49,7 @@ public final class ServerClient {
     private final Consumer<String> warnings;
     private int current;
     private boolean warned;
+    private boolean connected;
 
     /// @param server such as `http://127.0.0.1:8000`
     /// @param token sent as bearer token, when there is one
@@ -74,7 +75,14 @@ public final class ServerClient {
 
     /// {@return a client of the same controllers for another thread}
     public ServerClient copy() {
-        return new ServerClient(servers(), transport, warnings);
+        ServerClient copy = new ServerClient(servers(), transport, warnings);
+        copy.connected = connected;
+        return copy;
+    }
+
+    /// {@return whether a call has succeeded, which shows that address and certificate are right}
+    public boolean hasConnected() {
+        return connected;
     }
 
     /// {@return the token that opened the cluster, when there is one}
@@ -228,6 +236,7 @@ public final class ServerClient {
             try (Transport.Answer answer = open(method, path, headers, body, READ_MILLIS)) {
                 String text = text(answer);
                 if (answer.status() < 400) {
+                    connected = true;
                     warnOfAge(answer, method.equals("GET") && !headers.containsKey(CONSISTENT));
                     boolean replayed = "true".equals(answer.header("idempotency-replayed"));
                     return new Reply(answer.status(), json(text), replayed);

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.stoker.agent.os.ProcessStat;
 import io.stoker.api.job.Job;
+import io.stoker.cli.verb.Reconnect;
 import io.stoker.cli.verb.attach.JobInput;
 import io.stoker.cli.verb.job.JobWatch;
 import io.stoker.client.Query;
@@ -17,6 +18,7 @@ import io.stoker.model.interactive.Interactive;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -75,7 +77,7 @@ class TunnelsIT {
                                 .metadata()
                                 .id());
         jobs.add(id);
-        JobInput.awaitStart(client, id, _ -> {});
+        JobInput.awaitStart(new Reconnect(client, _ -> {}, () -> Duration.ZERO), id, _ -> {});
         return id;
     }
 

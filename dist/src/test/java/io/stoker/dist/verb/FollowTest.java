@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 class FollowTest {
@@ -65,6 +66,52 @@ class FollowTest {
         assertThat(ran.out()).isEqualTo("one\ntwo\n");
         assertThat(ran.code()).isEqualTo(7);
         assertThat(server.asked().getFirst().body()).contains("\"retries\":0");
+    }
+
+    @Test
+    void continuesAtItsCursorAfterALostReply() {
+        server.on("GET /api/v1/jobs/12", Jobs.running(12))
+                .on("GET /api/v1/jobs/12", Jobs.running(12))
+                .on("GET /api/v1/jobs/12", Jobs.ended(12, "COMPLETED", 0, "SUCCESS"))
+                .on(lines("attempt=1&follow"), page("0-4", 1, "0 one"))
+                .hangUp(lines("attempt=1&cursor=0-4"))
+                .on(lines("attempt=1&cursor=0-4"), page("0-8", 1, "0 two"))
+                .on(lines("attempt=1&cursor=0-8"), page("0-8", 1));
+
+        Shell.Ran ran = shell.run("logs", "12", "-f");
+
+        assertThat(ran.out()).isEqualTo("one\ntwo\n");
+        assertThat(ran.err()).contains("retrying for up to 300 s", "reconnected");
+    }
+
+    @Test
+    @Timeout(60)
+    void waitingForAServiceRetriesOnlyUntilItsTimeout() {
+        server.on("GET /api/v1/services/web", "{\"status\":{\"state\":\"STARTING\"}}")
+                .hangUp("GET /api/v1/services/web");
+
+        Shell.Ran ran = shell.run("service", "wait", "web", "--timeout", "5s");
+
+        assertThat(ran.code()).as(ran.err()).isEqualTo(ExitCode.UNREACHABLE);
+        assertThat(ran.err()).containsOnlyOnce("retrying");
+    }
+
+    @Test
+    void followingFailsOnlyForARejectedJob() {
+        server.on("GET /api/v1/jobs/12", Jobs.ended(12, "FAILED", 7, "USER_ERROR"))
+                .on("GET /api/v1/jobs/13", Jobs.ended(13, "REJECTED", 0, "USER_ERROR"));
+
+        assertThat(shell.run("logs", "12", "-f").code()).isZero();
+        assertThat(shell.run("logs", "13", "-f").code()).isEqualTo(ExitCode.UNSCHEDULABLE);
+    }
+
+    @Test
+    void doesNotRetryARefusal() {
+        server.on("GET /api/v1/jobs/12", Jobs.running(12))
+                .hangUp("GET /api/v1/jobs/12")
+                .problem("GET /api/v1/jobs/12", 401, "unauthenticated", "the token was revoked");
+
+        assertThat(shell.run("logs", "12", "-f").code()).isEqualTo(ExitCode.NOT_ALLOWED);
     }
 
     @Test

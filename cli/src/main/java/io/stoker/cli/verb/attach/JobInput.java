@@ -2,11 +2,13 @@ package io.stoker.cli.verb.attach;
 
 import io.stoker.api.job.Job;
 import io.stoker.cli.core.Session;
+import io.stoker.cli.verb.Reconnect;
 import io.stoker.client.Query;
 import io.stoker.client.StokerClient;
 import io.stoker.client.wire.ClientException;
 import io.stoker.model.edge.Frames;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
 
@@ -16,12 +18,15 @@ public final class JobInput {
     private final StokerClient client;
     private final String id;
     private final Session session;
-    private boolean sent;
+    private final boolean terminal;
+    private volatile boolean sent;
+    private volatile boolean delivered;
 
     private JobInput(StokerClient client, String id, Session session) {
         this.client = client;
         this.id = id;
         this.session = session;
+        this.terminal = LocalTerminal.isInput(session);
     }
 
     /// {@return whether there may be input to pass on}
@@ -30,14 +35,22 @@ public final class JobInput {
     }
 
     /// @param client for this alone, because a client belongs to one thread
-    public static void start(StokerClient client, String id, Session session) {
-        Thread.ofPlatform().daemon().start(new JobInput(client, id, session)::run);
+    public static JobInput start(StokerClient client, String id, Session session) {
+        JobInput input = new JobInput(client, id, session);
+        Thread.ofPlatform().daemon().start(input::run);
+        return input;
+    }
+
+    /// {@return how long the command may reconnect} Zero while input is on its way: a lost
+    /// connection ends the job's input early, and the job could then succeed on a part of it.
+    public Duration reconnectTimeout() {
+        return delivered || (terminal && !sent) ? Reconnect.TIMEOUT : Duration.ZERO;
     }
 
     /// {@return the job once it runs or has ended}
-    public static Job awaitStart(StokerClient client, String id, Consumer<Job> waiting) {
+    public static Job awaitStart(Reconnect reconnect, String id, Consumer<Job> waiting) {
         for (long pauseMillis = 10; ; pauseMillis = Math.min(500, pauseMillis * 3 / 2)) {
-            Job job = client.jobs().get(id).value();
+            Job job = reconnect.read(() -> reconnect.client().jobs().get(id)).value();
             if (!List.of("PENDING", "SCHEDULED").contains(job.status().state())) {
                 return job;
             }
@@ -62,14 +75,16 @@ public final class JobInput {
     }
 
     private boolean running() {
-        return awaitStart(client, id, _ -> {}).status().state().equals("RUNNING");
+        Reconnect quiet = new Reconnect(client, _ -> {}, this::reconnectTimeout);
+        return awaitStart(quiet, id, _ -> {}).status().state().equals("RUNNING");
     }
 
     private boolean deliver() {
         try (Frames frames = client.jobs().tunnel(id, "stdin", Query.NONE)) {
             frames.copy(LocalTerminal.stream(session), Frames.Type.DATA, () -> sent = true);
             frames.write(Frames.Type.END);
-            return frames.read().type() == Frames.Type.EXIT;
+            delivered = frames.read().type() == Frames.Type.EXIT;
+            return delivered;
         } catch (IOException lost) {
             return false;
         }

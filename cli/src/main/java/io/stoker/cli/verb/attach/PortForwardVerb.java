@@ -7,6 +7,7 @@ import io.stoker.cli.core.ExitCode;
 import io.stoker.cli.core.NamedVerb;
 import io.stoker.cli.core.Options;
 import io.stoker.cli.core.Session;
+import io.stoker.cli.verb.Reconnect;
 import io.stoker.cli.verb.Servers;
 import io.stoker.client.Query;
 import io.stoker.client.StokerClient;
@@ -66,7 +67,7 @@ public final class PortForwardVerb extends NamedVerb {
                 Objects.requireNonNullElse(mapping.group(1), port.matches("\\d+") ? port : "");
         Query query = Query.NONE.with("port", port).with("rank", arguments.textOrNull("--rank"));
         StokerClient client = Servers.client(arguments, session);
-        JobInput.awaitStart(client, id, _ -> {});
+        JobInput.awaitStart(new Reconnect(client, session), id, _ -> {});
         // Refusals come now. The server in the job may still be starting.
         try (Frames probe = client.jobs().tunnel(id, "port", query)) {
             Frames.Frame first = probe.read();

@@ -8,8 +8,10 @@ import io.stoker.cli.core.NamedVerb;
 import io.stoker.cli.core.Options;
 import io.stoker.cli.core.Session;
 import io.stoker.cli.verb.EachName;
+import io.stoker.cli.verb.Reconnect;
 import io.stoker.cli.verb.Servers;
 import io.stoker.client.Nodes;
+import io.stoker.client.StokerClient;
 import io.stoker.client.wire.ClientException;
 import java.util.ArrayList;
 import java.util.List;
@@ -48,7 +50,8 @@ public final class DecommissionVerb extends NamedVerb {
         List<String> names =
                 arguments.names(
                         "node", "expected the name of a node, such as `stoker decommission n01`");
-        Nodes nodes = Servers.client(arguments, session).nodes();
+        StokerClient client = Servers.client(arguments, session);
+        Nodes nodes = client.nodes();
         if (arguments.has("--cancel")) {
             return EachName.run(
                     "node",
@@ -80,14 +83,15 @@ public final class DecommissionVerb extends NamedVerb {
                         });
         session.out().flush();
         if (!arguments.has("--no-wait")) {
-            started.forEach(name -> await(nodes, name, session));
+            started.forEach(name -> await(client, name, session));
         }
         return code;
     }
 
-    private static void await(Nodes nodes, String name, Session session) {
+    private static void await(StokerClient client, String name, Session session) {
+        Reconnect reconnect = new Reconnect(client, session);
         try {
-            while (nodes.get(name).value().status().drained()) {
+            while (reconnect.read(() -> client.nodes().get(name)).value().status().drained()) {
                 Thread.sleep(POLL_MILLIS);
             }
         } catch (ClientException problem) {

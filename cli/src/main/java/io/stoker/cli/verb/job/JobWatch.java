@@ -4,6 +4,7 @@ import io.stoker.api.job.Job;
 import io.stoker.cli.core.ExitCode;
 import io.stoker.cli.core.Session;
 import io.stoker.cli.output.Cells;
+import io.stoker.cli.verb.Reconnect;
 import io.stoker.client.StokerClient;
 import java.io.IOException;
 import java.util.List;
@@ -25,8 +26,9 @@ public final class JobWatch {
 
     /// {@return the exit code for the job's end, once it has ended}
     public int waitFor(String id) throws IOException {
+        Reconnect reconnect = new Reconnect(client, session);
         while (true) {
-            Job job = client.jobs().get(id).value();
+            Job job = reconnect.read(() -> client.jobs().get(id)).value();
             if (ended(job)) {
                 return exitCode(job);
             }

@@ -3,6 +3,7 @@ package io.stoker.cli.verb.job;
 import io.stoker.api.job.Job;
 import io.stoker.cli.core.ExitCode;
 import io.stoker.cli.core.Session;
+import io.stoker.cli.verb.Reconnect;
 import io.stoker.client.StokerClient;
 import io.stoker.client.wire.ClientException;
 import java.io.IOException;
@@ -14,17 +15,23 @@ final class LogFollower {
     private final StokerClient client;
     private final Session session;
     private final JobWatch watch;
+    private final Reconnect reconnect;
 
     LogFollower(StokerClient client, Session session) {
-        this.client = client;
+        this(new Reconnect(client, session), session);
+    }
+
+    LogFollower(Reconnect reconnect, Session session) {
+        this.reconnect = reconnect;
+        this.client = reconnect.client();
         this.session = session;
         this.watch = new JobWatch(client, session);
     }
 
     /// A log that cannot be read for a moment must not hide how its job ends.
-    private static boolean next(LinePages pages, boolean follow) {
+    private boolean next(LinePages pages, boolean follow) {
         try {
-            return pages.next(follow);
+            return reconnect.read(() -> pages.next(follow));
         } catch (ClientException failure) {
             if (failure.kind() == ClientException.Kind.NOT_FOUND
                     || failure.kind() == ClientException.Kind.FAILED) {
@@ -49,7 +56,7 @@ final class LogFollower {
         int quietLooks = 0;
         Optional<LinePages> pages = Optional.empty();
         while (true) {
-            Job job = client.jobs().get(id).value();
+            Job job = reconnect.read(() -> client.jobs().get(id)).value();
             long newest = job.status().attempt();
             boolean ended = JobWatch.ended(job);
             // What an earlier attempt left without an end gets none.

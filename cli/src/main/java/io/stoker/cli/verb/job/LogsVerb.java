@@ -66,7 +66,11 @@ public final class LogsVerb extends NamedVerb {
                 throw CliFailure.usage("-f follows the newest attempt; leave out --attempt");
             }
             int code = new LogFollower(client, session).follow(id, choice);
-            return code == ExitCode.UNSCHEDULABLE ? code : ExitCode.OK;
+            // A job's own exit code can be the same number.
+            boolean rejected =
+                    code == ExitCode.UNSCHEDULABLE
+                            && client.jobs().get(id).value().status().state().equals("REJECTED");
+            return rejected ? code : ExitCode.OK;
         }
         long attempt = arguments.whole("--attempt", 1, 1_000_000).orElse(0L);
         LinePages pages = new LinePages(client, session, id, attempt, choice);

@@ -8,6 +8,7 @@ import io.stoker.cli.core.Options;
 import io.stoker.cli.core.Session;
 import io.stoker.cli.verb.ClusterOption;
 import io.stoker.cli.verb.Destination;
+import io.stoker.cli.verb.Reconnect;
 import io.stoker.cli.verb.attach.JobInput;
 import io.stoker.cli.verb.attach.RemoteCommand;
 import io.stoker.client.Query;
@@ -91,10 +92,26 @@ public final class RunVerb extends NamedVerb {
                         && !arguments.has("--array")
                         && JobInput.exists(session);
         String id = (input ? withInput(request) : request).submit(target, session);
-        if (input) {
-            JobInput.start(new StokerClient(client.connection().copy()), id, session);
+        boolean cancels = !arguments.has("--detach-on-interrupt");
+        if (!input) {
+            return watch(new Reconnect(client, session), id, cancels, false, session);
         }
-        return watch(client, id, !arguments.has("--detach-on-interrupt"), false, session);
+        JobInput stdin = JobInput.start(new StokerClient(client.connection().copy()), id, session);
+        try {
+            return watch(
+                    new Reconnect(client, session::say, stdin::reconnectTimeout),
+                    id,
+                    cancels,
+                    false,
+                    session);
+        } catch (ClientException failure) {
+            if (failure.kind().unanswered() && stdin.reconnectTimeout().isZero()) {
+                session.say(
+                        "job %s may have got only part of its standard input. If it needs none, run it with --no-stdin."
+                                .formatted(id));
+            }
+            throw failure;
+        }
     }
 
     private static Destination destination(
@@ -118,12 +135,13 @@ public final class RunVerb extends NamedVerb {
         String id = withInput(with(request, "retries", Json.of(0))).submit(target, session);
         session.say(session.errInk().dim("job " + id));
         AtomicBoolean over = new AtomicBoolean();
-        Runtime.getRuntime().addShutdownHook(new Thread(() -> cancel(client, id, over), "cancel"));
+        Runtime.getRuntime()
+                .addShutdownHook(new Thread(() -> cancel(client, id, over, session), "cancel"));
         long tellAt = System.nanoTime() + 2_000_000_000L;
         AtomicBoolean told = new AtomicBoolean();
         Job job =
                 JobInput.awaitStart(
-                        client,
+                        new Reconnect(client, session),
                         id,
                         _ -> {
                             if (System.nanoTime() > tellAt && !told.getAndSet(true)) {
@@ -158,19 +176,24 @@ public final class RunVerb extends NamedVerb {
             boolean firstOnly,
             Session session)
             throws IOException {
-        return watch(client, request.submit(client, session), cancels, firstOnly, session);
+        return watch(
+                new Reconnect(client, session),
+                request.submit(client, session),
+                cancels,
+                firstOnly,
+                session);
     }
 
     private static int watch(
-            StokerClient client, String id, boolean cancels, boolean firstOnly, Session session)
+            Reconnect reconnect, String id, boolean cancels, boolean firstOnly, Session session)
             throws IOException {
         session.say(session.errInk().dim("job " + id));
         AtomicBoolean over = new AtomicBoolean();
-        Thread cancel = new Thread(() -> cancel(client, id, over), "cancel");
+        Thread cancel = new Thread(() -> cancel(reconnect.client(), id, over, session), "cancel");
         if (cancels) {
             Runtime.getRuntime().addShutdownHook(cancel);
         }
-        LogFollower follower = new LogFollower(client, session);
+        LogFollower follower = new LogFollower(reconnect, session);
         int code = follower.follow(id, firstOnly ? LineChoice.ALL.ofRanks("0") : LineChoice.ALL);
         over.set(true);
         return code;
@@ -183,14 +206,19 @@ public final class RunVerb extends NamedVerb {
         return new JobRequest(JsonWriter.line(new Json.Obj(job)), request.origin());
     }
 
-    private static void cancel(StokerClient client, String id, AtomicBoolean over) {
+    private static void cancel(
+            StokerClient client, String id, AtomicBoolean over, Session session) {
         if (over.get()) {
             return;
         }
         try {
             client.jobs().cancel(id, "interrupted at the terminal");
         } catch (ClientException gone) {
-            // the process ends anyway, and the job is where the controller says it is
+            if (gone.kind().unanswered()) {
+                session.say(
+                        "warning: job %s may still be running; cancel it with `stoker cancel %1$s` when a controller is back"
+                                .formatted(id));
+            }
         }
     }
 }

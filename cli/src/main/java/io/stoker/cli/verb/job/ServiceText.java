@@ -4,8 +4,10 @@ import io.stoker.api.service.InferenceService;
 import io.stoker.cli.core.CliFailure;
 import io.stoker.cli.core.ExitCode;
 import io.stoker.cli.core.Session;
-import io.stoker.client.Services;
+import io.stoker.cli.verb.Reconnect;
+import io.stoker.client.StokerClient;
 import java.math.BigDecimal;
+import java.time.Duration;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
@@ -110,11 +112,19 @@ final class ServiceText {
     }
 
     /// {@return the exit code, once the rollout is complete or stopped, or the time is over}
-    static int await(Services services, String name, long timeoutMillis, Session session) {
+    static int await(StokerClient client, String name, long timeoutMillis, Session session) {
         long began = System.nanoTime();
+        Reconnect reconnect =
+                new Reconnect(
+                        client,
+                        session::say,
+                        () ->
+                                Duration.ofMillis(timeoutMillis)
+                                        .minusNanos(System.nanoTime() - began));
         String shown = "";
         while (true) {
-            InferenceService.Status status = services.get(name).value().status();
+            InferenceService.Status status =
+                    reconnect.read(() -> client.services().get(name)).value().status();
             if (status.rolloutError() != null) {
                 throw new CliFailure(
                         ExitCode.FAILURE, "service %s: %s".formatted(name, status.rolloutError()));

@@ -158,7 +158,7 @@ public final class ServiceVerb {
             throw CliFailure.usage("--timeout: " + wrong.getMessage());
         }
         return ServiceText.await(
-                Servers.client(arguments, session).services(), name(arguments), millis, session);
+                Servers.client(arguments, session), name(arguments), millis, session);
     }
 
     private static int scale(Arguments arguments, Session session) {
@@ -253,10 +253,7 @@ public final class ServiceVerb {
         session.out().flush();
         return !dry && (arguments.has("-W") || arguments.has("-f"))
                 ? ServiceText.await(
-                        Servers.client(arguments, session).services(),
-                        name,
-                        Long.MAX_VALUE,
-                        session)
+                        Servers.client(arguments, session), name, Long.MAX_VALUE, session)
                 : ExitCode.OK;
     }
 

@@ -1,0 +1,91 @@
+package io.stoker.dist.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.stoker.cli.core.ExitCode;
+import io.stoker.dist.Shell;
+import java.io.ByteArrayOutputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Commands that wait, while their controller is killed and restarted.
+@Timeout(180)
+class ReconnectIT {
+    @TempDir private Path folder;
+
+    @Test
+    void commandsContinueAfterARestartUnlessInputWasLost() throws Exception {
+        // The job also ends when a failed test deletes the folder.
+        Path gate = Files.createFile(folder.resolve("gate"));
+        String script =
+                "echo before; while [ -e '%s' ]; do sleep 0.1; done; echo after; exit 7"
+                        .formatted(gate);
+        try (LiveProcess up =
+                LiveProcess.start("up", folder, "--data-dir", "data", "--gpus", "4")) {
+            Shell.Running run = up.shell().start("run", "--cpus", "0.1", "--", "sh", "-c", script);
+            await(run, run.out(), "before");
+            Shell.Running logs = up.shell().start("logs", "1", "-f");
+            await(logs, logs.out(), "before");
+            Shell.Running submit =
+                    up.shell()
+                            .start(
+                                    "submit",
+                                    "--wait",
+                                    "--retries",
+                                    "0",
+                                    "--cpus",
+                                    "0.1",
+                                    "--",
+                                    "sh",
+                                    "-c",
+                                    script);
+            await(submit, submit.out(), "Submitted");
+            // The job reads nothing, so most of this input is still unsent.
+            Shell.Running piped =
+                    up.shell()
+                            .typing("x".repeat(32 << 20))
+                            .start("run", "--cpus", "0.1", "--", "sh", "-c", script);
+            await(piped, piped.out(), "before");
+
+            up.kill();
+            for (Shell.Running command : List.of(run, logs, submit)) {
+                await(command, command.err(), "retrying");
+            }
+            assertThat(piped.end().get().code()).isEqualTo(ExitCode.UNREACHABLE);
+            assertThat(piped.end().get().err())
+                    .contains("standard input")
+                    .doesNotContain("retrying");
+            for (String[] first :
+                    new String[][] {{"logs", "1", "-f"}, {"service", "wait", "web"}}) {
+                Shell.Ran ran = up.shell().run(first);
+                assertThat(ran.code()).isEqualTo(ExitCode.UNREACHABLE);
+                assertThat(ran.err()).doesNotContain("retrying");
+            }
+
+            up.restart();
+            Files.delete(gate);
+
+            assertThat(run.end().get().code()).as(run.end().get().err()).isEqualTo(7);
+            assertThat(run.end().get().out()).isEqualTo("before\nafter\n");
+            assertThat(run.end().get().err()).containsOnlyOnce("reconnected");
+            assertThat(logs.end().get().code()).isZero();
+            assertThat(logs.end().get().out()).isEqualTo("before\nafter\n");
+            assertThat(submit.end().get().code()).isEqualTo(7);
+        }
+    }
+
+    private static void await(Shell.Running command, ByteArrayOutputStream stream, String text)
+            throws InterruptedException {
+        while (!stream.toString(StandardCharsets.UTF_8).contains(text)) {
+            assertThat(command.end().getNow(null))
+                    .as("ended before it printed '%s'", text)
+                    .isNull();
+            Thread.sleep(20);
+        }
+    }
+}
