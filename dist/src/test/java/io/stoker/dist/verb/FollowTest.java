@@ -112,6 +112,7 @@ class FollowTest {
                 .problem("GET /api/v1/jobs/12", 401, "unauthenticated", "the token was revoked");
 
         assertThat(shell.run("logs", "12", "-f").code()).isEqualTo(ExitCode.NOT_ALLOWED);
+        assertThat(server.asked()).hasSize(3);
     }
 
     @Test
