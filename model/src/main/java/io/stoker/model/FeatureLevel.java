@@ -38,8 +38,13 @@ public final class FeatureLevel {
     /// The depth of conservative backfilling. The order `learned` and its weights.
     public static final int SEVENTH = 7;
 
+    /// The planner and the commit ask one list of scheduling rules, and one admission list checks
+    /// every job. Node capabilities, named resources, and allowed nodes for each role. A pool node
+    /// keeps its identity while it is suspended.
+    public static final int RULES = 8;
+
     /// The newest level that this version understands.
-    public static final int NEWEST = SEVENTH;
+    public static final int NEWEST = RULES;
 
     private FeatureLevel() {}
 
