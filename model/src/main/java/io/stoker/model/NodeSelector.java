@@ -3,6 +3,7 @@ package io.stoker.model;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedSet;
+import java.util.TreeMap;
 import java.util.TreeSet;
 
 /// Which nodes a job may use, such as `zone=a,nvme|ssd,!hostname=n[3-5]`: commas separate
@@ -58,6 +59,24 @@ public final class NodeSelector {
     /// {@return a job's selector as text; empty for any node}
     public static String of(JobSpec job) {
         return job.labels().isEmpty() ? "" : job.labels().getOrDefault(LABEL, "");
+    }
+
+    /// {@return a role's own selector, which holds in addition to the job's; empty for none}
+    public static String of(JobSpec job, String role) {
+        return job.labels().isEmpty() ? "" : job.labels().getOrDefault(label(role), "");
+    }
+
+    /// {@return the job with this selector, or without one for an empty text}
+    ///
+    /// @param role empty for the selector of the whole job
+    public static JobSpec with(JobSpec job, String role, String selector) {
+        var labels = new TreeMap<>(job.labels());
+        labels.compute(label(role), (_, _) -> selector.isEmpty() ? null : selector);
+        return job.withLabels(labels);
+    }
+
+    private static String label(String role) {
+        return role.isEmpty() ? LABEL : LABEL + "/" + role;
     }
 
     /// @throws IllegalArgumentException that says what is wrong

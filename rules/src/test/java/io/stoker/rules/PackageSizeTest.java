@@ -26,6 +26,10 @@ class PackageSizeTest {
                     "io.stoker.simulator.edge.experiment",
                     "io.stoker.simulator.report");
 
+    /// Each has one class for each kind of resource, and like classes stay together.
+    private static final Set<String> LIKE_CLASSES =
+            Set.of("io.stoker.control.decide", "io.stoker.control.state", "io.stoker.protocol");
+
     @Test
     void noPackageHasTooManyFiles() {
         assertThat(tooLarge(Tidy.files(Tidy.repository())))
@@ -53,6 +57,7 @@ class PackageSizeTest {
             }
         }
         sizes.keySet().removeAll(OVERSIZED);
+        sizes.keySet().removeAll(LIKE_CLASSES);
         sizes.values().removeIf(size -> size <= MAX_FILES);
         return sizes;
     }

@@ -25,7 +25,7 @@ final class ReleasedApi {
 
     private static final Pattern STABLE_SOURCE =
             Pattern.compile(
-                    "(?:model|simulator)/src/main/java/(?!io/stoker/model/edge)([\\w/]+)\\.java");
+                    "[^/]+/src/main/java/(io/stoker/(?:model(?!/edge)|simulator|api|client|embedded)/[\\w/]+)\\.java");
 
     private static final List<String> ENTRY_POINTS =
             List.of(

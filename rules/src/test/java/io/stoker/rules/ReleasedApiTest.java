@@ -7,9 +7,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/// The Java API of the last release stays: removals and changes fail, additions pass. A release
-/// replaces `released-api.txt` by the file of that name in `rules/target`.
+/// The Java API of every release stays: removals and changes fail, additions pass. A release adds
+/// `rules/target/released-api.txt` to the resources, under a name of its own.
 class ReleasedApiTest {
 
     private static final Path RULES = Tidy.repository().resolve("rules");
@@ -23,13 +25,13 @@ class ReleasedApiTest {
 
     private static final String SAMPLE = ReleasedApi.describe(Sample.class);
 
-    @Test
-    void theReleasedApiIsUnchanged() throws IOException {
+    @ParameterizedTest
+    @ValueSource(strings = {"released-api.txt", "released-api-c1778c74.txt"})
+    void theReleasedApiIsUnchanged(String file) throws IOException {
         Files.write(
                 RULES.resolve("target/released-api.txt"),
                 ReleasedApi.describeAll(Tidy.repository()));
-        List<String> released =
-                Files.readAllLines(RULES.resolve("src/test/resources/released-api.txt"));
+        List<String> released = Files.readAllLines(RULES.resolve("src/test/resources/" + file));
 
         assertThat(released).hasSizeGreaterThan(400);
         assertThat(released.stream().flatMap(line -> ReleasedApi.breaks(line).stream())).isEmpty();

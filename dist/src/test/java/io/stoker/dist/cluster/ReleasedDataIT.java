@@ -27,10 +27,14 @@ class ReleasedDataIT {
 
     @BeforeEach
     void unpack() throws IOException {
+        unpack("/data-0.1.0.zip", folder);
+    }
+
+    static void unpack(String resource, Path folder) throws IOException {
         try (var zip =
                 new ZipInputStream(
                         Objects.requireNonNull(
-                                getClass().getResourceAsStream("/data-0.1.0.zip")))) {
+                                ReleasedDataIT.class.getResourceAsStream(resource)))) {
             for (ZipEntry entry = zip.getNextEntry(); entry != null; entry = zip.getNextEntry()) {
                 Path file = folder.resolve(entry.getName());
                 Files.createDirectories(file.resolveSibling("."));
@@ -97,7 +101,7 @@ class ReleasedDataIT {
         assertThat(output(ada, "power", "list", "-o", "json")).contains("40000");
     }
 
-    private static String output(Shell shell, String... words) {
+    static String output(Shell shell, String... words) {
         Shell.Ran ran = shell.run(words);
         assertThat(ran.code()).as("%s: %s", String.join(" ", words), ran.err()).isZero();
         return ran.out();

@@ -1,0 +1,113 @@
+package io.stoker.model.feature;
+
+import io.stoker.model.FeatureLevel;
+import io.stoker.model.JobSpec;
+import io.stoker.model.NodeSelector;
+import io.stoker.model.NodeSpec;
+import java.util.List;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/// Something that not every node can do. A job may use a node when `neededBy(job) & lackedBy(node)`
+/// is 0. Masks have one bit for each ordinal, and are never stored.
+public enum Capability {
+    HOST_PROGRAMS("jobs without an image", FeatureLevel.FIRST, false),
+    UNTAINTED("jobs that do not tolerate its taints", FeatureLevel.FIRST, true),
+    GPU_SHARES("GPU shares and MIG slices", FeatureLevel.FIRST, false),
+    RANKS("several ranks in a worker", FeatureLevel.FIRST, false),
+    RESIZING("elastic gangs", FeatureLevel.FIRST, false),
+    SECRETS("secrets", FeatureLevel.FIRST, false),
+    RESULTS("inputs and outputs", FeatureLevel.FIRST, false),
+    LOST_AFTER("retries.lostAfter", FeatureLevel.WITNESSES, true),
+    REPLICAS("replicas of services", FeatureLevel.SERVICES, true),
+    UPLOADS("uploads", FeatureLevel.SEVENTH, false),
+    PORTS("ports", FeatureLevel.SEVENTH, false),
+    IDLE_TIMEOUT("idleTimeout", FeatureLevel.SEVENTH, false),
+    INPUT("interactive jobs", FeatureLevel.SEVENTH, false);
+
+    /// The label of a node that lacks something: `pod`, or `agent-` and the agent's feature level.
+    /// Controllers set it from [FeatureLevel#RULES] on.
+    public static final String RUNTIME = "stoker/runtime";
+
+    private static final String POD = "pod";
+    private static final String AGENT = "agent-";
+    private static final TreeMap<String, Integer> LACKED = lackedByRuntime();
+
+    private final String description;
+    private final int agentLevel;
+    private final boolean inPods;
+
+    Capability(String description, int agentLevel, boolean inPods) {
+        this.description = description;
+        this.agentLevel = agentLevel;
+        this.inPods = inPods;
+    }
+
+    private static TreeMap<String, Integer> lackedByRuntime() {
+        var lacked = new TreeMap<String, Integer>();
+        for (Capability one : values()) {
+            if (!one.inPods) {
+                lacked.merge(POD, one.bit(), Integer::sum);
+            }
+            for (int level = FeatureLevel.FIRST; level < one.agentLevel; level++) {
+                lacked.merge(AGENT + level, one.bit(), Integer::sum);
+            }
+        }
+        return lacked;
+    }
+
+    /// {@return the words that complete "the node does not support"}
+    public String description() {
+        return description;
+    }
+
+    public int bit() {
+        return 1 << ordinal();
+    }
+
+    /// {@return the capabilities in a mask}
+    public static List<Capability> in(int mask) {
+        return Stream.of(values()).filter(one -> (mask & one.bit()) != 0).toList();
+    }
+
+    /// {@return the descriptions of the capabilities in a mask, with commas between}
+    public static String describe(int mask) {
+        return String.join(", ", in(mask).stream().map(Capability::description).toList());
+    }
+
+    /// {@return what a job's nodes must be able to do; nearly every real job needs something}
+    public static int neededBy(JobSpec job) {
+        return JobFeature.capabilities(job);
+    }
+
+    /// {@return what a node cannot do; 0 for a current agent and for a simulated node}
+    public static int lackedBy(NodeSpec node) {
+        String runtime = node.labels().get(RUNTIME);
+        if (runtime == null) {
+            return 0;
+        }
+        return LACKED.getOrDefault(runtime, 0)
+                | (node.labels().containsKey(NodeSelector.TAINTED) ? UNTAINTED.bit() : 0);
+    }
+
+    /// {@return the node, marked as one whose workers are Kubernetes pods}
+    public static NodeSpec withPods(NodeSpec node) {
+        return withRuntime(node, POD);
+    }
+
+    /// {@return the node, marked with its agent's level if that agent lacks something}
+    ///
+    /// @param level as reported; agents of 0.1.0 report 0
+    public static NodeSpec withAgent(NodeSpec node, int level) {
+        return withRuntime(node, AGENT + Math.max(level, FeatureLevel.SIMILAR_JOBS));
+    }
+
+    private static NodeSpec withRuntime(NodeSpec node, String runtime) {
+        var labels = new TreeMap<>(node.labels());
+        labels.remove(RUNTIME);
+        if (LACKED.containsKey(runtime)) {
+            labels.put(RUNTIME, runtime);
+        }
+        return node.toBuilder().labels(labels).build();
+    }
+}
