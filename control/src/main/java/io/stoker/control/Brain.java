@@ -118,6 +118,11 @@ public final class Brain {
         return leading ? health.status() : HealthStatus.OFF;
     }
 
+    /// {@return the class names of its loops}
+    public List<String> loopNames() {
+        return loops.stream().map(loop -> loop.getClass().getName()).toList();
+    }
+
     /// {@return whether this replica leads}
     public boolean leading() {
         return leading;
