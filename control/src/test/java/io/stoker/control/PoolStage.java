@@ -2,6 +2,7 @@ package io.stoker.control;
 
 import io.stoker.control.state.StateRestorer;
 import io.stoker.model.Command;
+import io.stoker.model.FeatureLevel;
 import io.stoker.model.JobSpec;
 import io.stoker.model.NodeSpec;
 import io.stoker.model.Pool;
@@ -36,6 +37,7 @@ final class PoolStage {
     private final TreeMap<String, Long> bootsAt = new TreeMap<>();
 
     PoolStage(int min, int max, boolean shapeKnown) {
+        theatre.ask(new Command.RaiseFeatureLevel(theatre.now, FeatureLevel.NEWEST));
         put(spec("gpu", min, max, shapeKnown), true);
     }
 

@@ -284,7 +284,7 @@ public sealed interface Event
     /// A finished job left the state to bound its size.
     record JobForgotten(long jobId) implements JobEvent {}
 
-    /// A node is new.
+    /// A node is new, or was suspended.
     record NodeJoined(int nodeId, NodeSpec spec, String incarnation) implements NodeEvent {}
 
     /// A known node registered again.
@@ -318,6 +318,13 @@ public sealed interface Event
 
     /// A node left the cluster.
     record NodeRemoved(int nodeId, String by) implements NodeEvent {}
+
+    /// A node is a [SuspendedNode] until it joins again, under the same number. If it is in the
+    /// cluster, [NodeRemoved] follows.
+    record NodeSuspended(int nodeId, NodeSpec spec) implements NodeEvent {}
+
+    /// A suspended node lost its number and history.
+    record NodeForgotten(int nodeId, String by) implements NodeEvent {}
 
     /// Something broke.
     ///

@@ -113,6 +113,7 @@ public final class FeatureLevel {
             case Command.CreateReservation c ->
                     c.reservation().place().singleGpus().isEmpty() ? FIRST : SIXTH;
             case Command.SetPolicy c -> of(c.policy());
+            case PoolCommand.NumberPoolNodes _ -> RULES;
             case Command.SetWitnesses _, Command.AnnounceStop _, Command.LoseWorkers _ -> WITNESSES;
             case IssuerUserCommand.LinkIssuerUser _, IssuerUserCommand.UnlinkIssuerUser _ ->
                     ISSUER_USERS;

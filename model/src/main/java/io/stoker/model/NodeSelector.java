@@ -131,4 +131,13 @@ public final class NodeSelector {
     public boolean matches(NodeSpec node) {
         return all.stream().allMatch(any -> any.stream().anyMatch(one -> one.holds(node)));
     }
+
+    /// {@return whether a node may match of which only the name is known}
+    public boolean mayMatch(String name) {
+        NodeSpec node = NodeSpec.simulated(name, 0, "unknown");
+        return all.stream()
+                .allMatch(any ->
+                        any.stream()
+                                .anyMatch(one -> !one.key().equals(HOSTNAME) || one.holds(node)));
+    }
 }

@@ -225,7 +225,7 @@ public sealed interface PendingReason {
         }
 
         public String message() {
-            return "no %s node takes work now (%d are lost, suspected or drained)"
+            return "no %s node takes work now (%d are lost, suspected, drained or suspended)"
                     .formatted(realm.name().toLowerCase(java.util.Locale.ROOT), closedNodes);
         }
     }

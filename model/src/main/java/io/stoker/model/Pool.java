@@ -3,8 +3,8 @@ package io.stoker.model;
 import java.util.List;
 import java.util.Optional;
 
-/// Nodes that the leader starts when jobs wait for them and stops when they are idle. A suspended
-/// node is not in the cluster.
+/// Nodes that the leader starts when jobs wait for them and stops when they are idle. A stopped
+/// node is a [SuspendedNode].
 ///
 /// @param version grows with each change
 public record Pool(PoolSpec spec, long version, PoolStatus status) implements Resource {

@@ -1,5 +1,7 @@
 package io.stoker.model;
 
+import java.util.List;
+
 /// Commands about [Pool]s. They need [FeatureLevel#SERVICES].
 public sealed interface PoolCommand extends Command {
     String name();
@@ -29,6 +31,14 @@ public sealed interface PoolCommand extends Command {
         @Override
         public String name() {
             return call.pool();
+        }
+    }
+
+    /// Gives numbers to nodes of a pool that have never joined, so that they can be drained or
+    /// reserved. Needs [FeatureLevel#RULES].
+    record NumberPoolNodes(long at, String name, List<String> nodes) implements PoolCommand {
+        public NumberPoolNodes {
+            nodes = List.copyOf(nodes);
         }
     }
 }

@@ -76,6 +76,17 @@ public record ReservationSpec(
             return masks;
         }
 
+        /// {@return whether this names the node, one of its GPUs, or its block and rack}
+        public boolean names(NodeSpec node) {
+            return nodes.isEmpty()
+                    ? gpus == 0
+                            && (block.isEmpty() || block.equals(node.block()))
+                            && (rack.isEmpty() || rack.equals(node.rack()))
+                    : nodes.contains(node.name())
+                            || nodes.stream().anyMatch(one -> one.startsWith(node.name() + ":"))
+                                    && singleGpus().containsKey(node.name());
+        }
+
         /// {@return these nodes}
         public static Place nodes(List<String> names) {
             return new Place(names, "", "", 0);

@@ -36,6 +36,8 @@ final class PoolCodec {
                                             .setSpec(encode(c.spec()))
                                             .setCreate(c.create()));
             case PoolCommand.DeletePool c -> record.setBy(c.by()).setDelete(true);
+            case PoolCommand.NumberPoolNodes c ->
+                    record.setNumber(PoolCommandRecord.Names.newBuilder().addAllNodes(c.nodes()));
             case PoolCommand.UpdatePool c ->
                     record.setUpdate(
                             PoolCommandRecord.Update.newBuilder()
@@ -65,6 +67,8 @@ final class PoolCodec {
                             record.getPut().getCreate(),
                             record.getBy());
             case DELETE -> new PoolCommand.DeletePool(at, name, record.getBy());
+            case NUMBER ->
+                    new PoolCommand.NumberPoolNodes(at, name, record.getNumber().getNodesList());
             case UPDATE ->
                     new PoolCommand.UpdatePool(
                             at,

@@ -28,6 +28,7 @@ import io.stoker.model.Service;
 import io.stoker.model.SigningKey;
 import io.stoker.model.StateImage;
 import io.stoker.model.StateImage.KeyImage;
+import io.stoker.model.SuspendedNode;
 import io.stoker.model.UsageImage;
 import io.stoker.model.cost.Rate;
 import io.stoker.model.health.NodeFaults;
@@ -38,6 +39,7 @@ import io.stoker.protocol.proto.FinishedRecord;
 import io.stoker.protocol.proto.HeaderRecord;
 import io.stoker.protocol.proto.PieceRecord;
 import io.stoker.protocol.proto.ReliabilityRecord;
+import io.stoker.protocol.proto.SuspendedNodeRecord;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.EOFException;
@@ -122,6 +124,12 @@ public final class SnapshotCodec {
                     PieceRecord.newBuilder().setIssuerUser(IssuerUserCodec.encode(user));
             case Decommission one ->
                     PieceRecord.newBuilder().setDecommission(DecommissionCodec.encode(one));
+            case SuspendedNode one ->
+                    PieceRecord.newBuilder()
+                            .setSuspendedNode(
+                                    SuspendedNodeRecord.newBuilder()
+                                            .setNode(ImageCodec.encode(one.node()))
+                                            .setDescribed(one.described()));
             case NodeFaults faults ->
                     PieceRecord.newBuilder().setNodeFaults(NodeFaultsCodec.encode(faults));
             case ForeignUse use -> PieceRecord.newBuilder().setForeignUse(LeaseCodec.encode(use));
@@ -372,6 +380,11 @@ public final class SnapshotCodec {
                 case ISSUER_USER -> resources.add(IssuerUserCodec.decode(piece.getIssuerUser()));
                 case DECOMMISSION ->
                         resources.add(DecommissionCodec.decode(piece.getDecommission()));
+                case SUSPENDED_NODE ->
+                        resources.add(
+                                new SuspendedNode(
+                                        ImageCodec.decode(piece.getSuspendedNode().getNode()),
+                                        piece.getSuspendedNode().getDescribed()));
                 case NODE_FAULTS -> resources.add(NodeFaultsCodec.decode(piece.getNodeFaults()));
                 case FOREIGN_USE -> resources.add(LeaseCodec.decode(piece.getForeignUse()));
                 case RATE -> resources.add(new RateImage(CostCodec.decode(piece.getRate())));

@@ -63,6 +63,7 @@ final class PoolExamples {
     static Map<String, Command> commands(long at) {
         Map<String, Command> all = new LinkedHashMap<>();
         all.put("PutPool", new PoolCommand.PutPool(at, SPEC, true, "ada"));
+        all.put("NumberPoolNodes", new PoolCommand.NumberPoolNodes(at, "gpu", List.of("a")));
         all.put("DeletePool", new PoolCommand.DeletePool(at, "gpu", "ada"));
         all.put("UpdatePool", new PoolCommand.UpdatePool(at, "gpu", 6, STATUS, "resumes a"));
         all.put(

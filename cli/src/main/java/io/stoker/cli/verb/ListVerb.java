@@ -34,6 +34,7 @@ public final class ListVerb<T> extends NamedVerb {
         NODES,
         OPEN,
         REALM,
+        NODE_STATE,
         /// `--cluster all`.
         CLUSTERS
     }
@@ -64,6 +65,12 @@ public final class ListVerb<T> extends NamedVerb {
                             "Faults since this time, such as 2026-11-01 or 30d, also from the history.",
                             "--since");
                 }
+                case NODE_STATE ->
+                        Options.text(
+                                spec,
+                                "STATES",
+                                "up, suspect, lost, drained, draining or suspended, with commas between.",
+                                "--state");
                 case CLUSTERS -> ClusterOption.declareTimeout(spec, "all");
                 case REALM -> Options.text(spec, "REALM", "real or simulated.", "--realm");
             }
@@ -78,7 +85,9 @@ public final class ListVerb<T> extends NamedVerb {
         Query query =
                 Query.NONE
                         .with("node", nodes.isEmpty() ? null : String.join(",", nodes))
-                        .with("state", arguments.has("--open") ? "open" : null)
+                        .with(
+                                "state",
+                                arguments.has("--open") ? "open" : arguments.textOrNull("--state"))
                         .with("since", arguments.textOrNull("--since"))
                         .with(
                                 "zone",

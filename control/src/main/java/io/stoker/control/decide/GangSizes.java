@@ -29,8 +29,10 @@ public final class GangSizes {
         if (state.pools().isEmpty()) {
             return tooLarge(state.free(), state::empty, jobId, spec);
         }
+        // A suspended node may be beyond the maximum of its pool.
         boolean fitsNow =
-                state.free().hasNodes(spec.realm())
+                state.suspended().isEmpty()
+                        && state.free().hasNodes(spec.realm())
                         && tooLarge(state.free(), state::empty, jobId, spec) == null;
         if (fitsNow || state.pools().anyUnknown(spec.realm())) {
             return null;

@@ -1,6 +1,8 @@
 package io.stoker.control.decide;
 
 import io.stoker.control.node.Registration;
+import io.stoker.control.pool.decide.NodeIdentity;
+import io.stoker.control.pool.decide.PoolDecisions;
 import io.stoker.control.repair.Quarantine;
 import io.stoker.control.repair.Repairs;
 import io.stoker.control.state.Attempt;
@@ -46,9 +48,9 @@ final class NodeDecisions {
                                 "it was decommissioned; stop its agent, or run `stoker decommission --cancel %s`"
                                         .formatted(c.spec().name())));
             }
-            int id = state.nextNodeId();
+            int id = NodeIdentity.number(state, c.spec().name());
             String text = new Registration(c.incarnation(), c.number()).text();
-            return Decision.done(List.of(new Event.NodeJoined(id, c.spec(), text)), id);
+            return Decision.done(NodeIdentity.join(state, c.spec(), text), id);
         }
         var last = Registration.read(node.incarnation());
         var registration = new Registration(c.incarnation(), c.number());
@@ -104,8 +106,7 @@ final class NodeDecisions {
     static Optional<Decision> suspended(ClusterState state, Node node) {
         return node.holders().isEmpty() && state.pools().suspends(node.spec().name())
                 ? Optional.of(
-                        Decision.done(
-                                List.of(new Event.NodeRemoved(node.id(), "its pool")), node.id()))
+                        Decision.done(NodeIdentity.suspend(state, node, "its pool"), node.id()))
                 : Optional.empty();
     }
 
@@ -215,7 +216,7 @@ final class NodeDecisions {
     }
 
     static Decision drain(ClusterState state, Command.DrainNode c) {
-        Node node = state.node(c.nodeId());
+        Node node = state.knownNode(c.nodeId());
         if (node == null) {
             return Decision.refused(new Rejection.UnknownNode("number " + c.nodeId()));
         }
@@ -226,6 +227,12 @@ final class NodeDecisions {
                 repairs
                         && Quarantine.automatic(node)
                         && (!automatic || Repairs.needsPerson(c.reason()));
+        // A pool's own drain ends with the suspend; anybody else's has to outlast it.
+        takesOver |=
+                NodeIdentity.kept(state)
+                        && PoolDecisions.drainedByPool(state, node)
+                        && !automatic
+                        && !PoolDecisions.isPool(state, c.by());
         if (node.drained() && !takesOver) {
             return Decision.nothing("node %s is drained already".formatted(node.spec().name()));
         }
@@ -240,7 +247,7 @@ final class NodeDecisions {
     }
 
     static Decision undrain(ClusterState state, Command.UndrainNode c) {
-        Node node = state.node(c.nodeId());
+        Node node = state.knownNode(c.nodeId());
         if (node == null) {
             return Decision.refused(new Rejection.UnknownNode("number " + c.nodeId()));
         }
@@ -249,6 +256,12 @@ final class NodeDecisions {
                 && (!Quarantine.automatic(node) || Repairs.needsPerson(node.drainReason()))) {
             return Decision.nothing(
                     "node %s is not automation's to return".formatted(node.spec().name()));
+        }
+        if (NodeIdentity.kept(state)
+                && PoolDecisions.isPool(state, c.by())
+                && !PoolDecisions.drainedByPool(state, node)) {
+            return Decision.nothing(
+                    "node %s is not drained by its pool".formatted(node.spec().name()));
         }
         if (state.decommissions().containsKey(node.spec().name())) {
             return cancelDecommission(state, node.spec().name(), c.by());
@@ -260,7 +273,7 @@ final class NodeDecisions {
     }
 
     static Decision decommission(ClusterState state, DecommissionCommand.DecommissionNode c) {
-        Node node = state.nodesByName().get(c.node());
+        Node node = state.knownNode(c.node());
         if (node == null) {
             return Decision.refused(new Rejection.UnknownNode(c.node()));
         }
@@ -292,14 +305,14 @@ final class NodeDecisions {
         var events =
                 new ArrayList<Event>(
                         List.of(new DecommissionEvent.DecommissionCancelled(name, by)));
-        if (state.nodesByName().get(name) instanceof Node node) {
+        if (state.knownNode(name) instanceof Node node) {
             events.add(new Event.NodeUndrained(node.id(), by));
         }
         return Decision.done(events, 0);
     }
 
     static Decision remove(ClusterState state, Command.RemoveNode c) {
-        Node node = state.node(c.nodeId());
+        Node node = state.knownNode(c.nodeId());
         if (node == null) {
             return Decision.refused(new Rejection.UnknownNode("number " + c.nodeId()));
         }
@@ -312,7 +325,12 @@ final class NodeDecisions {
         if (node.state() != NodeState.LOST && !node.drained()) {
             return busy(node, "only a drained or lost node can be removed; drain it first");
         }
-        return Decision.done(List.of(new Event.NodeRemoved(node.id(), c.by())), node.id());
+        if (!PoolDecisions.isPool(state, c.by())) {
+            return Decision.done(NodeIdentity.remove(state, node.id(), c.by()), node.id());
+        }
+        return state.suspended().containsKey(node.id())
+                ? Decision.nothing("node %s is suspended already".formatted(node.spec().name()))
+                : Decision.done(NodeIdentity.suspend(state, node, c.by()), node.id());
     }
 
     static Decision fault(ClusterState state, Command.ReportFault c) {

@@ -1,7 +1,7 @@
 package io.stoker.control.decide;
 
 import io.stoker.control.state.ClusterState;
-import io.stoker.control.state.PowerDomain;
+import io.stoker.control.state.PowerBudgetTable.PowerDomain;
 import io.stoker.model.Command;
 import io.stoker.model.Event;
 import io.stoker.model.PowerBudget;

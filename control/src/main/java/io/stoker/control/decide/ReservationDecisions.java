@@ -47,11 +47,11 @@ final class ReservationDecisions {
         }
         SortedMap<String, Long> single = spec.place().singleGpus();
         for (String node : spec.place().nodes()) {
-            if (state.nodesByName().containsKey(node)) {
+            if (state.knownNode(node) != null) {
                 continue;
             }
             String name = node.substring(0, Math.max(0, node.lastIndexOf(':')));
-            Node known = single.containsKey(name) ? state.nodesByName().get(name) : null;
+            Node known = single.containsKey(name) ? state.knownNode(name) : null;
             if (known == null) {
                 return Decision.refused(new Rejection.UnknownNode(node));
             }
@@ -187,16 +187,8 @@ final class ReservationDecisions {
         if (place.gpus() > 0) {
             return pick(state, spec, startAt);
         }
-        SortedMap<String, Long> single = place.singleGpus();
-        return state.nodes().stream()
-                .filter(node ->
-                        place.nodes().isEmpty()
-                                ? (place.block().isEmpty()
-                                                || place.block().equals(node.spec().block()))
-                                        && (place.rack().isEmpty()
-                                                || place.rack().equals(node.spec().rack()))
-                                : place.nodes().contains(node.spec().name())
-                                        || single.containsKey(node.spec().name()))
+        return state.knownNodes().stream()
+                .filter(node -> place.names(node.spec()))
                 .map(node -> node.id())
                 .toList();
     }
@@ -212,11 +204,15 @@ final class ReservationDecisions {
                 taken.addAll(other.nodes());
             }
         }
-        boolean real = state.nodes().stream().anyMatch(node -> node.spec().realm() == Realm.REAL);
+        boolean real =
+                state.knownNodes().stream().anyMatch(node -> node.spec().realm() == Realm.REAL);
         List<Node> open =
-                state.nodes().stream()
+                state.knownNodes().stream()
                         .filter(node -> (node.spec().realm() == Realm.REAL) == real)
-                        .filter(node -> node.state() != NodeState.LOST && !node.drained())
+                        .filter(node ->
+                                (node.state() != NodeState.LOST
+                                                || state.free().isSuspended(node.id()))
+                                        && !node.drained())
                         .filter(node -> !taken.contains(node.id()) && !node.spec().gpus().isEmpty())
                         .sorted(
                                 Comparator.comparing((Node node) ->
@@ -224,6 +220,7 @@ final class ReservationDecisions {
                                                         state.scheduling().running(),
                                                         node,
                                                         startAt))
+                                        .thenComparing(node -> state.free().isSuspended(node.id()))
                                         .thenComparing(node -> node.id()))
                         .toList();
         var picked = new ArrayList<Integer>();
@@ -248,12 +245,12 @@ final class ReservationDecisions {
     }
 
     private static int gpusOf(ClusterState state, int node) {
-        Node known = state.node(node);
+        Node known = state.knownNode(node);
         return known == null ? 0 : known.spec().gpus().size();
     }
 
     private static long maskOf(ClusterState state, ReservationSpec spec, int node) {
-        Node known = state.node(node);
+        Node known = state.knownNode(node);
         return known == null
                 ? -1
                 : spec.place().singleGpus().getOrDefault(known.spec().name(), -1L);

@@ -93,6 +93,9 @@ public final class HealthLoop implements Loop {
                 Event.NodeRemoved.class,
                 (at, e, state, actions) -> reported(at, e.nodeId(), List.of(), state, actions));
         on.event(
+                Event.NodeForgotten.class,
+                (at, e, state, actions) -> changed(at, e.nodeId(), state, actions));
+        on.event(
                 Event.PolicyChanged.class,
                 (at, e, state, actions) -> {
                     if (e.policy().recordsHealth() == recording) {

@@ -3,6 +3,7 @@ package io.stoker.control.pool;
 import io.stoker.control.loop.Actions;
 import io.stoker.control.loop.Loop;
 import io.stoker.control.loop.Subscriptions;
+import io.stoker.control.pool.decide.NodeIdentity;
 import io.stoker.control.state.ClusterState;
 import io.stoker.control.state.Node;
 import io.stoker.model.Command;
@@ -36,7 +37,7 @@ public final class DecommissionLoop implements Loop {
 
     /// A service replaces the replicas of a drained node by itself, without cutting requests.
     private void start(long now, Decommission one, ClusterState state, Actions actions) {
-        Node node = state.nodesByName().get(one.node());
+        Node node = state.knownNode(one.node());
         if (node == null) {
             return;
         }
@@ -68,7 +69,7 @@ public final class DecommissionLoop implements Loop {
         if (!leaving.isEmpty() && now >= checkAt) {
             checkAt = now + CHECK_MILLIS;
             for (String name : List.copyOf(leaving)) {
-                Node node = state.nodesByName().get(name);
+                Node node = state.knownNode(name);
                 Decommission one = state.decommissions().get(name);
                 if (node == null || one == null) {
                     leaving.remove(name);
@@ -82,11 +83,12 @@ public final class DecommissionLoop implements Loop {
         }
     }
 
-    /// {@return the commands that remove a node} Its faults would otherwise stay open for ever.
+    /// {@return the commands that remove a node} At older feature levels the removal closes no
+    /// faults.
     static List<Command> removal(long now, ClusterState state, Node node, String by) {
         var commands = new ArrayList<Command>();
         state.openFaults().values().stream()
-                .filter(fault -> fault.nodeId() == node.id())
+                .filter(fault -> !NodeIdentity.kept(state) && fault.nodeId() == node.id())
                 .forEach(fault -> commands.add(new Command.ClearFault(now, fault.id(), by)));
         commands.add(new Command.RemoveNode(now, node.id(), by));
         return commands;

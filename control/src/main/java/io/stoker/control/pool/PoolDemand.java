@@ -1,11 +1,19 @@
 package io.stoker.control.pool;
 
+import io.stoker.control.pool.decide.NodeIdentity;
+import io.stoker.control.pool.decide.PoolDecisions;
 import io.stoker.control.state.ClusterState;
+import io.stoker.control.state.Evolver;
 import io.stoker.control.state.Forks;
 import io.stoker.control.state.Node;
 import io.stoker.model.Allocation;
+import io.stoker.model.Event;
 import io.stoker.model.GangPlacement;
+import io.stoker.model.GpuRequest;
+import io.stoker.model.JobSpec;
+import io.stoker.model.NodeSelector;
 import io.stoker.model.NodeSpec;
+import io.stoker.model.NodeState;
 import io.stoker.model.PendingReason;
 import io.stoker.model.Plan;
 import io.stoker.model.Pool;
@@ -26,9 +34,10 @@ import java.util.stream.Stream;
 
 /// Asks the scheduler which nodes of the pools the waiting jobs need.
 ///
-/// A copy of the state gets every node that may be resumed, and is planned. Each pool is then cut
-/// to the fewest nodes with which the same jobs still start. The scheduler places whole gangs and
-/// applies quotas, so no node is resumed for a part of a gang or for a job that may not start.
+/// Every node that may be resumed joins a copy of the state, with its reservations and quarantine,
+/// and the copy is planned. Each pool is then cut to the fewest nodes with which the same jobs
+/// still start. The scheduler places whole gangs and applies quotas, so no node is resumed for a
+/// part of a gang or for a job that may not start.
 final class PoolDemand {
     private static final int MAX_PLACEMENTS = 100_000;
 
@@ -37,9 +46,15 @@ final class PoolDemand {
     /// @param resume sleeping nodes to start
     /// @param used all nodes on which they would start
     /// @param jobs those that would start on a node that is not up yet
-    record Need(List<String> resume, SortedSet<String> used, SortedSet<Long> jobs, long gpuMilli) {
+    /// @param sample a node to start because a job asks for what only a running node can show
+    record Need(
+            List<String> resume,
+            SortedSet<String> used,
+            SortedSet<Long> jobs,
+            long gpuMilli,
+            Optional<String> sample) {
         static Need none() {
-            return new Need(List.of(), new TreeSet<>(), new TreeSet<>(), 0);
+            return new Need(List.of(), new TreeSet<>(), new TreeSet<>(), 0, Optional.empty());
         }
     }
 
@@ -47,12 +62,12 @@ final class PoolDemand {
     private final long now;
     private final TreeMap<String, List<Integer>> sleeping = new TreeMap<>();
     private final TreeMap<Integer, String> poolOf = new TreeMap<>();
-    private final int firstAddedId;
+    private final TreeSet<Integer> added = new TreeSet<>();
+    private final TreeMap<String, PoolStep> neverJoined = new TreeMap<>();
 
     PoolDemand(ClusterState state, long now) {
         this.fork = Forks.forPlanning(state);
         this.now = now;
-        this.firstAddedId = fork.nextNodeId();
     }
 
     /// {@return for each kind of waiting job that more nodes might help, the first job}
@@ -87,33 +102,95 @@ final class PoolDemand {
         Optional<NodeSpec> shape = pool.with(step.status()).shape(wantedTypes);
         for (PoolStatus.Member member : step.status().members()) {
             Node node = fork.nodesByName().get(member.node());
-            if (node != null) {
+            if (node != null
+                    && (node.state() != NodeState.LOST
+                            || member.phase() != PoolStatus.Phase.RESUMING)) {
                 poolOf.put(node.id(), pool.name());
                 if (member.phase() == PoolStatus.Phase.DRAINING && step.allows(member.node())) {
-                    fork.free().setOpen(node.id(), node.state() == io.stoker.model.NodeState.UP);
+                    if (PoolDecisions.drainReason(pool.name()).equals(node.drainReason())) {
+                        Evolver.evolve(fork, now, new Event.NodeUndrained(node.id(), ""));
+                    }
                 }
-            } else if (member.phase() == PoolStatus.Phase.RESUMING && shape.isPresent()) {
-                add(pool, shape.get(), member.node());
+            } else if (member.phase() == PoolStatus.Phase.RESUMING) {
+                add(pool, shape, member.node());
             }
         }
         sleeping.put(
                 pool.name(),
-                shape.map(spec ->
-                                step.resumable().stream()
-                                        .map(name -> add(pool, spec, name))
-                                        .toList())
-                        .orElse(List.of()));
+                step.resumable().stream()
+                        .flatMap(name -> add(pool, shape, name).stream())
+                        .toList());
+        if (step.status().learned().isEmpty() && shape.isPresent()) {
+            neverJoined.put(pool.name(), step);
+        }
     }
 
-    private int add(Pool pool, NodeSpec shape, String name) {
-        int id = Forks.addNode(fork, shape.toBuilder().name(name).build());
+    private Optional<Integer> add(Pool pool, Optional<NodeSpec> shape, String name) {
+        int id = NodeIdentity.number(fork, name);
+        Optional<NodeSpec> spec = fork.suspended().expected(name, shape);
+        if (fork.node(id) instanceof Node lost) {
+            Evolver.evolve(fork, now, new Event.NodeReturned(id, lost.spec(), ""));
+        } else if (spec.isPresent()) {
+            NodeIdentity.join(fork, spec.get(), "")
+                    .forEach(event -> Evolver.evolve(fork, now, event));
+        } else {
+            return Optional.empty();
+        }
+        added.add(id);
         poolOf.put(id, pool.name());
-        return id;
+        return Optional.of(id);
+    }
+
+    /// Idle nodes draw power too, so under a power budget fewer nodes may start more jobs.
+    private Plan bestPlan() {
+        Plan best = plan();
+        if (!fork.free().power().active()) {
+            return best;
+        }
+        for (var pool : sleeping.descendingMap().entrySet()) {
+            List<Integer> ids = pool.getValue();
+            int bestCount = ids.size();
+            for (int count = 0; count < ids.size(); count += 1 + count / 16) {
+                open(ids, count);
+                Plan plan = plan();
+                if (gangs(plan).count() > gangs(best).count()) {
+                    best = plan;
+                    bestCount = count;
+                }
+            }
+            open(ids, bestCount);
+            pool.setValue(ids.subList(0, bestCount));
+        }
+        return best;
+    }
+
+    /// The options of a pool say nothing about labels, so one node is started for a job that the
+    /// plan left out and that selects by them.
+    private static Optional<String> sample(PoolStep step, JobSpec job) {
+        GpuRequest gpus = job.worker().gpus();
+        NodeSpec shape = step.pool().shape(gpus.types()).orElseThrow();
+        String text = NodeSelector.of(job);
+        if (text.isEmpty() || job.realm() != shape.realm() || gpus.count() > shape.gpus().size()) {
+            return Optional.empty();
+        }
+        try {
+            return step.resumable().stream()
+                    .filter(NodeSelector.parse(text)::mayMatch)
+                    .filter(name -> !step.inMaintenance(name))
+                    .findFirst();
+        } catch (IllegalArgumentException malformed) {
+            return Optional.empty();
+        }
     }
 
     /// {@return the need of each pool that was offered} Pools whose names sort first are preferred.
     SortedMap<String, Need> needs() {
-        Plan best = plan();
+        Plan best = bestPlan();
+        SortedSet<Long> planned = ids(gangs(best));
+        List<PendingJob> leftOut =
+                waitingForNodes(fork).stream()
+                        .filter(job -> !planned.contains(job.jobId()))
+                        .toList();
         Plan chosen = best;
         var counts = new TreeMap<String, Integer>();
         for (var pool : sleeping.descendingMap().entrySet()) {
@@ -142,12 +219,13 @@ final class PoolDemand {
                     need(
                             pool.getKey(),
                             pool.getValue().subList(0, counts.getOrDefault(pool.getKey(), 0)),
-                            chosen));
+                            chosen,
+                            leftOut));
         }
         return needs;
     }
 
-    private Need need(String pool, List<Integer> opened, Plan plan) {
+    private Need need(String pool, List<Integer> opened, Plan plan, List<PendingJob> leftOut) {
         var used = new TreeSet<String>();
         var jobs = new TreeSet<Long>();
         long gpuMilli = 0;
@@ -156,7 +234,7 @@ final class PoolDemand {
                 if (pool.equals(poolOf.get(worker.nodeId()))) {
                     used.add(name(worker.nodeId()));
                     gpuMilli += worker.gpuMilli();
-                    if (worker.nodeId() >= firstAddedId) {
+                    if (added.contains(worker.nodeId())) {
                         jobs.add(gang.jobId());
                     }
                 }
@@ -166,7 +244,12 @@ final class PoolDemand {
                 opened.stream().map(this::name).filter(used::contains).toList(),
                 used,
                 jobs,
-                gpuMilli);
+                gpuMilli,
+                Optional.ofNullable(neverJoined.get(pool))
+                        .flatMap(step ->
+                                leftOut.stream()
+                                        .flatMap(job -> sample(step, job.spec()).stream())
+                                        .findFirst()));
     }
 
     private String name(int nodeId) {
@@ -175,7 +258,7 @@ final class PoolDemand {
 
     private void open(List<Integer> ids, int count) {
         for (int i = 0; i < ids.size(); i++) {
-            fork.free().setOpen(ids.get(i), i < count);
+            fork.free().setSuspended(ids.get(i), i >= count);
         }
     }
 

@@ -5,6 +5,7 @@ import io.stoker.control.loop.Loop;
 import io.stoker.control.loop.PlanningFailure;
 import io.stoker.control.loop.Subscriptions;
 import io.stoker.control.state.ClusterState;
+import io.stoker.control.state.Job;
 import io.stoker.control.state.Node;
 import io.stoker.model.Command;
 import io.stoker.model.Event;
@@ -12,6 +13,7 @@ import io.stoker.model.PoolStatus;
 import io.stoker.model.Realm;
 import io.stoker.scheduler.job.PendingJob;
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -33,6 +35,11 @@ public final class PoolLoop implements Loop {
     private static final long MAX_ASK_MILLIS = 20_000;
 
     private final TreeMap<Integer, Long> releasedAt = new TreeMap<>();
+    private final CheckpointHolders checkpoints = new CheckpointHolders();
+
+    /// For each node that stays up for a checkpoint, the job that an event has named.
+    private final TreeMap<String, Long> keptFor = new TreeMap<>();
+
     private long leadAt;
     private long dueAt = Long.MAX_VALUE;
     private long nextAskAt;
@@ -42,6 +49,8 @@ public final class PoolLoop implements Loop {
     @Override
     public void lead(long now, ClusterState state, Actions actions) {
         releasedAt.clear();
+        keptFor.clear();
+        checkpoints.lead(now, state);
         leadAt = now;
         nextAskAt = 0;
         pollAt = Long.MAX_VALUE;
@@ -53,7 +62,21 @@ public final class PoolLoop implements Loop {
 
     @Override
     public void subscribe(Subscriptions on) {
+        on.event(
+                Event.CheckpointReported.class,
+                (_, e, state, _) -> {
+                    if (state.jobs().get(e.jobId()) instanceof Job job) {
+                        checkpoints.saved(job);
+                    }
+                });
+        on.event(Event.JobFinished.class, (_, e, _, _) -> checkpoints.finished(e.jobId()));
         on.event(Event.class, this::observe);
+    }
+
+    public void stored(long now, long jobId, CheckpointHolders.Stored stored, Actions actions) {
+        if (checkpoints.stored(jobId, stored)) {
+            due(now + GATHER_MILLIS, actions);
+        }
     }
 
     private void observe(long at, Event event, ClusterState state, Actions actions) {
@@ -112,13 +135,15 @@ public final class PoolLoop implements Loop {
         }
         SortedMap<String, PoolDemand.Need> needs =
                 asks ? ask(now, state, steps, waiting) : new TreeMap<>();
+        CheckpointHolders.Round round = checkpoints.new Round(state);
         for (int i = 0; i < steps.size(); i++) {
             PoolStep step = steps.get(i);
             Realm realm = step.pool().spec().realm();
             step.scale(
                     needs.getOrDefault(step.pool().name(), PoolDemand.Need.none()),
                     idle.get(i),
-                    waiting.stream().filter(job -> job.spec().realm() == realm).toList());
+                    waiting.stream().filter(job -> job.spec().realm() == realm).toList(),
+                    name -> mayStop(state, step, round, name));
 
             List<Command> commands = step.commands();
             commands.forEach(actions::propose);
@@ -130,6 +155,23 @@ public final class PoolLoop implements Loop {
             pollAt = now + POLL_MILLIS;
             due(now + REPLAN_MILLIS, actions);
         }
+    }
+
+    private boolean mayStop(
+            ClusterState state, PoolStep step, CheckpointHolders.Round round, String name) {
+        if (!step.reached(round.notBefore())) {
+            return false;
+        }
+        Optional<Long> job = state.nodeId(name).flatMap(round::tryLeave);
+        if (job.isEmpty()) {
+            keptFor.remove(name);
+        } else if (!job.get().equals(keptFor.put(name, job.get()))) {
+            step.note(
+                    "the only copy of job %d's checkpoint delays the suspend of"
+                            .formatted(job.get()),
+                    name);
+        }
+        return job.isEmpty();
     }
 
     private static boolean hasChoice(PoolStep step) {

@@ -1,5 +1,6 @@
 package io.stoker.control.pool;
 
+import io.stoker.control.pool.decide.NodeIdentity;
 import io.stoker.control.pool.decide.PoolDecisions;
 import io.stoker.control.state.ClusterState;
 import io.stoker.control.state.Node;
@@ -23,6 +24,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.SequencedSet;
+import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -40,6 +42,8 @@ final class PoolStep {
     private static final int DECISIONS_KEPT = 10;
     private static final int JOBS_KEPT = 1_000;
     private static final long SKIP_MILLIS = 3_600_000;
+    private static final String SAMPLE_REASON =
+            "jobs wait, and one node has to show what the pool offers";
     private static final String NOT_JOINED = "timed out joining";
     private static final String NOT_STOPPED = "timed out stopping";
 
@@ -191,7 +195,7 @@ final class PoolStep {
                 .filter(name ->
                         !members.containsKey(name)
                                 && !state.decommissions().containsKey(name)
-                                && !(node(name) instanceof Node node
+                                && !(state.knownNode(name) instanceof Node node
                                         && (node.state() != NodeState.LOST || node.drained())))
                 .toList();
     }
@@ -230,7 +234,12 @@ final class PoolStep {
     ///
     /// @param idle from [#idle]
     /// @param waiting jobs of the pool's realm that more nodes might help
-    void scale(PoolDemand.Need need, List<String> idle, List<PendingJob> waiting) {
+    /// @param mayStop asked last before a node is drained, and again before it is suspended
+    void scale(
+            PoolDemand.Need need,
+            List<String> idle,
+            List<PendingJob> waiting,
+            Predicate<String> mayStop) {
         for (String name : pool.status().nodes(Phase.DRAINING)) {
             if (members.get(name) instanceof Member member
                     && member.phase() == Phase.DRAINING
@@ -240,7 +249,11 @@ final class PoolStep {
                 } else if (node.drained()
                         && node.holders().isEmpty()
                         && reached(suspend.retryAt())) {
-                    startSuspend(name, SUSPEND_REPEATS, "suspends");
+                    if (mayStop.test(name)) {
+                        startSuspend(name, SUSPEND_REPEATS, "suspends");
+                    } else if (allows(name)) {
+                        move(name, Phase.UP, "needs again");
+                    }
                 }
             }
         }
@@ -256,6 +269,7 @@ final class PoolStep {
                     shrink(
                             idle.stream()
                                     .filter(name -> !need.used().contains(name))
+                                    .filter(mayStop)
                                     .limit(Math.max(0, before - pool.spec().min()))
                                     .toList(),
                             need);
@@ -294,14 +308,15 @@ final class PoolStep {
         }
         if (!waiting.isEmpty() && shapeUnknown() && pool.spec().max() > 0) {
             jobs = waiting.stream().map(PendingJob::jobId).limit(JOBS_KEPT).toList();
-            reason =
-                    wanted > 0
-                            ? reason
-                            : "jobs wait, and one node has to show what the pool offers";
+            reason = wanted > 0 ? reason : SAMPLE_REASON;
             wanted = Math.max(1, wanted);
         }
+        if (target + names.size() == 0 && need.sample().isPresent()) {
+            names.add(need.sample().get());
+            reason = SAMPLE_REASON;
+        }
         for (String name : resumable()) {
-            if (target + names.size() < wanted) {
+            if (target + names.size() < wanted && !inMaintenance(name)) {
                 names.add(name);
             }
         }
@@ -335,6 +350,14 @@ final class PoolStep {
                 .formatted(
                         HostList.of(names.reversed()) + (names.size() == 1 ? " was" : " were"),
                         pool.spec().times().idleMillis() / 1_000);
+    }
+
+    /// For nodes that are resumed without a plan: for the minimum, or to learn the pool's shape.
+    boolean inMaintenance(String name) {
+        int id = NodeIdentity.number(state, name);
+        return state.reservations().values().stream()
+                .anyMatch(
+                        one -> one.spec().maintenance() && one.open() && one.nodes().contains(id));
     }
 
     private boolean shapeUnknown() {
@@ -373,7 +396,7 @@ final class PoolStep {
                                     ? "%d jobs wait for its nodes".formatted(jobs.size())
                                     : String.join("; ", summary)));
         }
-        String by = "pool " + pool.name();
+        String by = PoolDecisions.actor(pool.name());
         for (Member member : next.members()) {
             if (node(member.node()) instanceof Node node) {
                 boolean leaves =
@@ -405,7 +428,7 @@ final class PoolStep {
         return recheckAt;
     }
 
-    private boolean reached(long at) {
+    boolean reached(long at) {
         if (at > now) {
             recheckAt = Math.min(recheckAt, at);
         }
@@ -430,7 +453,7 @@ final class PoolStep {
         note(what, node);
     }
 
-    private void note(String what, String node) {
+    void note(String what, String node) {
         changes.computeIfAbsent(what, _ -> new ArrayList<>()).add(node);
     }
 }

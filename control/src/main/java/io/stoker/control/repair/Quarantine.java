@@ -38,17 +38,18 @@ public final class Quarantine {
             }
         }
         return quarantined.contains(node.id())
-                || quarantined.size() < maxQuarantined(state.nodes().size(), state.featureLevel());
+                || quarantined.size()
+                        < maxQuarantined(state.knownNodes().size(), state.featureLevel());
     }
 
     /// {@return whether automation may drain one more node}
     public static boolean mayDrain(ClusterState state) {
-        return drained(state) < maxDrained(state.nodes().size());
+        return drained(state) < maxDrained(state.knownNodes().size());
     }
 
     /// {@return how many nodes automation keeps drained}
     public static long drained(ClusterState state) {
-        return state.nodes().stream().filter(Quarantine::automatic).count();
+        return state.knownNodes().stream().filter(Quarantine::automatic).count();
     }
 
     /// {@return whether automation, and no person, keeps the node drained}

@@ -23,6 +23,7 @@ import io.stoker.model.SigningKey;
 import io.stoker.model.StateImage;
 import io.stoker.model.StateImage.KeyImage;
 import io.stoker.model.Subject;
+import io.stoker.model.SuspendedNode;
 import io.stoker.model.cost.Prices;
 import io.stoker.scheduler.capacity.FreeIndex;
 import io.stoker.scheduler.job.Endings;
@@ -35,6 +36,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
@@ -92,6 +94,7 @@ public final class ClusterState {
     final NodeTally.Histories faultHistories = new NodeTally.Histories();
     final Ledger.Rates rates = new Ledger.Rates();
     final LeaseTable.Foreign foreign = new LeaseTable.Foreign();
+    final SuspendedNodes suspended = new SuspendedNodes();
 
     /// Not part of the state: forks and simulations have none.
     transient @Nullable Accountant accountant;
@@ -110,7 +113,8 @@ public final class ClusterState {
                     loadHistories,
                     faultHistories,
                     rates,
-                    foreign);
+                    foreign,
+                    suspended);
 
     Optional<SigningKey> signingKey = Optional.empty();
     int featureLevel = FeatureLevel.FIRST;
@@ -394,6 +398,29 @@ public final class ClusterState {
 
     public @Nullable Node node(int id) {
         return id < 0 || id >= nodeSlots.size() ? null : nodeSlots.get(id);
+    }
+
+    /// {@return a node of the cluster, or a copy of a suspended one, whose state is `LOST`}
+    public @Nullable Node knownNode(int id) {
+        return suspended.get(id) instanceof SuspendedNode one ? new Node(one.node()) : node(id);
+    }
+
+    public @Nullable Node knownNode(String name) {
+        return suspended.named(name) instanceof SuspendedNode one
+                ? new Node(one.node())
+                : nodesByName.get(name);
+    }
+
+    /// {@return the nodes of the cluster and the suspended ones, by number}
+    public List<Node> knownNodes() {
+        List<Node> all = nodes();
+        suspended.values().forEach(one -> all.add(new Node(one.node())));
+        all.sort(Comparator.comparingInt(Node::id));
+        return all;
+    }
+
+    public SuspendedNodes suspended() {
+        return suspended;
     }
 
     public List<Node> nodes() {

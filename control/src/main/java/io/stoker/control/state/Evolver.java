@@ -164,35 +164,12 @@ public final class Evolver {
                 }
             }
             case Event.NodeLost e -> moveNode(state, at, e.nodeId(), NodeState.LOST, e.reason());
-            case Event.NodeDrained e -> {
-                Node node = node(state, e.nodeId());
-                node.drained = true;
-                node.drainReason = e.reason();
-                state.free.setOpen(node.id, node.open());
-            }
-            case Event.NodeUndrained e -> {
-                Node node = node(state, e.nodeId());
-                node.drained = false;
-                node.drainReason = "";
-                state.free.setOpen(node.id, node.open());
-            }
-            case Event.NodeRemoved e -> {
-                Node node = node(state, e.nodeId());
-                if (node.state != NodeState.LOST) {
-                    state.tally.went(at, node.spec);
-                }
-                Invariant.require(
-                        node.holders().isEmpty(), "I1: node %d removed while held", node.id, 0);
-                state.foreign.drop(state, node.id);
-                state.free.removeNode(node.id);
-                state.nodeSlots.set(node.id, null);
-                state.leases.remove(node.id);
-                state.faultHistories.remove(node.id);
-                state.nodesByName.remove(node.spec.name());
-                if (state.accountant != null) {
-                    state.accountant.nodeRemoved(node.id, node.spec.name());
-                }
-            }
+            case Event.NodeDrained e -> setDrain(state, e.nodeId(), true, e.reason());
+            case Event.NodeUndrained e -> setDrain(state, e.nodeId(), false, "");
+            case Event.NodeRemoved e -> removed(state, at, node(state, e.nodeId()));
+            case Event.NodeSuspended e -> state.suspended.suspend(state, at, e);
+            case Event.NodeForgotten e ->
+                    forgetNode(state, new Node(state.suspended.drop(state, e.nodeId())));
             case Event.FaultOpened e -> {
                 state.tally.failed(node(state, e.nodeId()).spec, e.fault());
                 state.faultHistories.opened(state, at, node(state, e.nodeId()), e);
@@ -384,8 +361,55 @@ public final class Evolver {
         state.nodeSlots.set(e.nodeId(), node);
         state.nodesByName.put(e.spec().name(), node);
         state.nextNodeId = Math.max(state.nextNodeId, e.nodeId() + 1);
+        boolean resumed = state.suspended.containsKey(node.id);
+        if (resumed) {
+            state.suspended.resume(state, node);
+        }
         state.free.addNode(node.id, node.spec);
         state.tally.came(at, node.spec);
+        if (resumed) {
+            refreshFaultyGpus(state, node.id);
+        }
+    }
+
+    private static void removed(ClusterState state, long at, Node node) {
+        if (node.state != NodeState.LOST) {
+            state.tally.went(at, node.spec);
+        }
+        Invariant.require(node.holders().isEmpty(), "I1: node %d removed while held", node.id, 0);
+        state.foreign.drop(state, node.id);
+        state.nodeSlots.set(node.id, null);
+        state.leases.remove(node.id);
+        state.nodesByName.remove(node.spec.name());
+        if (!state.suspended.containsKey(node.id)) {
+            state.free.removeNode(node.id);
+            forgetNode(state, node);
+        }
+    }
+
+    private static void forgetNode(ClusterState state, Node node) {
+        state.faultHistories.remove(node.id);
+        if (state.accountant != null) {
+            state.accountant.nodeRemoved(node.id, node.spec.name());
+        }
+    }
+
+    private static void setDrain(ClusterState state, int nodeId, boolean drained, String reason) {
+        Node node =
+                Invariant.present(
+                        state.knownNode(nodeId), "node %d is not in the state", nodeId, 0);
+        node.drained = drained;
+        node.drainReason = reason;
+        nodeChanged(state, node);
+    }
+
+    private static void nodeChanged(ClusterState state, Node node) {
+        if (state.suspended.containsKey(node.id)) {
+            state.suspended.update(state, node);
+        } else {
+            state.free.setOpen(node.id, node.open());
+            state.free.setFaulty(node.id, node.faultyGpus);
+        }
     }
 
     private static void returned(ClusterState state, long at, Event.NodeReturned e) {
@@ -423,7 +447,7 @@ public final class Evolver {
     }
 
     private static void refreshFaultyGpus(ClusterState state, int nodeId) {
-        Node node = state.node(nodeId);
+        Node node = state.knownNode(nodeId);
         if (node == null) {
             return;
         }
@@ -434,7 +458,7 @@ public final class Evolver {
             }
         }
         node.faultyGpus = mask;
-        state.free.setFaulty(node.id, mask);
+        nodeChanged(state, node);
     }
 
     private static void boundFaults(ClusterState state) {

@@ -1,5 +1,6 @@
 package io.stoker.control.state;
 
+import io.stoker.model.NodeImage;
 import io.stoker.model.NodeSpec;
 import io.stoker.model.NodeState;
 import java.util.Arrays;
@@ -29,6 +30,15 @@ public final class Node {
         this.spec = spec;
         this.incarnation = incarnation;
         this.stateSince = at;
+    }
+
+    Node(NodeImage image) {
+        this(image.id(), image.spec(), image.incarnation(), image.stateSince());
+        state = image.state();
+        stateReason = image.stateReason();
+        drained = image.drained();
+        drainReason = image.drainReason();
+        faultyGpus = image.faultyGpus();
     }
 
     boolean open() {

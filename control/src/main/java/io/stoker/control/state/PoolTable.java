@@ -29,7 +29,13 @@ public final class PoolTable extends ResourceTable<String, Pool> {
     void evolve(ClusterState state, PoolEvent event) {
         resumed = null;
         switch (event) {
-            case PoolEvent.PoolChanged e -> store(state, e.pool());
+            case PoolEvent.PoolChanged e -> {
+                if (get(e.pool().name()) instanceof Pool was
+                        && !was.spec().shape().equals(e.pool().spec().shape())) {
+                    state.suspended.forgetDescriptions(state, e.pool(), _ -> true);
+                }
+                store(state, e.pool());
+            }
             case PoolEvent.PoolDeleted e -> remove(e.pool().name());
         }
     }
@@ -55,7 +61,9 @@ public final class PoolTable extends ResourceTable<String, Pool> {
     public EmptyCluster resumed(ClusterState state, List<String> wantedTypes) {
         if (resumed != null
                 && resumed.holdsFor(state.free.roster())
-                && resumedTypes.equals(wantedTypes)) {
+                && (resumedTypes.equals(wantedTypes)
+                        || values().stream()
+                                .allMatch(pool -> pool.status().learned().isPresent()))) {
             return resumed;
         }
         var cluster = new EmptyCluster(state.free.roster());
@@ -66,8 +74,9 @@ public final class PoolTable extends ResourceTable<String, Pool> {
         for (Pool pool : values()) {
             Optional<NodeSpec> shape = pool.shape(wantedTypes);
             for (String name : pool.spec().nodeNames()) {
-                if (shape.isPresent() && !state.nodesByName.containsKey(name)) {
-                    cluster.add(id++, shape.get().toBuilder().name(name).build());
+                Optional<NodeSpec> spec = state.suspended.expected(name, shape);
+                if (spec.isPresent() && !state.nodesByName.containsKey(name)) {
+                    cluster.add(id++, spec.get());
                 }
             }
         }

@@ -4,9 +4,11 @@ import io.stoker.model.Event;
 import io.stoker.model.Level;
 import io.stoker.model.PowerBudget;
 import io.stoker.model.Subject;
+import java.util.Comparator;
 
 /// Power budgets by level and domain.
-public final class PowerBudgetTable extends ResourceTable<PowerDomain, PowerBudget> {
+public final class PowerBudgetTable
+        extends ResourceTable<PowerBudgetTable.PowerDomain, PowerBudget> {
 
     PowerBudgetTable() {
         super(PowerBudget.class, Subject.POWER_BUDGET);
@@ -31,6 +33,18 @@ public final class PowerBudgetTable extends ResourceTable<PowerDomain, PowerBudg
                 remove(new PowerDomain(e.level(), e.domain()));
                 state.free.unbudget(e.level(), e.domain());
             }
+        }
+    }
+
+    /// What a power budget is for. The order is that of the state's image.
+    public record PowerDomain(Level level, String domain) implements Comparable<PowerDomain> {
+
+        private static final Comparator<PowerDomain> ORDER =
+                Comparator.comparing(PowerDomain::level).thenComparing(PowerDomain::domain);
+
+        @Override
+        public int compareTo(PowerDomain other) {
+            return ORDER.compare(this, other);
         }
     }
 }

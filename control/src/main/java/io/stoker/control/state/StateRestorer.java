@@ -5,9 +5,9 @@ import io.stoker.model.AttemptImage;
 import io.stoker.model.GeneratorSpec;
 import io.stoker.model.JobImage;
 import io.stoker.model.NodeImage;
-import io.stoker.model.NodeState;
 import io.stoker.model.QueueSpec;
 import io.stoker.model.StateImage;
+import io.stoker.model.SuspendedNode;
 import io.stoker.model.WorkerImage;
 import io.stoker.model.WorkerState;
 import io.stoker.scheduler.order.ServiceHistory;
@@ -74,6 +74,7 @@ public final class StateRestorer {
         state.tables.forEach(table -> table.restore(state, image));
         state.placementsChanged();
         image.nodes().forEach(node -> addNode(state, node));
+        state.knownNodes().forEach(node -> index(state, node));
         state.foreign.values().forEach(use -> state.free.withhold(use.held(), 1));
         state.pending.learnFrom(ServiceHistory.of(image.jobs()));
         image.jobs().stream().filter(kept).forEach(job -> addJob(state, job));
@@ -92,21 +93,23 @@ public final class StateRestorer {
     }
 
     private static void addNode(ClusterState state, NodeImage image) {
-        var node = new Node(image.id(), image.spec(), image.incarnation(), image.stateSince());
-        node.state = image.state();
-        node.stateReason = image.stateReason();
-        node.drained = image.drained();
-        node.drainReason = image.drainReason();
-        node.faultyGpus = image.faultyGpus();
+        var node = new Node(image);
         while (state.nodeSlots.size() <= node.id) {
             state.nodeSlots.add(null);
         }
         state.nodeSlots.set(node.id, node);
         state.nodesByName.put(node.spec.name(), node);
         state.tally.restore(node.spec, node.state);
-        state.free.addNode(node.id, node.spec);
-        state.free.setFaulty(node.id, node.faultyGpus);
-        state.free.setOpen(node.id, node.state == NodeState.UP && !node.drained);
+    }
+
+    private static void index(ClusterState state, Node node) {
+        SuspendedNode suspended = state.suspended.get(node.id);
+        if (suspended == null || suspended.described()) {
+            state.free.addNode(node.id, node.spec);
+            state.free.setFaulty(node.id, node.faultyGpus);
+            state.free.setSuspended(node.id, suspended != null);
+            state.free.setOpen(node.id, node.open());
+        }
     }
 
     private static void addJob(ClusterState state, JobImage image) {

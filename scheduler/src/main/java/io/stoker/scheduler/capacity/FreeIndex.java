@@ -66,6 +66,16 @@ public final class FreeIndex {
         roster.setOpen(nodeId, open);
     }
 
+    /// Switches an empty node off: it is closed, and draws no power. Or switches it on and opens
+    /// it.
+    public void setSuspended(int nodeId, boolean suspended) {
+        roster.setSuspended(nodeId, suspended);
+    }
+
+    public boolean isSuspended(int nodeId) {
+        return roster.suspended.get(nodeId);
+    }
+
     /// Names the GPUs of a node that take no new work.
     public void setFaulty(int nodeId, long gpuMask) {
         roster.setFaulty(nodeId, gpuMask);

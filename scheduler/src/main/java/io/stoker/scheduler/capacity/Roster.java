@@ -4,7 +4,9 @@ import io.stoker.model.NodeCondition;
 import io.stoker.model.NodeSpec;
 import io.stoker.model.Realm;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// Which nodes there are, and which of them take work: they join and leave, open and close, lose
@@ -20,6 +22,7 @@ final class Roster {
     private final Neighbours neighbours;
     private final long[] versions = new long[Realm.values().length];
     private int fencedNodes;
+    final BitSet suspended = new BitSet();
     final List<@Nullable NodeSpec> specs = new ArrayList<>();
 
     Roster(NodeTable nodes, NodeClasses classes, PowerTree power, UndoLog undo) {
@@ -132,6 +135,7 @@ final class Roster {
         specs.set(nodeId, null);
         domains.remove(nodeId);
         power.left(nodeId);
+        suspended.clear(nodeId);
         nodes.specials.observe(nodeId, NodeCondition.UNKNOWN);
         setFences(nodeId, 0);
         nodes.roster++;
@@ -158,6 +162,16 @@ final class Roster {
         }
         nodes.reprint(nodeId);
         grew(own.realm());
+    }
+
+    void setSuspended(int nodeId, boolean off) {
+        setOpen(nodeId, !off);
+        suspended.set(nodeId, off);
+        if (off) {
+            power.left(nodeId);
+        } else {
+            power.joined(nodeId, Objects.requireNonNull(specs.get(nodeId)));
+        }
     }
 
     /// See [FreeIndex#setFaulty].

@@ -82,6 +82,7 @@ final class CommandRules {
                     DecommissionCommand _,
                     Command.DeleteQueue _,
                     Command.DrainNode _,
+                    PoolCommand.NumberPoolNodes _,
                     Command.UndrainNode _,
                     Command.RemoveNode _,
                     Command.LoseNode _,

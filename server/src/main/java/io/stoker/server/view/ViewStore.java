@@ -23,6 +23,7 @@ import io.stoker.model.Service;
 import io.stoker.model.ServiceEvent;
 import io.stoker.model.StateImage;
 import io.stoker.model.Subject;
+import io.stoker.model.SuspendedNode;
 import io.stoker.scheduler.CycleReport;
 import io.stoker.scheduler.running.QueueUse;
 import io.stoker.server.history.HistoryReader;
@@ -312,6 +313,8 @@ public final class ViewStore implements Views {
         touchedJobs.clear();
         touchedArrays.forEach(id -> state.jobImage(id).ifPresent(this::show));
         for (int id : touchedNodes) {
+            ofKind(SuspendedNode.KIND)
+                    .compute(Integer.toString(id), (_, _) -> state.suspended().get(id));
             Optional<NodeImage> image = state.nodeImage(id);
             if (image.isPresent()) {
                 show(image.get());
@@ -386,6 +389,7 @@ public final class ViewStore implements Views {
     @Override
     public Optional<String> formerNodeName(int nodeId) {
         return Optional.ofNullable(formerNodes.get(nodeId))
+                .or(() -> knownNode(nodeId).map(node -> node.spec().name()))
                 .or(() -> history.flatMap(one -> one.removedNode(nodeId)));
     }
 

@@ -24,11 +24,13 @@ import io.stoker.model.ScheduleImage;
 import io.stoker.model.Service;
 import io.stoker.model.ServiceStatus;
 import io.stoker.model.Subject;
+import io.stoker.model.SuspendedNode;
 import io.stoker.model.cost.Prices;
 import io.stoker.scheduler.CycleReport;
 import io.stoker.scheduler.running.QueueUse;
 import io.stoker.server.history.HistoryReader;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -139,6 +141,23 @@ public interface Views {
     default Prices prices() {
         return new Prices(
                 resources(RateImage.KIND, RateImage.class).stream().map(RateImage::rate).toList());
+    }
+
+    /// {@return the nodes that pools have switched off, which are not among [#nodes]}
+    default List<NodeImage> suspendedNodes() {
+        return resources(SuspendedNode.KIND, SuspendedNode.class).stream()
+                .map(SuspendedNode::node)
+                .sorted(Comparator.comparingInt(NodeImage::id))
+                .toList();
+    }
+
+    /// {@return a node of the cluster, or a suspended one}
+    default Optional<NodeImage> knownNode(int id) {
+        return node(id).or(() ->
+                resources(SuspendedNode.KIND, SuspendedNode.class).stream()
+                        .map(SuspendedNode::node)
+                        .filter(node -> node.id() == id)
+                        .findFirst());
     }
 
     /// {@return all node pools, by name}

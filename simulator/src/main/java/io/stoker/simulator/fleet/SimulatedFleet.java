@@ -183,7 +183,7 @@ public final class SimulatedFleet implements Fleet {
         comesLater(nodes.get(index), at, index);
     }
 
-    /// The cluster removes a suspended node, which gets a new number when it returns.
+    /// A suspended node learns its number again when it joins.
     private void leave(SimulatedNode node) {
         int nodeId = node.nodeId;
         if (nodeId >= 0) {

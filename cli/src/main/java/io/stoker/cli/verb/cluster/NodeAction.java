@@ -98,7 +98,8 @@ public record NodeAction(boolean draining) implements Verb {
     /// A drain to come is maintenance without an end: it ends when it is deleted.
     private static String drainAt(
             StokerClient client, String node, String at, Arguments arguments) {
-        String name = client.nodes().get(node).value().metadata().name();
+        String name =
+                node.matches("\\d+") ? client.nodes().get(node).value().metadata().name() : node;
         NewReservation window =
                 new NewReservation(
                         "drain-" + name,

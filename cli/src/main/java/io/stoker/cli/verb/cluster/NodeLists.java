@@ -33,6 +33,7 @@ public final class NodeLists {
                         "stoker nodes --cluster all"),
                 (client, filters, max) -> client.nodes().list(filters, max),
                 NodeLists::nodeColumns,
+                ListVerb.Filter.NODE_STATE,
                 ListVerb.Filter.REALM,
                 ListVerb.Filter.CLUSTERS);
     }

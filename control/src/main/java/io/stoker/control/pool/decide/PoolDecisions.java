@@ -7,6 +7,7 @@ import io.stoker.model.HostList;
 import io.stoker.model.Pool;
 import io.stoker.model.PoolCommand;
 import io.stoker.model.PoolEvent;
+import io.stoker.model.PoolSpec;
 import io.stoker.model.PoolStatus;
 import io.stoker.model.PoolStatus.Backoff;
 import io.stoker.model.PoolStatus.Member;
@@ -25,6 +26,20 @@ public final class PoolDecisions {
     /// person drained}
     public static String drainReason(String pool) {
         return "pool " + pool + " suspends it";
+    }
+
+    /// {@return who gives the commands of a pool}
+    public static String actor(String pool) {
+        return "pool " + pool;
+    }
+
+    public static boolean isPool(ClusterState state, String by) {
+        return state.pools().keySet().stream().anyMatch(pool -> actor(pool).equals(by));
+    }
+
+    public static boolean drainedByPool(ClusterState state, Node node) {
+        return state.pools().keySet().stream()
+                .anyMatch(pool -> drainReason(pool).equals(node.drainReason()));
     }
 
     public static Optional<Rejection> refusal(ClusterState state, PoolCommand command) {
@@ -85,8 +100,17 @@ public final class PoolDecisions {
                             put.by()));
         }
         return switch (command) {
-            case PoolCommand.PutPool c -> List.of(changed(pool, c));
+            case PoolCommand.PutPool c -> {
+                List<PoolSpec> pools = others(state, pool);
+                pools.add(c.spec());
+                yield Stream.concat(
+                                Stream.of(changed(pool, c)),
+                                NodeIdentity.removeUnnamed(state, pools, c.by()).stream())
+                        .toList();
+            }
             case PoolCommand.DeletePool c -> deleted(state, pool, c.by());
+            case PoolCommand.NumberPoolNodes c ->
+                    NodeIdentity.assignNumbers(state, pool, c.nodes());
             case PoolCommand.ReportPoolCall c -> List.of(reported(pool, c));
             case PoolCommand.UpdatePool c -> {
                 boolean failure =
@@ -123,7 +147,16 @@ public final class PoolDecisions {
                 events.add(new Event.NodeUndrained(node.id(), by));
             }
         }
+        events.addAll(NodeIdentity.removeUnnamed(state, others(state, pool), by));
         return events;
+    }
+
+    private static List<PoolSpec> others(ClusterState state, Pool pool) {
+        return new ArrayList<>(
+                state.pools().values().stream()
+                        .filter(one -> !one.name().equals(pool.name()))
+                        .map(Pool::spec)
+                        .toList());
     }
 
     private static Event reported(Pool pool, PoolCommand.ReportPoolCall c) {

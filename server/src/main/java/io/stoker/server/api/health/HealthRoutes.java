@@ -40,7 +40,7 @@ public record HealthRoutes(Views views) implements ResourceApi {
                                         Reply.json(
                                                 new HealthShape(views)
                                                         .node(
-                                                                NodeRoutes.node(
+                                                                NodeRoutes.knownNode(
                                                                         views,
                                                                         request.pathValue("id")))))
                         .needs(AccessRole.VIEWER)

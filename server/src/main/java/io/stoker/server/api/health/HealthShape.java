@@ -14,6 +14,7 @@ import io.stoker.model.FaultKind;
 import io.stoker.model.FeatureLevel;
 import io.stoker.model.NodeImage;
 import io.stoker.model.NodeState;
+import io.stoker.model.SuspendedNode;
 import io.stoker.model.health.Finding;
 import io.stoker.model.health.NodeFaults;
 import io.stoker.server.http.Json;
@@ -50,10 +51,10 @@ final class HealthShape {
             NodeImage node, NodeRisk risk, List<FaultImage> faults, List<String> refusedDrains) {
         State state() {
             return HealthShape.state(
-                    node.state() == NodeState.LOST,
+                    node.state() == NodeState.LOST && !SuspendedNode.is(node),
                     faults,
                     risk.risk(),
-                    node.state() != NodeState.UP
+                    node.state() == NodeState.SUSPECT
                             || !risk.findings().isEmpty()
                             || !refusedDrains.isEmpty());
         }
@@ -70,7 +71,7 @@ final class HealthShape {
 
         State ofGpu(int gpu, double chance) {
             return HealthShape.state(
-                    node.state() == NodeState.LOST,
+                    node.state() == NodeState.LOST && !SuspendedNode.is(node),
                     faults.stream()
                             .filter(one -> one.report().gpu() < 0 || one.report().gpu() == gpu)
                             .toList(),

@@ -178,7 +178,8 @@ public final class FaultRoutes implements ResourceApi {
         if (state.isPresent() && !state.get().equals("open") && !state.get().equals("closed")) {
             throw Problem.parameter("state", "expected open or closed, found " + state.get());
         }
-        Optional<NodeImage> node = query.value("node").map(text -> NodeRoutes.node(views, text));
+        Optional<NodeImage> node =
+                query.value("node").map(text -> NodeRoutes.knownNode(views, text));
         Optional<String> text = query.value("q").map(one -> one.toLowerCase(Locale.ROOT));
         List<FaultImage> wanted =
                 new ArrayList<>(

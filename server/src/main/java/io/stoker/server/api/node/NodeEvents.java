@@ -45,6 +45,9 @@ final class NodeEvents {
                                     "node %s has %d GPU(s) that other schedulers use or Kubernetes withholds",
                                     node, e.use().gpus())
                             .with("gpus", e.use().gpus());
+            case Event.NodeSuspended e -> of("node %s is suspended", e.spec().name());
+            case Event.NodeForgotten e ->
+                    of("suspended node %s was removed by %s", node, e.by()).by(e.by());
             case Event.NodeRemoved e -> of("node %s was removed by %s", node, e.by()).by(e.by());
         };
     }

@@ -21,6 +21,7 @@ import io.stoker.model.GpuSpec;
 import io.stoker.model.NodeImage;
 import io.stoker.model.NodeState;
 import io.stoker.model.Rejection;
+import io.stoker.model.SuspendedNode;
 import io.stoker.server.api.job.JobList;
 import io.stoker.server.api.resource.EventFamily;
 import io.stoker.server.api.resource.EventShape;
@@ -50,6 +51,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.LongFunction;
+import java.util.stream.Stream;
 
 /// `/api/v1/nodes`, `/api/v1/gpus` and `/api/v1/topology`.
 public final class NodeRoutes implements ResourceApi {
@@ -77,7 +79,7 @@ public final class NodeRoutes implements ResourceApi {
                         .query(
                                 "state",
                                 "string",
-                                "up, suspect, lost, drained or draining, with commas between")
+                                "up, suspect, lost, drained, draining or suspended, with commas between; suspended nodes are listed only on request")
                         .query("realm", "string", "real or simulated")
                         .lists(Node.class),
                 Route.get("/api/v1/nodes/{id}", TAG, "One node, by number or name", this::one)
@@ -219,15 +221,34 @@ public final class NodeRoutes implements ResourceApi {
 
     /// {@return the node that the path names, by number or name}
     public static NodeImage node(Views views, String text) {
+        NodeImage node = knownNode(views, text);
+        if (SuspendedNode.is(node)) {
+            throw new ProblemException(
+                    Problem.of(
+                            ProblemCode.UNKNOWN_NODE,
+                            "node %s is suspended; `stoker nodes --state suspended` lists it"
+                                    .formatted(node.spec().name())));
+        }
+        return node;
+    }
+
+    /// {@return the same, even if it is suspended}
+    public static NodeImage knownNode(Views views, String text) {
         Optional<NodeImage> byNumber =
-                text.matches("\\d{1,9}") ? views.node(Integer.parseInt(text)) : Optional.empty();
+                text.matches("\\d{1,9}")
+                        ? views.knownNode(Integer.parseInt(text))
+                        : Optional.empty();
         return byNumber.or(() -> views.nodeByName(text))
+                .or(() ->
+                        views.suspendedNodes().stream()
+                                .filter(node -> node.spec().name().equals(text))
+                                .findFirst())
                 .orElseThrow(
                         () -> new ProblemException(Problem.of(new Rejection.UnknownNode(text))));
     }
 
     private NodeImage node(Request request) {
-        return node(views, request.pathValue("id"));
+        return knownNode(views, request.pathValue("id"));
     }
 
     private NodeShape shape() {
@@ -240,7 +261,11 @@ public final class NodeRoutes implements ResourceApi {
         List<String> realms = words(query.value("realm"));
         Optional<String> text = query.value("q").map(one -> one.toLowerCase(Locale.ROOT));
         List<NodeImage> wanted =
-                views.nodes().stream()
+                Stream.concat(
+                                views.nodes().stream(),
+                                states.contains("suspended")
+                                        ? views.suspendedNodes().stream()
+                                        : Stream.empty())
                         .filter(node ->
                                 states.isEmpty() || states.contains(NodeShape.display(node)))
                         .filter(node ->
@@ -265,7 +290,7 @@ public final class NodeRoutes implements ResourceApi {
     }
 
     private Reply one(Request request) {
-        return Listing.one(request, shape().node(node(request)));
+        return Listing.one(request, shape().node(node(views, request.pathValue("id"))));
     }
 
     private Reply gpusOfNode(Request request) {
@@ -327,10 +352,11 @@ public final class NodeRoutes implements ResourceApi {
 
     private Reply act(NodeImage node, LongFunction<Command> commandAt) {
         asking.ask(commandAt);
-        return Reply.json(shape().node(node(views, Integer.toString(node.id()))));
+        return Reply.json(shape().node(knownNode(views, Integer.toString(node.id()))));
     }
 
     private Reply drain(Request request) {
+        PoolNodes.assignNumbers(asking, List.of(request.pathValue("id")));
         NodeImage node = node(request);
         String reason = Bodies.fields(request, fields -> fields.remark("reason").orElse(""));
         return act(node, at -> new Command.DrainNode(at, node.id(), Callers.by(request), reason));
@@ -362,6 +388,7 @@ public final class NodeRoutes implements ResourceApi {
     }
 
     private Reply decommission(Request request) {
+        PoolNodes.assignNumbers(asking, List.of(request.pathValue("id")));
         asking.requireFeatureLevel(FeatureLevel.SERVICES, "decommissions");
         NodeImage node = node(request);
         DecommissionRequest body =

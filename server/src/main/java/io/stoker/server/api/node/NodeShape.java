@@ -10,6 +10,7 @@ import io.stoker.model.GpuSpec;
 import io.stoker.model.NodeImage;
 import io.stoker.model.NodeSpec;
 import io.stoker.model.NodeState;
+import io.stoker.model.SuspendedNode;
 import io.stoker.server.http.Json;
 import io.stoker.server.view.Views;
 import io.stoker.server.view.Views.GpuReading;
@@ -69,7 +70,7 @@ public final class NodeShape {
     /// {@return one word for people}
     public static String display(NodeImage node) {
         return switch (node.state()) {
-            case LOST -> "lost";
+            case LOST -> SuspendedNode.is(node) ? "suspended" : "lost";
             case SUSPECT -> "suspect";
             case UP -> {
                 boolean busy =
@@ -114,7 +115,7 @@ public final class NodeShape {
         readings.add(views.telemetry(image.id()));
         Cluster.Telemetry measured = readings.total();
         return new Node.Status(
-                image.state().name(),
+                SuspendedNode.is(image) ? "SUSPENDED" : image.state().name(),
                 display(image),
                 Json.time(image.stateSince()),
                 image.stateReason(),

@@ -12,6 +12,7 @@ import io.stoker.model.Event;
 import io.stoker.model.Rejection;
 import io.stoker.model.ReservationImage;
 import io.stoker.model.ReservationSpec;
+import io.stoker.server.api.node.PoolNodes;
 import io.stoker.server.api.resource.EventFamily;
 import io.stoker.server.api.resource.EventText;
 import io.stoker.server.api.resource.Names;
@@ -140,6 +141,9 @@ public final class ReservationRoutes implements ResourceApi {
                         .orElseThrow(() ->
                                 new IllegalStateException("a body without problems was not read"));
         String name = read.spec().name();
+        PoolNodes.assignNumbers(
+                asking,
+                read.spec().place().nodes().stream().map(node -> node.split(":", 2)[0]).toList());
         asking.ask(at ->
                 new Command.CreateReservation(
                         at, read.spec(), read.firstAt(), Callers.by(request)));
@@ -186,7 +190,7 @@ public final class ReservationRoutes implements ResourceApi {
                         Json.time(image.endAt() == Long.MAX_VALUE ? 0 : image.endAt()),
                         image.nodes().stream().map(id -> Names.node(views, id)).toList(),
                         image.nodes().stream()
-                                .flatMap(id -> views.node(id).stream())
+                                .flatMap(id -> views.knownNode(id).stream())
                                 .mapToInt(node ->
                                         Math.min(
                                                 node.spec().gpus().size(),
