@@ -19,6 +19,7 @@ import io.stoker.control.loop.Subscriptions;
 import io.stoker.control.loop.TimerLoop;
 import io.stoker.control.loop.WitnessAnswer;
 import io.stoker.control.loop.WitnessLoop;
+import io.stoker.control.pool.CheckpointHolders;
 import io.stoker.control.pool.DecommissionLoop;
 import io.stoker.control.pool.PoolLoop;
 import io.stoker.control.scale.ScaleLoop;
@@ -61,6 +62,7 @@ public final class Brain {
     private final Gateways gateways = new Gateways();
     private final ServiceLoop services = new ServiceLoop(gateways);
     private final ScaleLoop scaling = new ScaleLoop();
+    private final PoolLoop pools = new PoolLoop();
     private final HealthLoop health = new HealthLoop();
 
     /// What Stoker does on its own, in the order in which it does it.
@@ -98,7 +100,7 @@ public final class Brain {
                         scaling,
                         scheduling,
                         sizes,
-                        new PoolLoop(),
+                        pools,
                         new DecommissionLoop(),
                         health);
     }
@@ -160,6 +162,15 @@ public final class Brain {
             case Input.HealthReported h -> {
                 if (leading) {
                     health.reported(now, h.nodeId(), h.findings(), state(), out);
+                }
+            }
+            case Input.CheckpointStored c -> {
+                if (leading) {
+                    pools.stored(
+                            now,
+                            c.jobId(),
+                            new CheckpointHolders.Stored(c.epoch(), c.step(), c.holders()),
+                            out);
                 }
             }
             case Input.WorkersSilent s -> {

@@ -48,6 +48,12 @@ public sealed interface Input {
     /// repeats them to a new leader.
     record HealthReported(int nodeId, List<Finding> findings) implements Input {}
 
+    /// Where the newest whole checkpoint of a job is stored. Soft; repeated to a new leader.
+    ///
+    /// @param holders for each part, the nodes that have a copy
+    record CheckpointStored(long jobId, long epoch, long step, List<List<Integer>> holders)
+            implements Input {}
+
     /// How long a worker takes for its own part of a step. Soft.
     record StepTimed(long jobId, long epoch, int rank, double seconds) implements Input {}
 

@@ -7,6 +7,7 @@ import io.grpc.ServerCallExecutorSupplier;
 import io.grpc.inprocess.InProcessServerBuilder;
 import io.grpc.netty.NettyServerBuilder;
 import io.stoker.control.Fleet;
+import io.stoker.model.Decommission;
 import io.stoker.model.NodeState;
 import io.stoker.protocol.proto.AgentsGrpc;
 import io.stoker.raft.AgreedClock;
@@ -168,7 +169,12 @@ public final class ControllerProcess implements AutoCloseable {
             throws IOException {
         NettyServerBuilder port =
                 config.door().isPresent()
-                        ? config.door().get().open(config.agents(), name -> nodeThere(shell, name))
+                        ? config.door()
+                                .get()
+                                .open(
+                                        config.agents(),
+                                        name -> nodeThere(shell, name),
+                                        name -> suspended(shell, name))
                         : OwnUser.open(config.agents(), config.refusals());
         // Joining needs no certificate and waits for the disk: it gets none of the threads that
         // leases hang on.
@@ -216,6 +222,14 @@ public final class ControllerProcess implements AutoCloseable {
                 .map(JournalMember::agents)
                 .filter(address -> !address.isEmpty())
                 .toList();
+    }
+
+    private static boolean suspended(LiveShell shell, String name) {
+        return !nodeThere(shell, name)
+                && shell.views().pools().stream()
+                        .anyMatch(pool -> pool.spec().nodeNames().contains(name))
+                && shell.views().resources(Decommission.KIND, Decommission.class).stream()
+                        .noneMatch(one -> one.node().equals(name));
     }
 
     private static boolean nodeThere(LiveShell shell, String name) {

@@ -185,6 +185,35 @@ public final class Authority {
                 trust().check(old, clock.instant()), member, hosts, Revocations.generation(old));
     }
 
+    /// {@return a new certificate for the holder of an expired one}
+    ///
+    /// @param endorsement from [Credentials#endorse]
+    /// @throws UntrustedException when the old one is not the holder's, was revoked, or was
+    ///   replaced by this controller
+    public X509Certificate renewExpired(
+            Holder holder, byte[] expired, byte[] endorsement, PublicKey member, List<String> hosts)
+            throws IOException, UntrustedException {
+        X509Certificate old;
+        try {
+            old = Certificates.decode("the expired certificate", expired);
+        } catch (IOException damaged) {
+            throw new IllegalArgumentException(damaged.getMessage(), damaged);
+        }
+        if (!trust().check(old, old.getNotAfter().toInstant()).equals(holder)
+                || !KeyRequest.endorsed(old.getPublicKey(), member, holder.name(), endorsement)) {
+            throw new UntrustedException(
+                    Refusal.WRONG_NAME, "the request is not signed with the key of " + holder);
+        }
+        long generation = Revocations.generation(old);
+        Path newest = member(holder);
+        if (Files.exists(newest)
+                && Revocations.generation(Certificates.read(newest).getFirst()) > generation) {
+            throw new UntrustedException(
+                    Refusal.EXPIRED, holder + " has had a newer certificate since");
+        }
+        return issue(holder, member, hosts, generation);
+    }
+
     private X509Certificate issue(
             Holder holder, PublicKey member, List<String> hosts, long leastGeneration)
             throws IOException {

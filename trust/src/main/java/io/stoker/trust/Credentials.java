@@ -8,6 +8,7 @@ import java.security.GeneralSecurityException;
 import java.security.KeyPair;
 import java.security.KeyPairGenerator;
 import java.security.PrivateKey;
+import java.security.PublicKey;
 import java.security.SecureRandom;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
@@ -142,6 +143,11 @@ public final class Credentials {
         }
     }
 
+    /// Reads the files now.
+    public synchronized void reload() throws IOException {
+        loaded = load();
+    }
+
     private Loaded load() throws IOException {
         List<FileTime> stamps = stamps();
         Path file = own.resolve(KEY);
@@ -171,6 +177,11 @@ public final class Credentials {
     /// {@return this process's newest certificate}
     public X509Certificate certificate() {
         return newest().identity().chain()[0];
+    }
+
+    /// {@return this process's signature on its next key, for [Authority#renewExpired]}
+    public byte[] endorse(PublicKey next) {
+        return KeyRequest.sign(new KeyPair(next, newest().identity().key()), holder().name());
     }
 
     /// {@return who this process is}

@@ -46,6 +46,11 @@ public final class KeyRequest {
                 "key: expected a public key on P-256 and a signature with its private half");
     }
 
+    /// {@return whether the owner of `signer` asked for a certificate for `key`}
+    static boolean endorsed(PublicKey signer, PublicKey key, String name, byte[] signature) {
+        return Signatures.verify(signer, content(key.getEncoded(), name), signature);
+    }
+
     private static byte[] content(byte[] key, String name) {
         ByteArrayOutputStream content = new ByteArrayOutputStream();
         content.writeBytes(key);

@@ -113,6 +113,38 @@ public final class Joining {
         }
     }
 
+    /// The same for an expired certificate, with which no channel can be opened.
+    ///
+    /// @param controller `HOST:PORT`
+    public static void renewExpired(String controller, Credentials credentials, Path own)
+            throws IOException {
+        String name = credentials.holder().name();
+        ManagedChannel channel =
+                SecureLines.toJoin(
+                                NettyChannelBuilder.forTarget("dns:///" + controller),
+                                credentials.peers(Holder.Kind.CONTROLLER))
+                        .build();
+        try {
+            KeyPair pair = Credentials.newKey();
+            JoinRequest request =
+                    JoinRequest.newBuilder()
+                            .setName(name)
+                            .setKey(proof(pair, name))
+                            .setExpiredCertificate(
+                                    ByteString.copyFrom(credentials.certificate().getEncoded()))
+                            .setEndorsement(
+                                    ByteString.copyFrom(credentials.endorse(pair.getPublic())))
+                            .build();
+            Membership membership = ask(channel, controller, members -> members.join(request));
+            Credentials.keep(own, pair.getPrivate(), membership.getCertificate().toByteArray());
+            credentials.reload();
+        } catch (GeneralSecurityException failed) {
+            throw new IOException("cannot request a certificate: " + failed, failed);
+        } finally {
+            channel.shutdownNow();
+        }
+    }
+
     private static KeyProof proof(KeyPair pair, String name) {
         return KeyProof.newBuilder()
                 .setPublicKey(ByteString.copyFrom(pair.getPublic().getEncoded()))

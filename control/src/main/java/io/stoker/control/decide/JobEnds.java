@@ -7,6 +7,7 @@ import io.stoker.control.state.Job;
 import io.stoker.control.state.Worker;
 import io.stoker.model.Cause;
 import io.stoker.model.Event;
+import io.stoker.model.FeatureLevel;
 import io.stoker.model.JobState;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,7 +23,7 @@ final class JobEnds {
     }
 
     /// {@return the oldest finished jobs that are more than the state keeps; a job whose workers
-    /// are not gone yet keeps itself and those after it}
+    /// are not gone yet stays}
     static List<Event> surplus(ClusterState state) {
         int surplus = state.finishedCount() - Limits.FINISHED_JOBS_KEPT;
         if (surplus <= 0) {
@@ -30,10 +31,13 @@ final class JobEnds {
         }
         var events = new ArrayList<Event>(surplus);
         for (Job oldest : state.finished()) {
-            if (events.size() == surplus || !oldest.over()) {
+            if (events.size() == surplus
+                    || !oldest.over() && state.featureLevel() < FeatureLevel.RULES) {
                 break;
             }
-            events.add(new Event.JobForgotten(oldest.id()));
+            if (oldest.over()) {
+                events.add(new Event.JobForgotten(oldest.id()));
+            }
         }
         return events;
     }

@@ -80,7 +80,7 @@ final class PromiseDecisions {
                 ? refuse(
                         state,
                         id,
-                        infeasible(id, spec, search.earliest(slots, id, spec, false)),
+                        infeasible(state, id, spec, search.earliest(slots, id, spec, false)),
                         events)
                 : Decision.done(events, id);
     }
@@ -91,13 +91,16 @@ final class PromiseDecisions {
         return new Decision(events, Optional.of(rejection), id, false);
     }
 
-    private static Rejection infeasible(long id, JobSpec spec, PromiseSearch.Found found) {
+    private static Rejection infeasible(
+            ClusterState state, long id, JobSpec spec, PromiseSearch.Found found) {
         String why =
                 found.expired()
                         ? "the search for a place gave up"
                         : found.promise().isPresent()
                                 ? "until then running jobs and promises to others hold its place"
-                                : "jobs without a time limit hold what it needs";
+                                : state.pools().anySuspended(spec.realm())
+                                        ? "the nodes that are up have no certain place for it, and suspended nodes guarantee none; raise the --min of their pool"
+                                        : "jobs without a time limit hold what it needs";
         return new Rejection.DeadlineInfeasible(
                 id, spec.time().deadlineAt(), found.promise().map(Promise::endAt).orElse(0L), why);
     }

@@ -350,7 +350,7 @@ public final class Evolver {
             job.spec.externalId().ifPresent(state.externalIds::remove);
         }
         Invariant.require(
-                state.finished.removeFirst() == job, "job %d forgotten out of order", job.id, 0);
+                state.finished.removeFirstOccurrence(job), "job %d is not finished", job.id, 0);
     }
 
     private static void joined(ClusterState state, long at, Event.NodeJoined e) {

@@ -46,6 +46,15 @@ public final class PoolTable extends ResourceTable<String, Pool> {
                 .anyMatch(pool -> pool.status().nodes(PoolStatus.Phase.SUSPENDING).contains(node));
     }
 
+    /// {@return whether a pool of this realm has nodes that are not up}
+    public boolean anySuspended(Realm realm) {
+        return values().stream()
+                .anyMatch(pool ->
+                        pool.spec().realm() == realm
+                                && pool.status().nodes(PoolStatus.Phase.UP).size()
+                                        < pool.spec().max());
+    }
+
     /// {@return whether a pool of this realm has nodes of which nothing is known yet}
     public boolean anyUnknown(Realm realm) {
         return values().stream()

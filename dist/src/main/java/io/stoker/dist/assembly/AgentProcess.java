@@ -38,7 +38,8 @@ public final class AgentProcess implements AutoCloseable {
             Settings settings = keys.map(own -> own.settings(given)).orElse(given);
             List<Address> controllers = settings.addresses(Setting.AGENTS);
             Optional<Credentials> credentials =
-                    keys.filter(own -> own.guards(settings)).map(NodeKeys::credentials);
+                    keys.filter(own -> own.guards(settings))
+                            .map(own -> own.credentials(controllers));
             controllers.forEach(one -> requireJoined(settings, one, credentials));
             ControllerChannels channels = ControllerChannels.to(controllers, credentials);
             keys.ifPresent(own -> own.renewOver(channels::newest, 1));

@@ -21,6 +21,7 @@ import java.security.MessageDigest;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executors;
@@ -122,17 +123,28 @@ final class NodeKeys implements AutoCloseable {
 
     /// {@return what ports and channels are opened with}
     ///
-    /// @throws CliFailure when the certificate ended while this machine was off
-    Credentials credentials() {
+    /// @throws CliFailure when the certificate ended while this machine was off, and no controller
+    ///   renews it
+    Credentials credentials(List<Address> controllers) {
         Instant end = credentials.certificate().getNotAfter().toInstant();
-        if (Instant.now().isAfter(end)) {
-            throw new CliFailure(
-                    ExitCode.NOT_ALLOWED,
-                    ("this machine was off for too long: its certificate ended at %s.%n"
-                                    + "  Let it join anew: `stoker certs join --name %s` on a controller prints how.")
-                            .formatted(end, credentials.holder().name()));
+        if (!Instant.now().isAfter(end)) {
+            return credentials;
         }
-        return credentials;
+        var failures = new ArrayList<String>();
+        for (Address controller : controllers) {
+            try {
+                Joining.renewExpired(controller.toString(), credentials, directory);
+                LOG.info("this node's certificate had expired, and it has a new one");
+                return credentials;
+            } catch (IOException failed) {
+                failures.add(DataDirectory.message(failed));
+            }
+        }
+        throw new CliFailure(
+                ExitCode.NOT_ALLOWED,
+                ("this machine was off for too long: its certificate ended at %s (%s).%n"
+                                + "  Let it join anew: `stoker certs join --name %s` on a controller prints how.")
+                        .formatted(end, String.join("; ", failures), credentials.holder().name()));
     }
 
     /// {@return the settings as they follow from joining: the name that the certificate was made

@@ -56,11 +56,14 @@ class RenewalIT {
                 past.issue(Holder.node("n1"), pair.getPublic(), List.of()));
         Credentials.keepTrust(folder, List.of(past.certificate().getEncoded()), past.revocations());
         Server port =
-                door.open(new InetSocketAddress("127.0.0.1", FreePorts.next()), _ -> false)
+                door.open(
+                                new InetSocketAddress("127.0.0.1", FreePorts.next()),
+                                _ -> false,
+                                _ -> false)
                         .build()
                         .start();
         NodeKeys keys = NodeKeys.in(data).orElseThrow();
-        Credentials own = keys.credentials();
+        Credentials own = keys.credentials(List.of());
         ManagedChannel channel =
                 SecureLines.to(
                                 NettyChannelBuilder.forAddress("127.0.0.1", port.getPort()),

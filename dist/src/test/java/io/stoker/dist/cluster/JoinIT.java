@@ -299,26 +299,61 @@ class JoinIT {
         return Credentials.open(own, ca, InstantSource.system(), _ -> {});
     }
 
-    @Test
-    void saysWhatToDoAfterAMachineWasOffForTooLong() throws Exception {
+    /// {@return the settings of an agent whose certificate expired ten days ago}
+    private static Settings expired(String name) throws Exception {
         InstantSource longAgo = () -> Instant.now().minus(Duration.ofDays(100));
         KeyPair pair = Credentials.newKey();
-        Path home = folder.resolve("n7");
+        Path home = Files.createTempDirectory(folder, name);
         Authority authority = Authority.open(Doorkeeper.authorityIn(data), longAgo);
         Path keys = home.resolve("keys/node");
         Credentials.keep(
                 keys,
                 pair.getPrivate(),
-                authority.issue(Holder.node("n7"), pair.getPublic(), List.of()));
+                authority.issue(Holder.node(name), pair.getPublic(), List.of()));
         Credentials.keepTrust(
                 keys, List.of(authority.certificate().getEncoded()), authority.revocations());
-        assertThatThrownBy(() ->
-                        AgentProcess.start(
-                                common.with(Setting.DATA_DIR, home.toString(), "test")
-                                        .with(Setting.TLS, "on", "test"),
-                                Optional.empty()))
+        return common.with(Setting.DATA_DIR, home.toString(), "test")
+                .with(Setting.TLS, "on", "test");
+    }
+
+    @Test
+    void saysWhatToDoAfterAMachineWasOffForTooLong() {
+        assertThatThrownBy(() -> AgentProcess.start(expired("n7"), Optional.empty()))
                 .hasMessageContaining("off for too long")
+                .hasMessageContaining("only a suspended node of a pool")
                 .hasMessageContaining("stoker certs join --name n7");
+    }
+
+    @Test
+    void aPoolsNodeRenewsItsExpiredCertificateUnlessThatWasRevokedOrReplaced() throws Exception {
+        assertThat(
+                        shell().run(
+                                        "pool create peak --max 3 --resume true --suspend true"
+                                                .split(" "))
+                                .code())
+                .isZero();
+        Settings replaced = expired("peak-1");
+        Settings revoked = expired("peak-2");
+        shell().run("certs", "revoke", "peak-2");
+        Settings newest = expired("peak-1");
+        Settings otherKey = expired("peak-3");
+        Path keys = otherKey.dataDirectory().resolve("keys/node");
+        Credentials.keep(
+                keys,
+                Credentials.newKey().getPrivate(),
+                Credentials.open(keys, keys, InstantSource.system(), _ -> {}).certificate());
+
+        Map.of(replaced, "newer certificate", revoked, "was revoked", otherKey, "not signed")
+                .forEach((settings, why) ->
+                        assertThatThrownBy(() -> AgentProcess.start(settings, Optional.empty()))
+                                .hasMessageContaining(why));
+        int before = cluster.nodes();
+        try (AgentProcess _ = AgentProcess.start(newest, Optional.empty())) {
+            awaitNodes(before + 1);
+            assertThat(shell().run("nodes").out()).contains("peak-1");
+        }
+        shell().run("pool", "delete", "peak");
+        shell().run("decommission", "peak-1");
     }
 
     private static Throwable call(NettyChannelBuilder builder) {

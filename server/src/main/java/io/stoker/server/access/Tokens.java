@@ -127,6 +127,9 @@ public final class Tokens {
                             .formatted(Instant.ofEpochMilli(token.expiresAt())));
         }
         if (now - usedAt.getOrDefault(token.id(), 0L) > USE_STEP_MILLIS) {
+            if (!usedAt.containsKey(token.id())) {
+                usedAt.keySet().removeIf(id -> controller.views().access().token(id).isEmpty());
+            }
             usedAt.put(token.id(), now);
         }
         return new Known(

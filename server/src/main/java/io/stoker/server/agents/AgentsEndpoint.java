@@ -12,6 +12,7 @@ import io.stoker.model.JobImage;
 import io.stoker.model.NodeImage;
 import io.stoker.model.NodeState;
 import io.stoker.model.Order;
+import io.stoker.model.SuspendedNode;
 import io.stoker.model.edge.Duplex;
 import io.stoker.protocol.net.TunnelStream;
 import io.stoker.protocol.proto.AgentsGrpc;
@@ -72,7 +73,7 @@ public final class AgentsEndpoint extends AgentsGrpc.AgentsImplBase
     private final ScriptCommands scripts;
     private final long heartbeatMillis;
     private final Map<Integer, AgentSession> sessions = new ConcurrentHashMap<>();
-    private final LogQuestions logs = new LogQuestions(sessions);
+    private final LogQuestions logs = new LogQuestions(sessions, this::suspended);
     private final Tunnels tunnels = new Tunnels(sessions);
     private final CheckpointDispatch checkpoints;
     private final LeaderLookout lookout;
@@ -458,5 +459,9 @@ public final class AgentsEndpoint extends AgentsGrpc.AgentsImplBase
     public void close() {
         checkpoints.close();
         sessions.values().forEach(session -> session.end("closing", "the controller stops"));
+    }
+
+    private boolean suspended(int nodeId) {
+        return shell.views().knownNode(nodeId).filter(SuspendedNode::is).isPresent();
     }
 }

@@ -111,6 +111,8 @@ final class CheckpointDispatch implements AutoCloseable {
     private void hear(Views.Recorded recorded) {
         if (recorded.event() instanceof Event.NodeLost lost) {
             gone(lost.nodeId());
+        } else if (recorded.event() instanceof Event.NodeRemoved removed) {
+            copies.forget(removed.nodeId());
         }
     }
 
@@ -187,6 +189,9 @@ final class CheckpointDispatch implements AutoCloseable {
             if (shell.views().ready()) {
                 askForCopies();
                 tellOfEnds();
+                if (!shell.views().pools().isEmpty()) {
+                    copies.stored().forEach(shell::tell);
+                }
 
                 someUnheard = shell.views().nodes().stream().anyMatch(this::unheard);
                 startHeld();

@@ -14,6 +14,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.IntPredicate;
 
 /// Asks agents for what their workers printed, and finds the question to each answer. Safe for use
 /// by several threads.
@@ -24,10 +25,12 @@ final class LogQuestions implements NodeLogs {
     private final Map<Integer, AgentSession> sessions;
     private final Map<Long, CompletableFuture<LogPiece>> pieces = new ConcurrentHashMap<>();
     private final Map<Long, CompletableFuture<WorkerLines>> lines = new ConcurrentHashMap<>();
+    private final IntPredicate suspended;
     private final AtomicLong next = new AtomicLong(1);
 
     /// @param sessions of the nodes that are connected, by their ids; a live view
-    LogQuestions(Map<Integer, AgentSession> sessions) {
+    LogQuestions(Map<Integer, AgentSession> sessions, IntPredicate suspended) {
+        this.suspended = suspended;
         this.sessions = sessions;
     }
 
@@ -68,7 +71,11 @@ final class LogQuestions implements NodeLogs {
         AgentSession session = sessions.get(asked.nodeId());
         if (session == null) {
             return CompletableFuture.completedFuture(
-                    WorkerLines.missing(asked, "its node is not connected"));
+                    WorkerLines.missing(
+                            asked,
+                            suspended.test(asked.nodeId())
+                                    ? "its node is suspended; the log can be read when its pool has resumed it"
+                                    : "its node is not connected"));
         }
         long request = next.getAndIncrement();
         ReadLines question =

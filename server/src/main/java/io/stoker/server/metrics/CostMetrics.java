@@ -18,6 +18,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.PriorityQueue;
+import java.util.function.Predicate;
 
 /// Money, energy and carbon, read from the queues' meters at a scrape. For one scrape at a time.
 final class CostMetrics {
@@ -106,6 +107,9 @@ final class CostMetrics {
 
     void look(Views views, long now) {
         List.of(perSecond, unpriced, power, price, jobs).forEach(Gauge::clear);
+        Predicate<List<String>> deleted = labels -> views.queueUse(labels.getFirst()).isEmpty();
+        counted.keySet().removeIf(deleted);
+        List.of(dollars, joules, carbon).forEach(counter -> counter.removeIf(deleted::test));
         Prices prices = views.prices();
         for (Rate rate : prices.rates()) {
             rate.valueAt(now).ifPresent(value -> price.labelValues(rate.name()).set(value));

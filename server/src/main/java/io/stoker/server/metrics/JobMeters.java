@@ -4,6 +4,10 @@ import io.prometheus.metrics.core.metrics.Counter;
 import io.prometheus.metrics.core.metrics.Histogram;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import io.prometheus.metrics.model.snapshots.Unit;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.Function;
 
 /// The counters and histograms that events feed.
 final class JobMeters {
@@ -48,6 +52,8 @@ final class JobMeters {
     final Counter deadlinesAtRisk;
     final Histogram startError;
     final Counter startCovered;
+
+    private final List<Consumer<String>> queueRemovers = new ArrayList<>();
 
     JobMeters(PrometheusRegistry registry) {
         checkpoints =
@@ -249,6 +255,7 @@ final class JobMeters {
                         "Time from an interruption until the job runs again",
                         WAITS,
                         "strategy");
+        removeWithQueue(slowdown::removeIf, "queue");
         decisions.initLabelValues("place");
         decisions.initLabelValues("claim");
         decisions.initLabelValues("reject");
@@ -256,33 +263,56 @@ final class JobMeters {
         recovery.initLabelValues("restart");
     }
 
-    private static Counter counter(
-            PrometheusRegistry registry, String name, String help, String... labels) {
-        return Counter.builder().name(name).help(help).labelNames(labels).register(registry);
+    /// Removes the series of a deleted queue.
+    void removeQueue(String queue) {
+        queueRemovers.forEach(remover -> remover.accept(queue));
     }
 
-    private static Counter seconds(
-            PrometheusRegistry registry, String name, String help, String... labels) {
-        return Counter.builder()
-                .name(name)
-                .unit(Unit.SECONDS)
-                .help(help)
-                .labelNames(labels)
-                .register(registry);
+    private void removeWithQueue(
+            Consumer<Function<List<String>, Boolean>> removeIf, String... labels) {
+        int position = List.of(labels).indexOf("queue");
+        if (position >= 0) {
+            queueRemovers.add(
+                    queue -> removeIf.accept(values -> values.get(position).equals(queue)));
+        }
     }
 
-    private static Histogram histogram(
+    private Counter counter(
+            PrometheusRegistry registry, String name, String help, String... labels) {
+        Counter metric =
+                Counter.builder().name(name).help(help).labelNames(labels).register(registry);
+        removeWithQueue(metric::removeIf, labels);
+        return metric;
+    }
+
+    private Counter seconds(
+            PrometheusRegistry registry, String name, String help, String... labels) {
+        Counter metric =
+                Counter.builder()
+                        .name(name)
+                        .unit(Unit.SECONDS)
+                        .help(help)
+                        .labelNames(labels)
+                        .register(registry);
+        removeWithQueue(metric::removeIf, labels);
+        return metric;
+    }
+
+    private Histogram histogram(
             PrometheusRegistry registry,
             String name,
             String help,
             double[] bounds,
             String... labels) {
-        return Histogram.builder()
-                .name(name)
-                .unit(Unit.SECONDS)
-                .help(help)
-                .labelNames(labels)
-                .classicUpperBounds(bounds)
-                .register(registry);
+        Histogram metric =
+                Histogram.builder()
+                        .name(name)
+                        .unit(Unit.SECONDS)
+                        .help(help)
+                        .labelNames(labels)
+                        .classicUpperBounds(bounds)
+                        .register(registry);
+        removeWithQueue(metric::removeIf, labels);
+        return metric;
     }
 }

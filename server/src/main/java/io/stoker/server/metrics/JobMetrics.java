@@ -116,6 +116,7 @@ final class JobMetrics implements Views.EventListener {
             case Event.AllocationReleased e -> released(at, e);
             case Event.JobRequeued e -> requeued(at, e);
             case Event.JobFinished e -> finished(at, e);
+            case Event.QueueDeleted e -> meters.removeQueue(e.name());
             case Event.NodeJoined _ -> moved("none", "up", "joined");
             case Event.NodeReturned _ -> moved("lost", "up", "returned");
             case Event.NodeSuspected _ -> moved("up", "suspect", "silence");

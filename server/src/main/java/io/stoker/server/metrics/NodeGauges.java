@@ -31,7 +31,7 @@ final class NodeGauges {
     private final Gauge busy;
     private final Counter capacity;
     private final Counter energy;
-    private final Map<String, Long> energySeen = new HashMap<>();
+    private final Map<Integer, Map<Integer, Long>> energySeen = new HashMap<>();
     private long lookedAt;
 
     NodeGauges(PrometheusRegistry registry) {
@@ -117,6 +117,7 @@ final class NodeGauges {
         }
         Map<Kind, Integer> present = new LinkedHashMap<>();
         Map<Kind, Readings> readings = new LinkedHashMap<>();
+        energySeen.keySet().removeIf(id -> views.node(id).isEmpty());
         int total = views.nodes().size();
         for (NodeImage node : views.nodes()) {
             String pool = word(node.spec().realm());
@@ -170,8 +171,10 @@ final class NodeGauges {
             if (reading.energyMillijoules() < 0) {
                 continue;
             }
-            String key = node.id() + "/" + reading.index();
-            Long before = energySeen.put(key, reading.energyMillijoules());
+            Long before =
+                    energySeen
+                            .computeIfAbsent(node.id(), _ -> new HashMap<>())
+                            .put(reading.index(), reading.energyMillijoules());
             if (before != null && reading.energyMillijoules() > before) {
                 energy.labelValues(kind.type(), kind.pool())
                         .inc((reading.energyMillijoules() - before) / 1000.0);

@@ -115,7 +115,9 @@ public final class Doorkeeper implements AutoCloseable {
     /// {@return a port that speaks TLS, lets members in alone, and lets new machines join}
     ///
     /// @param nodeThere whether there is a node of this name now
-    public NettyServerBuilder open(InetSocketAddress address, Predicate<String> nodeThere)
+    /// @param suspended whether a pool may resume a node of this name, which is off now
+    public NettyServerBuilder open(
+            InetSocketAddress address, Predicate<String> nodeThere, Predicate<String> suspended)
             throws IOException {
         Semaphore strangers = new Semaphore(StrangerLimits.MOST_STRANGERS);
         ServerCredentials tls =
@@ -132,7 +134,12 @@ public final class Doorkeeper implements AutoCloseable {
                 .intercept(new PeerGuard(credentials, refusals))
                 .addService(
                         new MembersEndpoint(
-                                authority, invitations, refusals, nodeThere, adminToken));
+                                authority,
+                                invitations,
+                                refusals,
+                                nodeThere,
+                                suspended,
+                                adminToken));
     }
 
     /// From now on, what is revoked at one controller is soon revoked at all.

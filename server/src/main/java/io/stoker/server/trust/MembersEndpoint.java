@@ -36,6 +36,7 @@ final class MembersEndpoint extends MembersGrpc.MembersImplBase {
     private final Invitations invitations;
     private final Refusals refusals;
     private final Predicate<String> nodeThere;
+    private final Predicate<String> suspended;
     private final Path adminToken;
 
     /// @param nodeThere whether there is a node of this name now, whoever let it in
@@ -45,7 +46,9 @@ final class MembersEndpoint extends MembersGrpc.MembersImplBase {
             Invitations invitations,
             Refusals refusals,
             Predicate<String> nodeThere,
+            Predicate<String> suspended,
             Path adminToken) {
+        this.suspended = suspended;
         this.authority = authority;
         this.invitations = invitations;
         this.refusals = refusals;
@@ -59,7 +62,9 @@ final class MembersEndpoint extends MembersGrpc.MembersImplBase {
 
     @Override
     public void join(JoinRequest request, StreamObserver<Membership> answer) {
-        answer(answer, () -> join(request));
+        answer(
+                answer,
+                () -> request.getExpiredCertificate().isEmpty() ? join(request) : rejoin(request));
     }
 
     @Override
@@ -134,6 +139,25 @@ final class MembersEndpoint extends MembersGrpc.MembersImplBase {
         }
         LOG.info("{} joined with a token", holder);
         return membership(holder, authority.issue(holder, key, hosts));
+    }
+
+    private synchronized Membership rejoin(JoinRequest request)
+            throws IOException, UntrustedException {
+        Holder holder = Holder.node(request.getName());
+        if (!suspended.test(holder.name())) {
+            throw new UntrustedException(
+                    Refusal.EXPIRED,
+                    "only a suspended node of a pool can renew an expired certificate");
+        }
+        X509Certificate renewed =
+                authority.renewExpired(
+                        holder,
+                        request.getExpiredCertificate().toByteArray(),
+                        request.getEndorsement().toByteArray(),
+                        key(request.getKey(), holder.name()),
+                        hosts(holder, List.of()));
+        LOG.info("{} gets a new certificate; the old one expired while it was suspended", holder);
+        return membership(holder, renewed);
     }
 
     private static void requireName(String invited, Holder holder) throws UntrustedException {

@@ -1,6 +1,7 @@
 package io.stoker.server.view;
 
 import com.google.protobuf.ByteString;
+import io.stoker.control.Input;
 import io.stoker.protocol.proto.CheckpointPlaces;
 import io.stoker.protocol.proto.KeptCheckpoint;
 import io.stoker.protocol.proto.StoreTraffic;
@@ -254,11 +255,7 @@ public final class CheckpointCopies {
         List<Wanted> wanted = new ArrayList<>();
         for (long job : byJob.keySet()) {
             List<Copy> copies = copies(job);
-            points(copies, Long.MAX_VALUE).entrySet().stream()
-                    .filter(one ->
-                            whole(one.getKey(), one.getValue())
-                                    && one.getValue().stream().allMatch(Copy::there))
-                    .max(NEWEST_LAST)
+            newestStored(copies)
                     .ifPresent(newest -> {
                         for (KeptCheckpoint part : byPart(newest.getValue()).values()) {
                             missing(job, part, copies, nowMillis).ifPresent(wanted::add);
@@ -266,6 +263,47 @@ public final class CheckpointCopies {
                     });
         }
         return wanted;
+    }
+
+    private static Optional<Map.Entry<Point, List<Copy>>> newestStored(List<Copy> copies) {
+        return points(copies, Long.MAX_VALUE).entrySet().stream()
+                .filter(one ->
+                        whole(one.getKey(), one.getValue())
+                                && one.getValue().stream().allMatch(Copy::there))
+                .max(NEWEST_LAST);
+    }
+
+    /// {@return where each job's newest whole checkpoint is}
+    public synchronized List<Input.CheckpointStored> stored() {
+        List<Input.CheckpointStored> stored = new ArrayList<>();
+        for (long job : byJob.keySet()) {
+            newestStored(copies(job))
+                    .ifPresent(one ->
+                            stored.add(
+                                    new Input.CheckpointStored(
+                                            job,
+                                            one.getKey().epoch(),
+                                            one.getKey().step(),
+                                            holders(one.getValue()))));
+        }
+        return stored;
+    }
+
+    private static List<List<Integer>> holders(List<Copy> copies) {
+        return byPart(copies).values().stream()
+                .map(part ->
+                        copies.stream()
+                                .filter(copy -> copy.checkpoint().getId().equals(part.getId()))
+                                .map(copy -> copy.shelf().nodeId())
+                                .sorted()
+                                .toList())
+                .toList();
+    }
+
+    /// A node was removed or suspended, so its next agent counts from 0.
+    public synchronized void forget(int nodeId) {
+        remove(nodeId);
+        traffic.remove(nodeId);
     }
 
     private Optional<Wanted> missing(

@@ -95,7 +95,10 @@ class DoorkeeperIT {
         Doorkeeper door = new Doorkeeper(folder.resolve(name), name, List.of(), pace);
         opened.add(door);
         Server server =
-                door.open(new InetSocketAddress("127.0.0.1", FreePorts.next()), _ -> false)
+                door.open(
+                                new InetSocketAddress("127.0.0.1", FreePorts.next()),
+                                _ -> false,
+                                _ -> false)
                         .build()
                         .start();
         opened.add(server::shutdownNow);
