@@ -8,7 +8,7 @@
     <slow.tests>WorldTest</slow.tests>
   </properties>
   <dependencies>
-    <dependency><groupId>io.stoker</groupId><artifactId>stoker-control</artifactId></dependency>
+    <dependency><groupId>io.stoker</groupId><artifactId>stoker-simulator</artifactId></dependency>
     <dependency><groupId>io.stoker</groupId><artifactId>stoker-agent</artifactId></dependency>
   </dependencies>
 

@@ -39,7 +39,8 @@ final class Replica implements JournalOwner, ControllerCore.Host, AgentProtocol.
     /// What a controller tells of itself.
     interface Listener {
         /// A brain applied an entry.
-        void applied(Replica replica, Watched.Entry entry, List<Effect.Publish> events);
+        void applied(
+                Replica replica, Watched.Entry entry, Command command, List<Effect.Publish> events);
 
         /// Its brain made a plan.
         void planned(Replica replica, Plan plan);
@@ -167,7 +168,7 @@ final class Replica implements JournalOwner, ControllerCore.Host, AgentProtocol.
                 if (newest.size() > ENTRIES_SHOWN) {
                     newest.removeFirst();
                 }
-                listener.applied(this, newest.getLast(), published);
+                listener.applied(this, newest.getLast(), commands.get(i), published);
                 published.clear();
             }
         });

@@ -9,7 +9,6 @@ import io.stoker.chaos.world.Program;
 import io.stoker.chaos.world.Timeline;
 import io.stoker.control.BrainConfig;
 import io.stoker.control.Effect;
-import io.stoker.control.bounds.Invariant;
 import io.stoker.control.state.ClusterState;
 import io.stoker.model.Command;
 import io.stoker.model.Draws;
@@ -50,6 +49,7 @@ public final class World implements Replica.Listener {
     private final People people;
     private final Watcher watcher;
     private final Faults faults;
+    private final CommandKinds commands = new CommandKinds();
     private boolean nodeDied;
 
     private World(Trial trial, Optional<Consumer<String>> reader) {
@@ -106,17 +106,13 @@ public final class World implements Replica.Listener {
 
     private static Verdict run(Trial trial, Optional<Consumer<String>> reader) {
         var world = new World(trial, reader);
-        Optional<String> violation = Optional.empty();
-        try {
-            world.run();
-        } catch (Violation | Invariant.Violation broken) {
-            violation = Optional.of(String.valueOf(broken.getMessage()));
-        } catch (RuntimeException bug) {
-            StackTraceElement[] trace = bug.getStackTrace();
-            violation = Optional.of(bug + (trace.length == 0 ? "" : " at " + trace[0]));
-        }
+        Optional<String> violation = Violation.of(world::run);
         return new Verdict(
-                violation, world.time.now(), world.truth.applied(), world.newest().digest());
+                violation,
+                world.time.now(),
+                world.truth.applied(),
+                world.newest().digest(),
+                world.commands.made());
     }
 
     private void run() {
@@ -288,7 +284,12 @@ public final class World implements Replica.Listener {
     }
 
     @Override
-    public void applied(Replica replica, Watched.Entry entry, List<Effect.Publish> events) {
+    public void applied(
+            Replica replica, Watched.Entry entry, Command command, List<Effect.Publish> events) {
+        commands.committed(command);
+        if (!events.isEmpty()) {
+            commands.tookEffect();
+        }
         truth.applied(replica.id, entry, events, replica.state());
     }
 

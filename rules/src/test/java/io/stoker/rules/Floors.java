@@ -28,7 +28,7 @@ final class Floors {
         table.put("agent", List.of("protocol", "spec", "trust"));
         table.put("simulator", List.of("control", "spec"));
         table.put("server", List.of("api", "control", "protocol", "raft", "spec"));
-        table.put("chaos", List.of("control", "agent"));
+        table.put("chaos", List.of("simulator", "agent"));
         table.put("client", List.of("api", "spec"));
         table.put("cli", List.of("client", "scheduler", "protocol", "trust"));
         table.put("gateway", List.of("server", "client"));

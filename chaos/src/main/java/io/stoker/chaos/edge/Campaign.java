@@ -3,6 +3,8 @@ package io.stoker.chaos.edge;
 import io.stoker.chaos.Trial;
 import io.stoker.chaos.Verdict;
 import io.stoker.chaos.World;
+import io.stoker.chaos.feature.FeatureTrial;
+import io.stoker.chaos.script.ScriptDraw;
 import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadMXBean;
 import java.nio.charset.StandardCharsets;
@@ -12,14 +14,16 @@ import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicLong;
 
-/// Runs trials of many seeds, each in one thread.
+/// Runs the fault trial and the feature trial of many seeds, each in one thread.
 public final class Campaign {
 
     /// Hears how far it is, from any thread.
@@ -59,7 +63,9 @@ public final class Campaign {
             throw new IllegalStateException("a trial could not be run", broken.getCause());
         }
         SortedMap<Long, Verdict> violations = new TreeMap<>();
+        SortedSet<String> commands = new TreeSet<>();
         verdicts.forEach((seed, verdict) -> {
+            commands.addAll(verdict.commands());
             if (verdict.violation().isPresent()) {
                 violations.put(seed, verdict);
             }
@@ -68,6 +74,7 @@ public final class Campaign {
                 verdicts.size(),
                 (long) verdicts.size() * Trial.STEPS,
                 violations,
+                commands,
                 cpuNanos / 1e9,
                 digest(verdicts),
                 verdicts.size() < last - first + 1);
@@ -80,7 +87,9 @@ public final class Campaign {
         for (long seed = next.getAndIncrement();
                 seed <= last && !listener.endsNow();
                 seed = next.getAndIncrement()) {
-            Verdict verdict = World.run(Trial.of(seed));
+            Verdict verdict =
+                    World.run(Trial.of(seed))
+                            .and(Scripts.run(ScriptDraw.of(seed), FeatureTrial.Trace.NONE));
             verdicts.put(seed, verdict);
             listener.ended(seed, verdict);
         }

@@ -14,7 +14,7 @@ final class MutantLoader extends ClassLoader {
     private static final String ROOT = "io.stoker.";
     private static final String SCHEDULER = "scheduler.";
     private static final List<String> OWN =
-            List.of(ROOT + "control.", ROOT + "agent.core.", ROOT + "chaos.");
+            List.of(ROOT + "control.", ROOT + "agent.core.", ROOT + "simulator.", ROOT + "chaos.");
 
     private final List<Edit> edits;
     private final ClassFile files;
@@ -48,7 +48,6 @@ final class MutantLoader extends ClassLoader {
             return edits.stream().anyMatch(edit -> edit.type().startsWith(SCHEDULER));
         }
         return OWN.stream().anyMatch(name::startsWith)
-                && !name.startsWith(ROOT + "chaos.edge.")
                 && !name.startsWith(SeedRunner.class.getName());
     }
 

@@ -1,6 +1,6 @@
 package io.stoker.kubernetes.trial;
 
-import io.stoker.control.Input;
+import io.stoker.control.Outcome;
 import io.stoker.control.check.Invariants;
 import io.stoker.control.state.ClusterState;
 import io.stoker.control.state.StateRestorer;
@@ -115,18 +115,26 @@ public final class PodTrial {
         return new Result(trial.violation, trial.binds, trial.leader.state().digest());
     }
 
+    private void setUp(Command command) {
+        leader.propose(
+                _ -> command,
+                outcome -> {
+                    if (outcome.orElse(null) instanceof Outcome.Refused refused) {
+                        violate("set-up refused: " + refused.rejection().message());
+                    }
+                });
+    }
+
     private void begin(int gangs) {
-        leader.tell(new Input.Request(0, new Command.RaiseFeatureLevel(now, FeatureLevel.NEWEST)));
-        leader.tell(
-                new Input.Request(
-                        0,
-                        new Command.SetPolicy(
-                                now,
-                                PolicySpec.DEFAULT
-                                        .withOrder("priority")
-                                        .withBackfill(draws.happens(0.5) ? "easy" : "off")
-                                        .withPreemption(draws.happens(0.7) ? "priority" : "off"),
-                                "trial")));
+        setUp(new Command.RaiseFeatureLevel(now, FeatureLevel.NEWEST));
+        setUp(
+                new Command.SetPolicy(
+                        now,
+                        PolicySpec.DEFAULT
+                                .withOrder("priority")
+                                .withBackfill(draws.happens(0.5) ? "easy" : "none")
+                                .withPreemption(draws.happens(0.7) ? "priority" : "off"),
+                        "trial"));
         for (int i = 4 + draws.below(5); i > 0; i--) {
             addNode("n" + i);
         }

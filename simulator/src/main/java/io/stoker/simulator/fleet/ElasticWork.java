@@ -46,6 +46,9 @@ final class ElasticWork extends SharedWork {
         settle(now);
         running.add(worker);
         slowOnes += slow ? 1 : 0;
+        if (done) {
+            moved.ends(worker, now);
+        }
         move(now, moved);
     }
 

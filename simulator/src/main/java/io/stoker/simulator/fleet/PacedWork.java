@@ -140,6 +140,9 @@ final class PacedWork extends SharedWork {
         settle(now);
         running.add(worker);
         slowOnes += slow ? 1 : 0;
+        if (begun && left == 0 && startLeft == 0) {
+            moved.ends(worker, now);
+        }
         // Those that join a running gang count once the last of them is there.
         if (running.size() == (elastic ? live : wantedWorkers)) {
             begun = true;

@@ -1,5 +1,7 @@
 package io.stoker.simulator.shell;
 
+import io.stoker.control.Effect;
+import io.stoker.control.Input;
 import io.stoker.model.Event;
 import io.stoker.scheduler.CycleReport;
 import io.stoker.scheduler.job.Endings;
@@ -15,6 +17,12 @@ public interface Observer {
 
     /// A scheduling cycle ended.
     void explained(CycleReport report);
+
+    /// The brain is about to take an input.
+    default void input(long now, Input input) {}
+
+    /// The brain asks for an effect, which has not been carried out yet.
+    default void effect(long now, Effect effect) {}
 
     /// May read what it will at the end of these workers, see [Endings].
     default void prefetch(Endings soon) {}
@@ -38,6 +46,18 @@ public interface Observer {
             public void explained(CycleReport report) {
                 first.explained(report);
                 second.explained(report);
+            }
+
+            @Override
+            public void input(long now, Input input) {
+                first.input(now, input);
+                second.input(now, input);
+            }
+
+            @Override
+            public void effect(long now, Effect effect) {
+                first.effect(now, effect);
+                second.effect(now, effect);
             }
 
             @Override

@@ -7,16 +7,9 @@ import io.stoker.control.Outcome;
 import io.stoker.control.health.HealthStatus;
 import io.stoker.control.state.ClusterState;
 import io.stoker.model.Command;
-import io.stoker.model.FeatureLevel;
 import io.stoker.model.NodeCondition;
-import io.stoker.model.PolicySpec;
 import io.stoker.model.PoolEvent;
-import io.stoker.model.PowerBudget;
-import io.stoker.model.PriceCommand;
-import io.stoker.model.QueueSpec;
-import io.stoker.model.ReservationSpec;
 import io.stoker.model.StateImage;
-import io.stoker.model.cost.Rate;
 import io.stoker.simulator.engine.EventQueue;
 import io.stoker.simulator.failure.FailureProfile;
 import io.stoker.simulator.fleet.FleetPort;
@@ -31,6 +24,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.LongFunction;
 
 /// The simulated shell: the shipped brain, an in-memory journal that commits in order, a virtual
@@ -70,10 +64,6 @@ public final class SimulatedCluster {
     /// ticks.
     private static final long SETTLED_MILLIS = 60_000;
 
-    /// What power budgets are asked for with: a refusal is an error of the experiment.
-    private static final long BUDGET_REQUEST = Long.MAX_VALUE;
-
-    private static final long RESERVATION_REQUEST = Long.MAX_VALUE - 1;
     private static final long CALLER_REQUEST = Long.MAX_VALUE - 9;
 
     /// How often nodes' telemetry is read where the placement looks at it.
@@ -86,7 +76,7 @@ public final class SimulatedCluster {
     private final Arrivals arrivals;
     private final Observer observer;
     private final EventQueue queue;
-    private final Brain brain;
+    private Brain brain;
     private final SimulatedFleet fleet;
     private final List<PoolMachines> pools = new ArrayList<>();
     private final Serving serving;
@@ -118,28 +108,10 @@ public final class SimulatedCluster {
     SimulatedCluster(Scenario scenario, Observer observer, boolean heartbeats) {
         this(scenario, observer, heartbeats, new ClusterState(), START_AT, false);
         inbox.add(new Input.Lead());
-        PolicySpec policy =
-                world.policy().health().isEmpty()
-                        ? world.policy().withHealth("off")
-                        : world.policy();
-        inbox.add(new Input.Request(0, new Command.SetPolicy(now, policy, "experiment")));
-        List<Rate> rates = world.rates();
-        if (policy.recordsHealth() || !rates.isEmpty()) {
-            inbox.add(new Input.Request(0, new Command.RaiseFeatureLevel(now, FeatureLevel.SIXTH)));
-        }
-        if (policy.recordsHealth() && !world.fleet().failures().equals(FailureProfile.NONE)) {
+        SetUp.beforeNodes(world, now, inbox);
+        if (SetUp.policy(world).recordsHealth()
+                && !world.fleet().failures().equals(FailureProfile.NONE)) {
             queue.add(now + FINDINGS_MILLIS, FINDINGS);
-        }
-        for (Rate rate : rates) {
-            for (Rate.Period period : rate.periods()) {
-                inbox.add(
-                        new Input.Request(
-                                0,
-                                new PriceCommand.SetRate(now, rate.name(), period, "experiment")));
-            }
-        }
-        for (QueueSpec each : world.queues()) {
-            inbox.add(new Input.Request(0, new Command.PutQueue(now, each, "experiment")));
         }
         for (SimulatedPool pool : world.pools()) {
             pools.add(new PoolMachines(pool, fleet, world.seed(), now));
@@ -157,14 +129,7 @@ public final class SimulatedCluster {
                 && live.registrations() < world.nodes().size() - asleep) {
             takeNext();
         }
-        for (PowerBudget budget : world.powerBudgets()) {
-            Command put = new Command.PutPowerBudget(now, budget, "experiment");
-            inbox.add(new Input.Request(BUDGET_REQUEST, put));
-        }
-        drain();
-        for (ReservationSpec wanted : world.reservations()) {
-            reserve(wanted);
-        }
+        SetUp.afterNodes(world, now, inbox);
         serving.start(now, inbox);
         drain();
         scheduleArrival();
@@ -220,26 +185,6 @@ public final class SimulatedCluster {
         return scenario.world().fleet().heartbeatMillis() >= scenario.brain().suspectAfterMillis();
     }
 
-    private void reserve(ReservationSpec wanted) {
-        ReservationSpec spec =
-                new ReservationSpec(
-                        wanted.name(),
-                        wanted.maintenance(),
-                        now + wanted.startAt(),
-                        wanted.durationMillis(),
-                        wanted.cron(),
-                        wanted.place(),
-                        wanted.queues(),
-                        wanted.users(),
-                        wanted.note());
-        long firstAt =
-                spec.cron().map(cron -> cron.nextAfter(spec.startAt() - 1)).orElse(spec.startAt());
-        inbox.add(
-                new Input.Request(
-                        RESERVATION_REQUEST,
-                        new Command.CreateReservation(now, spec, firstAt, "experiment")));
-    }
-
     /// Lets the next thing happen.
     ///
     /// @return false when the run is over; nothing happened then
@@ -272,6 +217,23 @@ public final class SimulatedCluster {
             }
         }
         return answers.remove();
+    }
+
+    /// Queues an input that the simulated fleet does not make itself.
+    public void tell(Input input) {
+        inbox.add(input);
+    }
+
+    /// Commits what is proposed, and lets another brain lead. The caller repeats the soft inputs.
+    ///
+    /// @param successor makes that brain from the last state
+    public void failOver(Function<ClusterState, Brain> successor) {
+        drain();
+        while (!proposals.isEmpty() && !horizonReached) {
+            takeNext();
+        }
+        brain = successor.apply(state());
+        inbox.add(new Input.Lead(1, true));
     }
 
     private boolean takeNext() {
@@ -438,11 +400,13 @@ public final class SimulatedCluster {
     private void drain() {
         Consumer<Effect> shell = this::carryOut;
         for (Input input = inbox.poll(); input != null; input = inbox.poll()) {
+            observer.input(now, input);
             brain.step(now, input, shell);
         }
     }
 
     private void carryOut(Effect effect) {
+        observer.effect(now, effect);
         switch (effect) {
             case Effect.Propose propose -> {
                 if (world.commitDelayMillis() == 0) {
@@ -508,18 +472,7 @@ public final class SimulatedCluster {
             answers.add(answer.outcome());
             return;
         }
-        if (answer.requestId() == BUDGET_REQUEST) {
-            if (answer.outcome() instanceof Outcome.Refused refused) {
-                throw new IllegalArgumentException(
-                        "powerBudgets: " + refused.rejection().message());
-            }
-            return;
-        }
-        if (answer.requestId() == RESERVATION_REQUEST) {
-            if (answer.outcome() instanceof Outcome.Refused refused) {
-                throw new IllegalArgumentException(
-                        "reservations: " + refused.rejection().message());
-            }
+        if (SetUp.answered(answer)) {
             return;
         }
         if (answer.requestId() == Serving.REQUEST) {

@@ -1,5 +1,6 @@
 package io.stoker.dist.verb.simulate;
 
+import io.stoker.chaos.CommandKinds;
 import io.stoker.chaos.edge.BugBank;
 import io.stoker.chaos.edge.PlantedBug;
 import io.stoker.chaos.edge.Tally;
@@ -42,6 +43,10 @@ record ChaosReport(Tally tally, List<BugBank.Found> bank) {
                             tally.violations().size(),
                             tally.seedsPerCpuSecond(),
                             tally.digest());
+            session.out()
+                    .printf(
+                            "%d of %d kinds of commands made%n",
+                            tally.commands().size(), CommandKinds.known().size());
         }
         for (BugBank.Found one : bank) {
             session.out()
@@ -62,12 +67,14 @@ record ChaosReport(Tally tally, List<BugBank.Found> bank) {
     private String json() {
         return String.format(
                 Locale.ROOT,
-                "{\"seeds\":%d,\"steps\":%d,\"violations\":%d,\"seedsPerCpuSecond\":%.2f,\"digest\":\"%s\",\"bugBank\":{\"planted\":%d,\"found\":%s}}",
+                "{\"seeds\":%d,\"steps\":%d,\"violations\":%d,\"seedsPerCpuSecond\":%.2f,\"digest\":\"%s\",\"commands\":{\"made\":%d,\"known\":%d},\"bugBank\":{\"planted\":%d,\"found\":%s}}",
                 tally.seeds(),
                 tally.steps(),
                 tally.violations().size(),
                 tally.seedsPerCpuSecond(),
                 tally.digest(),
+                tally.commands().size(),
+                CommandKinds.known().size(),
                 PlantedBug.values().length,
                 bank.isEmpty() ? "null" : Long.toString(found()));
     }

@@ -9,6 +9,8 @@ import io.stoker.chaos.edge.BugBank;
 import io.stoker.chaos.edge.Campaign;
 import io.stoker.chaos.edge.PlantedBug;
 import io.stoker.chaos.edge.Tally;
+import io.stoker.chaos.journal.Group;
+import io.stoker.chaos.script.ScriptDraw;
 import io.stoker.cli.core.Arguments;
 import io.stoker.cli.core.CliFailure;
 import io.stoker.cli.core.ExitCode;
@@ -18,11 +20,13 @@ import io.stoker.cli.core.OutputFormat;
 import io.stoker.cli.core.Session;
 import io.stoker.cli.output.Listing;
 import io.stoker.kubernetes.trial.PodTrial;
+import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import picocli.CommandLine.Model.CommandSpec;
 
 /// `stoker chaos`: the shipped brain and agent in a simulated world that goes wrong.
@@ -34,7 +38,7 @@ public final class ChaosVerb extends NamedVerb {
         super(
                 "chaos",
                 Group.WHAT_IF,
-                "Run the cluster's own code through seeded faults, and check what it promises.",
+                "Run the cluster's own code through seeded faults and mixes of features, and check what it promises.",
                 List.of(
                         "stoker chaos --seeds 1..100",
                         "stoker chaos --seed 17",
@@ -55,6 +59,15 @@ public final class ChaosVerb extends NamedVerb {
                 "--bug-bank");
         Options.flag(
                 spec, "Gangs of pods against a model of the Kubernetes apiserver.", "--kubernetes");
+        Options.text(
+                spec,
+                "FILE",
+                "Run the script of a feature trial, as --seed prints it.",
+                "--script");
+        Options.flag(
+                spec,
+                "With --seed or --script: the whole script and its events, not shrunk.",
+                "--trace");
         Options.output(spec);
         Options.flag(spec, "No progress.", "-q", "--quiet");
     }
@@ -68,9 +81,27 @@ public final class ChaosVerb extends NamedVerb {
         if (pods && arguments.has("--bug-bank")) {
             throw CliFailure.usage("--kubernetes: expected no --bug-bank beside it");
         }
+        boolean trace = arguments.has("--trace");
+        if (trace && (pods || !arguments.has("--seed") && !arguments.has("--script"))) {
+            throw CliFailure.usage(
+                    "--trace: expected --seed or --script beside it, and no --kubernetes");
+        }
+        var features = new FeatureReplay(session);
+        if (arguments.has("--script")) {
+            if (Stream.of("--seed", "--seeds", "--bug-bank", "--kubernetes", "-o")
+                    .anyMatch(arguments::has)) {
+                throw CliFailure.usage("--script: expected no other option than --trace beside it");
+            }
+            return features.run(
+                    FeatureReplay.read(Path.of(arguments.text("--script").orElseThrow())), trace);
+        }
         if (arguments.has("--seed")) {
             long seed = arguments.whole("--seed", 0, Long.MAX_VALUE).orElseThrow();
-            return pods ? pods(seed, seed, arguments, session) : replay(seed, session);
+            if (pods) {
+                return pods(seed, seed, arguments, session);
+            }
+            int code = features.run(ScriptDraw.of(seed), trace);
+            return trace || code != ExitCode.OK ? code : replay(seed, session);
         }
         Matcher range = RANGE.matcher(arguments.text("--seeds").orElse("1..100"));
         if (!range.matches() || Long.parseLong(range.group(1)) > Long.parseLong(range.group(2))) {

@@ -78,17 +78,24 @@ final class GangReader {
         }
         Section own = Section.of(section, RULES);
         try {
-            return TopologyRules.NONE.toBuilder()
-                    .required(level(own, "required"))
-                    .preferred(level(own, "preferred"))
-                    .preferredForMillis(own.duration("preferredFor").orElse(0))
-                    .segmentWorkers((int) own.whole("segment", 1, JobSpec.MAX_WORKERS).orElse(0))
-                    .segmentLevel(level(own, "segmentLevel").orElse(Level.RACK))
-                    .exclusive(level(own, "exclusive"))
-                    .apartKey(own.text("apart").orElse(""))
-                    .apartLevel(level(own, "apartLevel").orElse(Level.NODE))
-                    .spares((int) own.whole("spares", 0, JobSpec.MAX_WORKERS).orElse(0))
-                    .build();
+            TopologyRules rules =
+                    TopologyRules.NONE.toBuilder()
+                            .required(level(own, "required"))
+                            .preferred(level(own, "preferred"))
+                            .preferredForMillis(own.duration("preferredFor").orElse(0))
+                            .segmentWorkers(
+                                    (int) own.whole("segment", 1, JobSpec.MAX_WORKERS).orElse(0))
+                            .segmentLevel(level(own, "segmentLevel").orElse(Level.RACK))
+                            .exclusive(level(own, "exclusive"))
+                            .apartKey(own.text("apart").orElse(""))
+                            .apartLevel(level(own, "apartLevel").orElse(Level.NODE))
+                            .spares((int) own.whole("spares", 0, JobSpec.MAX_WORKERS).orElse(0))
+                            .build();
+            // Fails here, with a line number, instead of at the first job.
+            return JobSpec.named("gang")
+                    .withWorkers(Math.max(1, rules.segmentWorkers()))
+                    .withTopology(rules)
+                    .topology();
         } catch (IllegalArgumentException contradiction) {
             throw new ExperimentException(
                     section.mark(), String.valueOf(contradiction.getMessage()));

@@ -1,0 +1,83 @@
+package io.stoker.chaos.check;
+
+import io.stoker.chaos.Violation;
+import io.stoker.chaos.oracle.Capacity;
+import io.stoker.chaos.oracle.NodeRules;
+import io.stoker.chaos.oracle.QueueRules;
+import io.stoker.chaos.oracle.Quotas;
+import io.stoker.control.state.ClusterState;
+import io.stoker.control.state.Job;
+import io.stoker.control.state.Node;
+import io.stoker.model.Allocation;
+import io.stoker.model.Event;
+import io.stoker.model.JobSpec;
+import io.stoker.model.NodeState;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+
+/// Every new worker stands where its job may run, and within its limits.
+final class PlacementCheck implements Check {
+
+    /// By the node's name, which outlasts its number.
+    private record QuarantinedGpu(String node, int index) {}
+
+    private final Map<Long, QuarantinedGpu> quarantined = new TreeMap<>();
+    private long policyChangedAt;
+
+    @Override
+    public void event(long now, Event event, ClusterState state) {
+        switch (event) {
+            case Event.GangPlaced e -> placed(e.jobId(), e.workers(), state);
+            case Event.GangGrown e -> placed(e.jobId(), e.joining(), state);
+            case Event.FaultOpened e
+                    when e.quarantined()
+                            && e.fault().gpu() >= 0
+                            && state.node(e.nodeId()) instanceof Node node ->
+                    quarantined.put(
+                            e.faultId(), new QuarantinedGpu(node.spec().name(), e.fault().gpu()));
+            case Event.FaultClosed e -> quarantined.remove(e.faultId());
+            case Event.PolicyChanged _, Event.QueueChanged _, Event.NodeRemoved _ ->
+                    policyChangedAt = now;
+            default -> {}
+        }
+    }
+
+    private void placed(long jobId, List<Allocation> workers, ClusterState state) {
+        Job job = Objects.requireNonNull(state.jobs().get(jobId));
+        JobSpec spec = job.spec();
+        long at = state.lastAt();
+        Capacity cluster = Capacity.of(state, at);
+        for (Allocation worker : workers) {
+            Node node = cluster.nodeOf(worker);
+            require(NodeRules.selects(spec, worker.rank(), node.spec()), "selector-ignored", job);
+            require(node.state() == NodeState.UP && !node.drained(), "closed-node-used", job);
+            require(
+                    quarantined.values().stream()
+                            .noneMatch(gpu ->
+                                    gpu.node().equals(node.spec().name())
+                                            && (worker.gpuMask() >> gpu.index() & 1) != 0),
+                    "quarantined-gpu-used",
+                    job);
+            long reserved = NodeRules.reservedGpus(state, spec, node.spec(), at, at + 1);
+            require(
+                    reserved != NodeRules.WHOLE_NODE && (reserved & worker.gpuMask()) == 0,
+                    "reservation-ignored",
+                    job);
+        }
+        var queues = new QueueRules(cluster);
+        require(queues.withinLimits(spec, 0, 0), "queue-limit-exceeded", job);
+        require(queues.throttleAllows(job, 0), "array-limit-exceeded", job);
+        require(
+                new Quotas(cluster).borrowingAllowed(job, 0) || at < policyChangedAt + MINUTE,
+                "borrowed-for-good",
+                job);
+    }
+
+    private static void require(boolean holds, String kind, Job job) {
+        if (!holds) {
+            throw new Violation("%s: by job %d (%s)".formatted(kind, job.id(), job.spec().name()));
+        }
+    }
+}

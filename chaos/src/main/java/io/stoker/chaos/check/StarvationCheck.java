@@ -1,0 +1,84 @@
+package io.stoker.chaos.check;
+
+import io.stoker.chaos.Violation;
+import io.stoker.chaos.oracle.Capacity;
+import io.stoker.chaos.oracle.ProgressOracle;
+import io.stoker.chaos.oracle.QueueRules;
+import io.stoker.control.state.ClusterState;
+import io.stoker.control.state.Job;
+import io.stoker.model.Event;
+import io.stoker.model.PolicySpec;
+import io.stoker.model.QueueSpec;
+
+/// The manual's maximum wait, one job at a time: once a job is first in line, it starts within
+/// `reserveAfter` and one longest run. The clock restarts whenever an assumption of the bound
+/// fails.
+final class StarvationCheck implements Check {
+
+    private static final long SLACK_MILLIS = 3 * MINUTE;
+
+    private long firstJobId;
+    private long firstSince;
+    private long longestRunMillis;
+    private int maxWaiting;
+
+    @Override
+    public void event(long now, Event event, ClusterState state) {
+        if (event instanceof Event.GangPlaced placed
+                && state.jobs().get(placed.jobId()) instanceof Job job) {
+            longestRunMillis = Math.max(longestRunMillis, job.spec().time().limitMillis());
+            if (state.jobs().get(firstJobId) instanceof Job first
+                    && !new QueueRules(Capacity.of(state, now)).precedes(first, job)) {
+                firstJobId = 0;
+            }
+        } else if (Check.changesRules(event)
+                || event instanceof Event.GangClaimed
+                || event instanceof Event.DeadlinePromised
+                || event instanceof Event.PriorityChanged) {
+            firstJobId = 0;
+        }
+    }
+
+    @Override
+    public void inspect(long now, ClusterState state, ProgressOracle oracle) {
+        maxWaiting = Math.max(maxWaiting, state.pendingCount());
+        Capacity cluster = Capacity.of(state, now);
+        var queues = new QueueRules(cluster);
+        Job first =
+                oracle.contenders().stream()
+                        .reduce((best, next) -> queues.precedes(next, best) ? next : best)
+                        .orElse(null);
+        if (first == null || !queues.knowsOrder() || !isBounded(cluster, first)) {
+            firstJobId = 0;
+        } else if (first.id() != firstJobId) {
+            firstJobId = first.id();
+            firstSince = now;
+        } else if (now - firstSince > boundMillis(state.policy()) + SLACK_MILLIS) {
+            throw new Violation(
+                    "starved: %s has been first in line for %d minutes; the bound is %d"
+                            .formatted(
+                                    Check.describe(first, state),
+                                    (now - firstSince) / MINUTE,
+                                    boundMillis(state.policy()) / MINUTE));
+        }
+    }
+
+    private long boundMillis(PolicySpec policy) {
+        return switch (policy.backfill()) {
+            case "none" -> policy.reserveAfterMillis() + longestRunMillis;
+            case "easy" -> longestRunMillis;
+            default ->
+                    maxWaiting * longestRunMillis; // Later jobs may hold earlier reserved starts.
+        };
+    }
+
+    private static boolean isBounded(Capacity cluster, Job first) {
+        ClusterState state = cluster.state();
+        return state.policy().reserveAfterMillis() > 0
+                && state.scheduling().promised().isEmpty()
+                && state.queues().values().stream().noneMatch(QueueSpec::hasQuota)
+                && new QueueRules(cluster).budgetSurelyAllows(first)
+                && cluster.holders().stream()
+                        .allMatch(one -> one.job().spec().time().limitMillis() > 0);
+    }
+}

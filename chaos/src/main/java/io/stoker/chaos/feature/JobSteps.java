@@ -1,0 +1,223 @@
+package io.stoker.chaos.feature;
+
+import static io.stoker.chaos.feature.Client.BY;
+
+import io.stoker.chaos.check.Check;
+import io.stoker.chaos.oracle.Capacity;
+import io.stoker.chaos.script.Step;
+import io.stoker.control.Input;
+import io.stoker.control.Outcome;
+import io.stoker.control.loop.SilentWorker;
+import io.stoker.control.size.Recommendation;
+import io.stoker.control.state.Worker;
+import io.stoker.model.Cause;
+import io.stoker.model.Command;
+import io.stoker.model.DependencyRules;
+import io.stoker.model.GpuRequest;
+import io.stoker.model.JobSpec;
+import io.stoker.model.Order;
+import io.stoker.model.ReplicaTemplate;
+import io.stoker.model.RunningWorker;
+import io.stoker.model.SaveReason;
+import io.stoker.model.ScheduleSpec;
+import io.stoker.model.Service;
+import io.stoker.model.ServiceCommand;
+import io.stoker.model.ServiceSpec;
+import io.stoker.model.WorkerSize;
+import io.stoker.model.WorkerState;
+import io.stoker.model.Workflow;
+import io.stoker.simulator.shell.SimulatedCluster;
+import io.stoker.spec.document.Format;
+import io.stoker.spec.jobfile.JobFile;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+
+/// Steps of users and of their programs. Argument 1 names a job or a service.
+final class JobSteps {
+
+    private static final Pattern JOB_REFERENCE = Pattern.compile("@(\\w+)");
+    private static final int SCHEDULE_SECONDS = 1_200;
+    private static final long UNKNOWN_JOB = Integer.MAX_VALUE;
+
+    private final Client client;
+    private final SimulatedCluster cluster;
+    private final Map<String, Long> ids = new TreeMap<>();
+
+    JobSteps(Client client) {
+        this.client = client;
+        this.cluster = client.cluster();
+    }
+
+    void run(Step step) {
+        String name = step.word(1);
+        long id = id(name);
+        switch (step.word(0)) {
+            case "submit", "schedule" -> submit(step);
+            case "workflow" -> workflow(step);
+            case "cancel" -> client.send(at -> new Command.CancelJob(at, id, BY, ""));
+            case "requeue" -> client.send(at -> new Command.RequeueJob(at, id, BY, ""));
+            case "priority" ->
+                    client.send(at -> new Command.SetPriority(at, id, step.number(2), BY));
+            case "scale" -> client.send(at -> new Command.ScaleJob(at, id, step.number(2), BY));
+            case "hold" ->
+                    client.during(
+                            step.number(2),
+                            at -> new Command.HoldJob(at, id, BY),
+                            at -> new Command.ReleaseJob(at, id, BY));
+            case "save" ->
+                    client.send(at ->
+                            new Command.AskCheckpoint(
+                                    at, id, SaveReason.REQUEST, at + Check.MINUTE, BY));
+            case "depend" -> depend(id, id(step.word(2)));
+            case "measure" -> measure(id, step.number(2));
+            case "hang" -> hang(workers(name));
+            case "straggle" -> workers(name).forEach(this::straggle);
+            case "out-of-memory" -> workers(name).stream().findFirst().ifPresent(this::outOfMemory);
+            case "rollout" -> rollout(step);
+            case "rollback" ->
+                    client.send(at -> new ServiceCommand.RollbackService(at, name, 0, BY));
+            case "replicas" ->
+                    client.send(at ->
+                            new ServiceCommand.ScaleService(
+                                    at, name, step.number(2), step.number(2) + 2, BY));
+            default -> throw step.invalid("a known step, such as submit or drain");
+        }
+    }
+
+    private long id(String name) {
+        return ids.getOrDefault(name, UNKNOWN_JOB);
+    }
+
+    private JobFile.Accepted file(Step step) {
+        String keys =
+                JOB_REFERENCE
+                        .matcher(step.from(2))
+                        .replaceAll(match -> String.valueOf(id(match.group(1))));
+        String text =
+                String.join(
+                        "\n",
+                        "name: " + step.word(1),
+                        "realm: simulated",
+                        keys.replace("; ", "\n"));
+        return switch (JobFile.parse(
+                text, Format.YAML, new JobFile.Defaults(cluster.now(), "u1"))) {
+            case JobFile.Accepted accepted -> accepted;
+            case JobFile.Refused refused ->
+                    throw step.invalid("a valid job file " + refused.problems());
+        };
+    }
+
+    private void submit(Step step) {
+        JobFile.Accepted file = file(step);
+        if (file.schedule().orElse(null) instanceof ScheduleSpec schedule) {
+            client.during(
+                    SCHEDULE_SECONDS,
+                    at -> new Command.PutSchedule(at, schedule, schedule.cron().nextAfter(at), BY),
+                    at -> new Command.DeleteSchedule(at, schedule.name(), BY));
+        } else if (client.send(at -> new Command.SubmitJob(at, file.spec(), Optional.empty()))
+                instanceof Outcome.Done done) {
+            ids.put(step.word(1), done.subject());
+        }
+    }
+
+    private void workflow(Step step) {
+        JobSpec job = file(step).spec();
+        var second =
+                new Workflow.Step(
+                        job.toBuilder().name("second").build(),
+                        List.of(new Workflow.Need(DependencyRules.Kind.AFTEROK, 0, 0)));
+        var workflow =
+                new Workflow(step.word(1), List.of(new Workflow.Step(job, List.of()), second));
+        client.send(at -> new Command.SubmitWorkflow(at, workflow, Optional.empty()));
+    }
+
+    private void depend(long id, long other) {
+        var condition = new DependencyRules.Condition(DependencyRules.Kind.AFTERANY, other, 0);
+        client.send(at ->
+                new Command.SetDependencies(
+                        at, id, new DependencyRules(false, List.of(condition)), BY));
+    }
+
+    /// The job is requeued, because only a new attempt takes the measured size.
+    private void measure(long id, int cpus) {
+        var size = new WorkerSize(1_000 * cpus, 4_096L * cpus, 0);
+        cluster.tell(
+                new Input.UseMeasured(id, new Recommendation(size, Recommendation.SETTLED_MILLIS)));
+        client.send(at -> new Command.RequeueJob(at, id, BY, ""));
+    }
+
+    private void hang(List<Worker> workers) {
+        List<SilentWorker> silent =
+                workers.stream()
+                        .map(one ->
+                                new SilentWorker(
+                                        new RunningWorker(
+                                                one.job().id(), one.attempt().epoch(), one.rank()),
+                                        2 * Check.MINUTE))
+                        .toList();
+        workers.forEach(
+                one -> cluster.tell(new Input.WorkersSilent(one.allocation().nodeId(), silent)));
+    }
+
+    private void straggle(Worker worker) {
+        var timed =
+                new Input.StepTimed(
+                        worker.job().id(),
+                        worker.attempt().epoch(),
+                        worker.rank(),
+                        worker.rank() == 0 ? 5 : 1);
+        IntStream.range(1, 9).forEach(second -> client.after(second, () -> cluster.tell(timed)));
+    }
+
+    private void outOfMemory(Worker worker) {
+        cluster.fleet()
+                .carryOut(
+                        new Order.StopWorker(
+                                worker.allocation().nodeId(),
+                                worker.job().id(),
+                                worker.attempt().epoch(),
+                                worker.rank(),
+                                Cause.OUT_OF_MEMORY,
+                                0));
+    }
+
+    private List<Worker> workers(String name) {
+        return Capacity.of(client.state(), cluster.now()).holders().stream()
+                .filter(one ->
+                        one.state() == WorkerState.RUNNING
+                                && one.job()
+                                        .spec()
+                                        .labels()
+                                        .getOrDefault(
+                                                ReplicaTemplate.SERVICE, one.job().spec().name())
+                                        .equals(name))
+                .toList();
+    }
+
+    private void rollout(Step step) {
+        if (client.state().services().get(step.word(1)) instanceof Service service) {
+            ReplicaTemplate first = service.revisions().getFirst().template();
+            JobSpec job =
+                    first.job()
+                            .withWorker(
+                                    first.job()
+                                            .worker()
+                                            .withGpus(GpuRequest.whole(step.number(2))));
+            if (step.word(3).equals("crashes")) {
+                job =
+                        job.withWorkload(
+                                file(new Step(
+                                                0,
+                                                "submit crash workload: {executor: compute, duration_ms: 500, exit_code: 1}"))
+                                        .spec()
+                                        .workload());
+            }
+            ServiceSpec next = service.spec().withTemplate(first.withJob(job));
+            client.send(at -> new ServiceCommand.PutService(at, next, BY, Optional.empty()));
+        }
+    }
+}

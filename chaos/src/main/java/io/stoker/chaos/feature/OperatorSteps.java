@@ -1,0 +1,243 @@
+package io.stoker.chaos.feature;
+
+import static io.stoker.chaos.feature.Client.BY;
+
+import io.stoker.chaos.check.Check;
+import io.stoker.chaos.check.ReplayCheck;
+import io.stoker.chaos.script.Step;
+import io.stoker.control.Brain;
+import io.stoker.control.Input;
+import io.stoker.control.Outcome;
+import io.stoker.model.AccessRole;
+import io.stoker.model.AccessToken;
+import io.stoker.model.Command;
+import io.stoker.model.CronRule;
+import io.stoker.model.DecommissionCommand;
+import io.stoker.model.FaultKind;
+import io.stoker.model.GeneratorSpec;
+import io.stoker.model.IssuerUser;
+import io.stoker.model.IssuerUserCommand;
+import io.stoker.model.Level;
+import io.stoker.model.PolicySpec;
+import io.stoker.model.Pool;
+import io.stoker.model.PoolCommand;
+import io.stoker.model.PowerBudget;
+import io.stoker.model.PriceCommand;
+import io.stoker.model.QueueSpec;
+import io.stoker.model.ReservationSpec;
+import io.stoker.model.SigningKey;
+import io.stoker.model.cost.Curve;
+import io.stoker.model.cost.Rate;
+import io.stoker.simulator.shell.Scenario;
+import io.stoker.simulator.shell.SimulatedCluster;
+import java.util.List;
+import java.util.Optional;
+
+/// Steps that concern nodes, policies and settings. Argument 2 is usually how many seconds it
+/// lasts.
+final class OperatorSteps {
+
+    private final Client client;
+    private final SimulatedCluster cluster;
+    private final Agents agents;
+    private final Scenario scenario;
+    private final JobSteps jobs;
+
+    OperatorSteps(Client client, Agents agents, Scenario scenario) {
+        this.client = client;
+        this.cluster = client.cluster();
+        this.agents = agents;
+        this.scenario = scenario;
+        this.jobs = new JobSteps(client);
+        agents.connect(cluster);
+    }
+
+    void run(Step step) {
+        switch (step.word(0)) {
+            case "drain", "break", "foreign" ->
+                    client.state().nodeId(step.word(1)).ifPresent(node -> onNode(step, node));
+            case "decommission" -> decommission(step);
+            case "maintain" -> maintain(step);
+            case "unreserve" ->
+                    client.send(at -> new Command.DeleteReservation(at, step.word(1), BY));
+            case "policy" -> policy(step);
+            case "access" -> access(step);
+            case "failover" -> {
+                cluster.failOver(
+                        state -> new Brain(scenario.brain(), ReplayCheck.throughSnapshot(state)));
+                agents.connect(cluster);
+            }
+            case "witnesses" ->
+                    client.state()
+                            .nodes()
+                            .forEach(node -> cluster.tell(new Input.WitnessReady(node.id())));
+            case "price" ->
+                    client.send(at ->
+                            new PriceCommand.SetRate(
+                                    at,
+                                    Rate.gpu("H100"),
+                                    new Rate.Period(
+                                            at, Optional.of(Curve.constant(step.number(1)))),
+                                    BY));
+            case String verb when SetUpSteps.VERBS.contains(verb) -> {}
+            default -> temporary(step);
+        }
+    }
+
+    private void temporary(Step step) {
+        switch (step.word(0)) {
+            case "power" ->
+                    client.during(
+                            step.number(2),
+                            at ->
+                                    new Command.PutPowerBudget(
+                                            at,
+                                            new PowerBudget(Level.CLUSTER, "", step.number(1)),
+                                            BY),
+                            at -> new Command.DeletePowerBudget(at, Level.CLUSTER, "", BY));
+            case "generate" ->
+                    client.during(
+                            step.number(2),
+                            at ->
+                                    new Command.SetGenerator(
+                                            at, new GeneratorSpec(1_000 * step.number(1), 1), BY),
+                            at -> new Command.SetGenerator(at, GeneratorSpec.OFF, BY));
+            case "temporary-queue" ->
+                    client.during(
+                            step.number(2),
+                            at ->
+                                    new Command.PutQueue(
+                                            at,
+                                            new QueueSpec(step.word(1), false).withQuota(2_000),
+                                            BY),
+                            at -> new Command.DeleteQueue(at, step.word(1), BY));
+            case "pause" -> {
+                if (client.state().queues().get(step.word(1)) instanceof QueueSpec queue) {
+                    client.during(
+                            step.number(2),
+                            at -> new Command.PutQueue(at, queue.withPaused(true), BY),
+                            at -> new Command.PutQueue(at, queue.withPaused(false), BY));
+                }
+            }
+            case "recreate-pool" -> {
+                if (client.state().pools().get(step.word(1)) instanceof Pool pool) {
+                    client.during(
+                            step.number(2),
+                            at -> new PoolCommand.DeletePool(at, pool.name(), BY),
+                            at -> new PoolCommand.PutPool(at, pool.spec(), true, BY));
+                }
+            }
+            default -> jobs.run(step);
+        }
+    }
+
+    private void onNode(Step step, int node) {
+        switch (step.word(0)) {
+            case "drain" ->
+                    client.during(
+                            step.number(2),
+                            at -> new Command.DrainNode(at, node, BY, BY),
+                            at -> new Command.UndrainNode(at, node, BY));
+            case "foreign" ->
+                    client.during(
+                            step.number(2),
+                            at -> new Command.ReportForeignUse(at, node, 1, 8_000, 0),
+                            at -> new Command.ReportForeignUse(at, node, 0, 0, 0));
+            default -> {
+                if (cluster.fleet().owns(node)) {
+                    cluster.fleet()
+                            .inject(
+                                    node,
+                                    0,
+                                    FaultKind.valueOf(step.word(2)),
+                                    1_000L * step.number(3));
+                }
+            }
+        }
+    }
+
+    private void decommission(Step step) {
+        String name = step.word(1);
+        boolean pooled =
+                scenario.world().pools().stream()
+                        .anyMatch(pool -> pool.spec().nodeNames().contains(name));
+        client.send(at ->
+                new DecommissionCommand.DecommissionNode(
+                        at, name, Boolean.parseBoolean(step.word(3)), BY, BY));
+        client.after(
+                step.number(2),
+                () -> {
+                    Outcome outcome =
+                            client.send(
+                                    at -> new DecommissionCommand.CancelDecommission(at, name, BY));
+                    if (outcome instanceof Outcome.Done
+                            && !pooled
+                            && client.state().nodeId(name).isEmpty()) {
+                        cluster.fleet().resume(name, cluster.now());
+                    }
+                });
+    }
+
+    private void maintain(Step step) {
+        CronRule rule = CronRule.utc("*/30 * * * *");
+        long startAt = rule.nextAfter(cluster.now());
+        var spec =
+                new ReservationSpec(
+                        "window-" + step.seconds(),
+                        true,
+                        startAt,
+                        12 * Check.MINUTE,
+                        Optional.of(rule).filter(_ -> step.word(3).equals("recurring")),
+                        ReservationSpec.Place.nodes(List.of(step.word(1))),
+                        List.of(),
+                        List.of(),
+                        "");
+        client.during(
+                step.number(2),
+                at -> new Command.CreateReservation(at, spec, startAt, BY),
+                at -> new Command.DeleteReservation(at, spec.name(), BY));
+    }
+
+    private void policy(Step step) {
+        PolicySpec policy =
+                client.state().policy().toBuilder()
+                        .order(step.word(1))
+                        .place(step.word(2))
+                        .backfill(step.word(3))
+                        .preemption(step.word(4))
+                        .defragment(step.word(5))
+                        .elastic(Boolean.parseBoolean(step.word(6)))
+                        .build();
+        if (!policy.equals(client.state().policy())
+                && client.send(at -> new Command.SetPolicy(at, policy, BY))
+                        instanceof Outcome.Refused refused) {
+            throw step.invalid("a valid policy (" + refused.rejection().message() + ")");
+        }
+    }
+
+    private void access(Step step) {
+        String user = step.word(1);
+        String id = "%08x".formatted(step.seconds());
+        var token =
+                new AccessToken(
+                        id,
+                        id.repeat(8),
+                        user,
+                        AccessRole.SUBMITTER,
+                        List.of(),
+                        "",
+                        cluster.now(),
+                        0);
+        client.send(at -> new Command.SetSigningKey(at, new SigningKey(id.repeat(8))));
+        client.during(
+                step.number(2),
+                at -> new Command.CreateToken(at, token, BY),
+                at -> new Command.RevokeToken(at, id, BY));
+        client.during(
+                step.number(2),
+                at ->
+                        new IssuerUserCommand.LinkIssuerUser(
+                                at, new IssuerUser(user + "-sso", "https://issuer.example", id)),
+                at -> new IssuerUserCommand.UnlinkIssuerUser(at, user + "-sso", BY));
+    }
+}

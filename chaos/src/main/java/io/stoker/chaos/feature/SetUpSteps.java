@@ -1,0 +1,46 @@
+package io.stoker.chaos.feature;
+
+import io.stoker.chaos.script.Step;
+import io.stoker.control.BrainConfig;
+import io.stoker.model.GpuRequest;
+import io.stoker.model.GpuSpec;
+import io.stoker.model.Isolation;
+import io.stoker.model.NodeSpec;
+import io.stoker.simulator.shell.Scenario;
+import io.stoker.simulator.shell.World;
+import io.stoker.simulator.workload.ArrivalSource;
+import java.util.ArrayList;
+import java.util.List;
+
+/// Steps that change the cluster before it starts, in ways that an experiment cannot say.
+final class SetUpSteps {
+
+    static final List<String> VERBS = List.of("plan-on-demand", "mig");
+
+    private SetUpSteps() {}
+
+    static Scenario scenario(World world, ArrivalSource workload, List<Step> steps) {
+        BrainConfig config = BrainConfig.DEFAULT;
+        List<NodeSpec> nodes = new ArrayList<>(world.nodes());
+        for (Step step : steps) {
+            if (step.word(0).equals("plan-on-demand")) {
+                config = config.planningWhenAsked();
+            } else if (VERBS.contains(step.word(0))) {
+                nodes.replaceAll(
+                        node -> node.name().equals(step.word(1)) ? equip(node, step) : node);
+            }
+        }
+        long gpus = nodes.stream().mapToLong(node -> node.gpus().size()).sum();
+        return new Scenario(
+                world.toBuilder().nodes(nodes).horizonMillis(0).build(),
+                workload.arrivals(world.seed(), gpus * GpuRequest.WHOLE_MILLI),
+                config);
+    }
+
+    private static NodeSpec equip(NodeSpec node, Step step) {
+        List<GpuSpec> gpus = new ArrayList<>(node.gpus());
+        gpus.subList(0, Math.min(gpus.size(), step.number(2)))
+                .replaceAll(gpu -> gpu.withSharing(Isolation.HARDWARE));
+        return node.toBuilder().gpus(gpus).build();
+    }
+}

@@ -1,0 +1,205 @@
+package io.stoker.chaos.oracle;
+
+import io.stoker.control.state.ClusterState;
+import io.stoker.control.state.Job;
+import io.stoker.control.state.Node;
+import io.stoker.control.state.Worker;
+import io.stoker.model.Allocation;
+import io.stoker.model.ForeignUse;
+import io.stoker.model.JobSpec;
+import io.stoker.model.Level;
+import io.stoker.model.NodeSpec;
+import io.stoker.model.NodeState;
+import io.stoker.model.PowerBudget;
+import io.stoker.model.TopologyRules;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Predicate;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/// The cluster at one moment, or a variation of it, and whether a gang has room there.
+///
+/// @param holders the workers that count
+/// @param added nodes that count as up and empty
+/// @param excluded names of nodes that may not be used
+public record Capacity(
+        ClusterState state,
+        long now,
+        List<Worker> holders,
+        List<NodeSpec> added,
+        Collection<String> excluded) {
+
+    public static Capacity of(ClusterState state, long now) {
+        List<Worker> holders =
+                state.nodes().stream().flatMap(node -> node.holders().stream()).toList();
+        return new Capacity(state, now, holders, List.of(), List.of());
+    }
+
+    public Capacity empty() {
+        return without(_ -> true);
+    }
+
+    public Capacity without(Predicate<Job> stopped) {
+        return new Capacity(
+                state,
+                now,
+                holders.stream().filter(one -> !stopped.test(one.job())).toList(),
+                added,
+                excluded);
+    }
+
+    public Capacity at(long time) {
+        return new Capacity(state, time, holders, added, excluded);
+    }
+
+    public Capacity adding(List<NodeSpec> nodes) {
+        return new Capacity(state, now, holders, nodes, excluded);
+    }
+
+    public Capacity excluding(Collection<String> nodes) {
+        return new Capacity(state, now, holders, added, nodes);
+    }
+
+    public List<Job> waiting() {
+        List<Job> jobs = new ArrayList<>();
+        state.jobs().forEach(jobs::add);
+        return jobs.stream().filter(Job::listed).sorted(Comparator.comparingLong(Job::id)).toList();
+    }
+
+    /// {@return thousandths of GPUs that such jobs hold}
+    public long held(Predicate<JobSpec> which) {
+        long sum = 0;
+        for (Worker one : holders) {
+            sum += which.test(one.job().spec()) ? one.allocation().gpuMilli() : 0;
+        }
+        return sum;
+    }
+
+    /// {@return the fewest places with which a job starts}
+    public int size(JobSpec job) {
+        if (state.policy().elastic() && job.allowsSize(job.leastWorkers())) {
+            return job.leastWorkers();
+        }
+        int wanted = job.elastic().wantedWorkers();
+        return wanted > 0 && wanted < job.workers() ? wanted : job.places();
+    }
+
+    public long gpuMilli(JobSpec job) {
+        return job.gpuMilliOf(size(job));
+    }
+
+    /// {@return when a job that starts now is expected to end}
+    public long endAt(Job job) {
+        long millis = job.pending().remainingMillis();
+        return millis == 0 ? Long.MAX_VALUE : now + millis;
+    }
+
+    public boolean fits(Job job) {
+        TopologyRules rules = job.spec().topology();
+        boolean insists = now <= job.pending().waitsSince() + rules.preferredForMillis();
+        Level level =
+                rules.preferred().filter(_ -> insists).or(rules::required).orElse(Level.CLUSTER);
+        if (level == Level.CLUSTER) {
+            return fits(job, _ -> true);
+        }
+        return nodes().map(node -> PowerBudget.domainOf(level, node))
+                .distinct()
+                .anyMatch(domain ->
+                        fits(job, node -> PowerBudget.domainOf(level, node).equals(domain)));
+    }
+
+    /// {@return the nodes that could take a worker of this job if they were empty}
+    public List<String> usable(Job job) {
+        JobSpec spec = job.spec();
+        return nodes().filter(node ->
+                        IntStream.range(0, spec.workers())
+                                .anyMatch(rank ->
+                                        mayUse(job, rank, node)
+                                                && new FreeNode(node).take(spec.workerOf(rank))))
+                .map(NodeSpec::name)
+                .toList();
+    }
+
+    private boolean fits(Job job, Predicate<NodeSpec> domain) {
+        JobSpec spec = job.spec();
+        List<FreeNode> free = new ArrayList<>();
+        nodes().forEach(node -> free.add(free(job, node)));
+        // The largest workers come first.
+        List<Integer> ranks = new ArrayList<>();
+        for (int rank = 0; rank < size(spec); rank++) {
+            ranks.add(rank);
+        }
+        ranks.sort(Comparator.comparingInt(rank -> -spec.workerOf(rank).gpus().totalMilli()));
+        for (int rank : ranks) {
+            if (free.stream()
+                    .noneMatch(node ->
+                            domain.test(node.spec)
+                                    && mayUse(job, rank, node.spec)
+                                    && !hasConflict(spec, node.spec)
+                                    && node.take(spec.workerOf(rank)))) {
+                return false;
+            }
+        }
+        return state.powerBudgets().values().stream()
+                .allMatch(budget ->
+                        free.stream()
+                                        .filter(node -> budget.covers(node.spec))
+                                        .mapToDouble(FreeNode::watts)
+                                        .sum()
+                                <= budget.watts());
+    }
+
+    private Stream<NodeSpec> nodes() {
+        return Stream.concat(
+                state.nodes().stream().map(Node::spec),
+                added.stream().filter(node -> state.nodeId(node.name()).isEmpty()));
+    }
+
+    private FreeNode free(Job job, NodeSpec spec) {
+        var free = new FreeNode(spec);
+        free.close(NodeRules.reservedGpus(state, job.spec(), spec, now, endAt(job)));
+        if (state.nodesByName().get(spec.name()) instanceof Node node) {
+            free.close(node.faultyGpus());
+            for (Worker holder : holders) {
+                if (holder.allocation().nodeId() == node.id()) {
+                    free.hold(holder.allocation());
+                }
+            }
+            if (state.foreign().get(node.id()) instanceof ForeignUse use) {
+                free.hold(use.held());
+            }
+        }
+        return free;
+    }
+
+    private boolean mayUse(Job job, int rank, NodeSpec spec) {
+        Node node = state.nodesByName().get(spec.name());
+        boolean open =
+                node == null
+                        || !node.drained()
+                                && (node.state() == NodeState.UP || added.contains(spec));
+        return open
+                && !excluded.contains(spec.name())
+                && NodeRules.selects(job.spec(), rank, spec)
+                && NodeRules.reservedGpus(state, job.spec(), spec, now, endAt(job))
+                        != NodeRules.WHOLE_NODE;
+    }
+
+    private boolean hasConflict(JobSpec job, NodeSpec node) {
+        for (Worker other : holders) {
+            if (NodeRules.conflict(
+                    job, node, other.job().spec(), nodeOf(other.allocation()).spec())) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    public Node nodeOf(Allocation allocation) {
+        return Objects.requireNonNull(state.node(allocation.nodeId()));
+    }
+}

@@ -1,0 +1,61 @@
+package io.stoker.chaos.oracle;
+
+import io.stoker.control.state.ClusterState;
+import io.stoker.model.JobSpec;
+import io.stoker.model.Level;
+import io.stoker.model.NodeSelector;
+import io.stoker.model.NodeSpec;
+import io.stoker.model.PowerBudget;
+import io.stoker.model.ReservationImage;
+import io.stoker.model.TopologyRules;
+import java.util.Optional;
+import java.util.function.Predicate;
+
+/// Which nodes and GPUs a job may use.
+public final class NodeRules {
+
+    public static final long WHOLE_NODE = -1;
+
+    private NodeRules() {}
+
+    public static boolean selects(JobSpec job, int rank, NodeSpec node) {
+        String selector = NodeSelector.of(job);
+        return job.realm() == node.realm()
+                && (selector.isEmpty() || NodeSelector.parse(selector).matches(node));
+    }
+
+    /// {@return the mask of a node's GPUs that reservations and maintenance deny to this run}
+    public static long reservedGpus(
+            ClusterState state, JobSpec job, NodeSpec node, long fromAt, long untilAt) {
+        int id = state.nodeId(node.name()).orElse(-1);
+        long allowed = job.reservation().isEmpty() ? WHOLE_NODE : 0;
+        long denied = 0;
+        for (ReservationImage window : state.reservations().values()) {
+            if (!window.nodes().contains(id) || window.endAt() <= fromAt) {
+                continue;
+            }
+            long gpus = window.spec().place().singleGpus().getOrDefault(node.name(), WHOLE_NODE);
+            if (job.reservation().equals(Optional.of(window.spec().name()))) {
+                allowed = window.startAt() <= fromAt ? gpus : 0;
+            } else if (window.startAt() < untilAt) {
+                denied |= gpus;
+            }
+        }
+        return denied | ~allowed;
+    }
+
+    /// {@return whether `exclusive` or `apart` forbids these two jobs on these two nodes}
+    public static boolean conflict(JobSpec job, NodeSpec here, JobSpec other, NodeSpec there) {
+        TopologyRules first = job.topology();
+        TopologyRules second = other.topology();
+        Predicate<Level> shared =
+                level ->
+                        PowerBudget.domainOf(level, here)
+                                .equals(PowerBudget.domainOf(level, there));
+        return first.exclusive().filter(shared).isPresent()
+                || second.exclusive().filter(shared).isPresent()
+                || !first.apartKey().isEmpty()
+                        && first.apartKey().equals(second.apartKey())
+                        && (shared.test(first.apartLevel()) || shared.test(second.apartLevel()));
+    }
+}

@@ -1,0 +1,179 @@
+package io.stoker.chaos.oracle;
+
+import io.stoker.control.state.Attempt;
+import io.stoker.control.state.Job;
+import io.stoker.control.state.Worker;
+import io.stoker.model.Allocation;
+import io.stoker.model.JobState;
+import io.stoker.model.PolicySpec;
+import io.stoker.model.Promise;
+import io.stoker.model.ReservationImage;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+
+/// Says which waiting jobs have no reason to wait. Where the manual leaves a choice, the scheduler
+/// has the benefit of the doubt.
+public final class ProgressOracle {
+
+    private final Capacity cluster;
+    private final PolicySpec policy;
+    private final QueueRules queues;
+    private final Quotas quotas;
+    private final List<Job> contenders;
+
+    public ProgressOracle(Capacity cluster) {
+        this.cluster = cluster;
+        policy = cluster.state().policy();
+        queues = new QueueRules(cluster);
+        quotas = new Quotas(cluster);
+        Capacity empty = cluster.empty();
+        contenders =
+                cluster.waiting().stream()
+                        .filter(job ->
+                                queues.limitsAllow(job.spec())
+                                        && queues.throttleAllows(job, 1)
+                                        && empty.fits(job))
+                        .toList();
+    }
+
+    /// {@return the waiting jobs that no limit blocks and that would fit the empty cluster}
+    public List<Job> contenders() {
+        return contenders;
+    }
+
+    public boolean mustStart(Job job) {
+        return startsOn(cluster, job);
+    }
+
+    /// {@return whether the job is within its quota, and borrowers hold what it needs}
+    public boolean mustReclaim(Job job) {
+        if (policy.preemption().equals("off")
+                || !quotas.within(job.spec())
+                || !quotas.anyCovers(job.spec().queue(), job.spec().totalGpuMilli())) {
+            return false;
+        }
+        Capacity rest = cluster;
+        Comparator<Worker> victimsFirst =
+                Comparator.comparingInt((Worker one) -> one.job().pending().priority())
+                        .thenComparingLong(one -> -one.attempt().epoch());
+        for (Job victim :
+                cluster.holders().stream().sorted(victimsFirst).map(Worker::job).toList()) {
+            if (preemptible(victim) && new Quotas(rest).owes(victim.spec(), job.spec())) {
+                rest = rest.without(victim::equals);
+            }
+        }
+        return rest != cluster && startsOn(rest, job);
+    }
+
+    /// {@return whether jobs of lower priority hold the GPUs or the quota that the job needs}
+    public boolean mustPreempt(Job job) {
+        return !policy.preemption().equals("off")
+                && policy.order().equals("priority")
+                && startsOn(
+                        cluster.without(victim ->
+                                preemptible(victim)
+                                        && queues.precedes(job, victim)
+                                        && victim.pending().priority() < job.pending().priority()
+                                        && (victim.spec().queue().equals(job.spec().queue())
+                                                || !quotas.apply(victim.spec().queue()))),
+                        job);
+    }
+
+    private boolean preemptible(Job job) {
+        return job.liveAttempt() instanceof Attempt attempt
+                && attempt.startedAt() > 0
+                && job.promise() == null
+                && job.spec().preemption().preemptible()
+                && cluster.now() > attempt.startedAt() + job.spec().preemption().minRunMillis();
+    }
+
+    private boolean startsOn(Capacity room, Job job) {
+        return room.fits(job)
+                && new Quotas(room).allow(job.spec())
+                && quotas.borrowingAllowed(job, cluster.gpuMilli(job.spec()))
+                && queues.budgetSurelyAllows(job)
+                && fitsBesideProtectedJobs(room, job);
+    }
+
+    /// Only a job that cannot start keeps nodes, so two idle jobs never excuse each other.
+    private boolean fitsBesideProtectedJobs(Capacity room, Job job) {
+        Set<String> kept = promisedToOthers(job);
+        kept.addAll(reservedAfterWindows(job));
+        for (int before = -1; before < kept.size(); ) {
+            before = kept.size();
+            for (Job other : contenders) {
+                if (other == job || !isProtected(other, job)) {
+                    continue;
+                }
+                Set<String> closed = promisedToOthers(other);
+                closed.addAll(kept);
+                if (cluster.excluding(closed).fits(other)) {
+                    continue;
+                }
+                if (policy.strict()
+                        || kept.addAll(cluster.usable(other)) && !room.excluding(kept).fits(job)) {
+                    return false;
+                }
+            }
+        }
+        return room.excluding(kept).fits(job);
+    }
+
+    /// Backfilling may reserve a start at the end of a window, against jobs that run so long.
+    private List<String> reservedAfterWindows(Job job) {
+        List<String> nodes = new ArrayList<>();
+        for (ReservationImage window : cluster.state().reservations().values()) {
+            if (!policy.backfill().equals("none") && window.endAt() < cluster.endAt(job)) {
+                Capacity later = cluster.empty().at(window.endAt());
+                cluster.waiting().stream()
+                        .filter(other -> other != job && !cluster.fits(other) && later.fits(other))
+                        .forEach(other -> nodes.addAll(later.usable(other)));
+            }
+        }
+        return nodes;
+    }
+
+    private boolean isProtected(Job other, Job from) {
+        boolean entitled = quotas.anyCovers(other.spec().queue(), cluster.gpuMilli(other.spec()));
+        if (entitled && !quotas.within(from.spec())) {
+            return true;
+        }
+        boolean overdue =
+                policy.reserveAfterMillis() > 0
+                        && cluster.now() - other.pending().queuedAt()
+                                >= policy.reserveAfterMillis();
+        return (entitled || quotas.allow(other.spec()))
+                && (policy.backfill().equals("conservative")
+                        || !queues.precedes(from, other)
+                                && (overdue
+                                        || policy.strict()
+                                        || policy.backfill().equals("easy")));
+    }
+
+    private Set<String> promisedToOthers(Job job) {
+        List<Allocation> places = new ArrayList<>();
+        cluster.state()
+                .scheduling()
+                .claims()
+                .all()
+                .forEach(claim -> places.addAll(claim.workers()));
+        cluster.state()
+                .jobs()
+                .forEach(other -> {
+                    if (other != job
+                            && other.state() == JobState.PENDING
+                            && other.promise() instanceof Promise promise) {
+                        places.addAll(promise.place());
+                    }
+                });
+        Set<String> names = new TreeSet<>();
+        places.forEach(place ->
+                cluster.state()
+                        .nodeImage(place.nodeId())
+                        .ifPresent(node -> names.add(node.spec().name())));
+        return names;
+    }
+}

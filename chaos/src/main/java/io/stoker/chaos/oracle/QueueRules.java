@@ -1,0 +1,119 @@
+package io.stoker.chaos.oracle;
+
+import io.stoker.control.state.Job;
+import io.stoker.control.state.Worker;
+import io.stoker.model.ArrayRules;
+import io.stoker.model.JobSpec;
+import io.stoker.model.PolicySpec;
+import io.stoker.model.QueueSpec;
+import io.stoker.model.ReplicaTemplate;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Predicate;
+
+/// Limits, budgets and the order of waiting jobs.
+public record QueueRules(Capacity cluster) {
+
+    private static final long HOUR = 3_600_000;
+
+    public boolean limitsAllow(JobSpec job) {
+        return !queue(job).paused() && withinLimits(job, 1, cluster.gpuMilli(job));
+    }
+
+    /// {@return whether the limits of the job's queue and user hold with so much more}
+    public boolean withinLimits(JobSpec job, int jobs, long gpuMilli) {
+        QueueSpec queue = queue(job);
+        Predicate<JobSpec> ofQueue = other -> other.queue().equals(job.queue());
+        Predicate<JobSpec> ofUser = ofQueue.and(other -> other.user().equals(job.user()));
+        return within(cluster.held(ofQueue) + gpuMilli, queue.maxGpuMilli())
+                && within(cluster.held(ofUser) + gpuMilli, queue.maxGpuMilliPerUser())
+                && within(count(ofQueue) + jobs, queue.maxJobsRunning())
+                && within(count(ofUser) + jobs, queue.maxJobsPerUser());
+    }
+
+    public boolean throttleAllows(Job job, int moreTasks) {
+        Job array = Objects.requireNonNullElse(job.array(), job);
+        long tasks =
+                count(other ->
+                        other.task().filter(task -> task.arrayId() == array.id()).isPresent());
+        return within(tasks + moreTasks, array.spec().array().map(ArrayRules::throttle).orElse(0));
+    }
+
+    /// Judges only a queue that has spent nothing in this window, and at the highest price.
+    public boolean budgetSurelyAllows(Job job) {
+        QueueSpec queue = queue(job.spec());
+        boolean allows =
+                !queue.hasBudget()
+                        || gpuMillis(job, queue.budgetWindowMillis()) < queue.budgetGpuMillis();
+        if (queue.limits().hasBudget()) {
+            double price =
+                    cluster.state().prices().rates().stream()
+                            .flatMap(rate -> rate.periods().stream())
+                            .flatMap(period -> period.curve().stream())
+                            .flatMap(curve -> curve.values().stream())
+                            .max(Comparator.naturalOrder())
+                            .orElse(Double.POSITIVE_INFINITY);
+            allows &=
+                    gpuMillis(job, queue.limits().budgetWindowMillis()) / HOUR * price * 1e6
+                            < queue.limits().budgetMicroDollars();
+        }
+        return allows;
+    }
+
+    private double gpuMillis(Job job, long windowMillis) {
+        long startAt = cluster.now() / windowMillis * windowMillis;
+        List<Job> jobs = new ArrayList<>();
+        cluster.state().jobs().forEach(jobs::add);
+        boolean spent =
+                jobs.stream()
+                        .filter(other -> other.spec().queue().equals(job.spec().queue()))
+                        .flatMap(other -> other.attempts().stream())
+                        .anyMatch(attempt ->
+                                attempt.live()
+                                        || attempt.endedAt()
+                                                > startAt - ReplicaTemplate.DEFAULT_DRAIN_MILLIS);
+        return spent
+                ? Double.POSITIVE_INFINITY
+                : job.spec().gpuMilliOf(job.spec().places())
+                        / 1_000.0
+                        * (Math.min(cluster.endAt(job), startAt + windowMillis) - cluster.now());
+    }
+
+    /// {@return whether the order is one that [#precedes] knows}
+    public boolean knowsOrder() {
+        return List.of("fifo", "priority").contains(cluster.state().policy().order())
+                && cluster.state().queues().values().stream()
+                        .allMatch(queue -> queue.order().isEmpty());
+    }
+
+    /// {@return false also for a tie, and where the order is not known}
+    public boolean precedes(Job first, Job second) {
+        PolicySpec policy = cluster.state().policy();
+        long older = second.pending().queuedAt() - first.pending().queuedAt();
+        long higher = first.pending().priority() - second.pending().priority();
+        return knowsOrder()
+                && (policy.order().equals("fifo") || higher == 0
+                                ? older
+                                : higher * HOUR + older * policy.ageingPerHour())
+                        > 0;
+    }
+
+    private long count(Predicate<JobSpec> which) {
+        return cluster.holders().stream()
+                .map(Worker::job)
+                .filter(job -> which.test(job.spec()))
+                .mapToLong(Job::id)
+                .distinct()
+                .count();
+    }
+
+    private QueueSpec queue(JobSpec job) {
+        return Objects.requireNonNull(cluster.state().queues().get(job.queue()));
+    }
+
+    private static boolean within(long amount, long limit) {
+        return limit == 0 || amount <= limit;
+    }
+}

@@ -1,0 +1,152 @@
+package io.stoker.chaos.oracle;
+
+import io.stoker.control.state.Job;
+import io.stoker.model.GpuRequest;
+import io.stoker.model.JobSpec;
+import io.stoker.model.QueueSpec;
+import java.util.Collection;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+
+/// The formula of the manual's section on quotas. The path `""` is the root.
+public record Quotas(Capacity cluster) {
+
+    private static final long UNLIMITED = Integer.MAX_VALUE;
+
+    public boolean apply(String path) {
+        return !path.isEmpty() && (spec(path).hasQuota() || apply(parent(path)));
+    }
+
+    public boolean allow(JobSpec job) {
+        if (!apply(job.queue()) || cluster.gpuMilli(job) == 0) {
+            return true;
+        }
+        long ownLeft = spec(job.queue()).quotaGpuMilli() - held(job.queue());
+        return cluster.gpuMilli(job) <= Math.max(ownLeft, mayTake(job.queue()));
+    }
+
+    /// {@return whether the jobs that cannot be preempted borrow nothing, with so much more of this
+    /// one}
+    public boolean borrowingAllowed(Job job, long moreGpuMilli) {
+        Collection<QueueSpec> all = cluster.state().queues().values();
+        if (mayBorrow(job)
+                || cluster.state().policy().preemption().equals("off")
+                || all.stream().noneMatch(QueueSpec::hasQuota)) {
+            return true;
+        }
+        Capacity fixed = cluster.without(other -> mayBorrow(other) || other.liveAttempt() == null);
+        String queue = job.spec().queue();
+        if (!apply(queue)) {
+            long gpus =
+                    cluster.state().nodes().stream()
+                            .mapToLong(node -> node.spec().gpus().size())
+                            .sum();
+            return fixed.held(other -> !apply(other.queue())) + moreGpuMilli
+                    <= gpus * GpuRequest.WHOLE_MILLI
+                            - all.stream().mapToLong(QueueSpec::quotaGpuMilli).sum();
+        }
+        var use = new Quotas(fixed);
+        return branch(queue).mapToLong(path -> Math.max(0, -use.excess(path))).sum() >= moreGpuMilli
+                && branch(queue).anyMatch(path -> use.excess(path) <= 0);
+    }
+
+    private static boolean mayBorrow(Job job) {
+        return job.spec().preemption().preemptible() && job.promise() == null;
+    }
+
+    /// {@return use beyond the queue's own quota, with what queues below it use beyond theirs}
+    private long excess(String path) {
+        return held(path)
+                - spec(path).quotaGpuMilli()
+                + children(path).mapToLong(child -> Math.max(0, excess(child))).sum();
+    }
+
+    /// {@return whether the job stays within every quota from its queue upwards}
+    public boolean within(JobSpec job) {
+        if (!apply(job.queue())) {
+            return false;
+        }
+        List<String> entitled = branch(job.queue()).filter(path -> quota(path) > 0).toList();
+        return !entitled.isEmpty()
+                && entitled.stream()
+                        .allMatch(path -> used(path) + cluster.gpuMilli(job) <= quota(path));
+    }
+
+    /// {@return whether some quota from this queue upwards has so much left}
+    public boolean anyCovers(String queue, long gpuMilli) {
+        return apply(queue)
+                && (held(queue) + gpuMilli <= spec(queue).quotaGpuMilli()
+                        || branch(queue).anyMatch(path -> used(path) + gpuMilli <= quota(path)));
+    }
+
+    /// {@return whether the holder's queue has borrowed, in another top-level branch}
+    public boolean owes(JobSpec holder, JobSpec owner) {
+        String queue = holder.queue();
+        return branch(queue).noneMatch(branch(owner.queue()).toList()::contains)
+                && !anyCovers(queue, 0);
+    }
+
+    private long mayTake(String path) {
+        long left = quota(path) - used(path);
+        if (path.isEmpty()) {
+            return left;
+        }
+        long overKept = used(path) - kept(path);
+        long ceiling =
+                quota(path)
+                        - kept(path)
+                        - Math.max(0, overKept)
+                        + limit(spec(path).borrowGpuMilli());
+        return Math.max(left, Math.max(0, -overKept) + Math.min(ceiling, mayTake(parent(path))));
+    }
+
+    private long quota(String path) {
+        return (path.isEmpty() ? 0 : spec(path).quotaGpuMilli())
+                + children(path).mapToLong(child -> quota(child) - kept(child)).sum();
+    }
+
+    private long used(String path) {
+        return (apply(path) ? held(path) : 0)
+                + children(path).mapToLong(child -> Math.max(0, used(child) - kept(child))).sum();
+    }
+
+    private long held(String queue) {
+        return cluster.held(job -> job.queue().equals(queue));
+    }
+
+    private long kept(String path) {
+        return Math.max(0, quota(path) - limit(spec(path).lendGpuMilli()));
+    }
+
+    private Stream<String> children(String path) {
+        Set<String> found = new TreeSet<>();
+        for (String queue : cluster.state().queues().keySet()) {
+            for (String one = queue; !one.isEmpty(); one = parent(one)) {
+                if (parent(one).equals(path)) {
+                    found.add(one);
+                }
+            }
+        }
+        return found.stream();
+    }
+
+    private QueueSpec spec(String path) {
+        return cluster.state().queues().get(path) instanceof QueueSpec known
+                ? known
+                : new QueueSpec(path, false);
+    }
+
+    private static Stream<String> branch(String queue) {
+        return Stream.iterate(queue, path -> !path.isEmpty(), Quotas::parent);
+    }
+
+    private static String parent(String path) {
+        return path.substring(0, Math.max(0, path.lastIndexOf('/')));
+    }
+
+    private static long limit(long gpuMilli) {
+        return gpuMilli < 0 ? UNLIMITED : gpuMilli;
+    }
+}

@@ -1,0 +1,37 @@
+package io.stoker.chaos.script;
+
+/// What a seed may use. Each seed leaves about half out, so that one bug does not hide the others.
+enum Feature {
+    QUEUES,
+    QUOTAS,
+    LIMITS,
+    BUDGETS,
+    RESERVATIONS,
+    MAINTENANCE,
+    POOLS,
+    POWER,
+    PRICES,
+    SERVICES,
+    SELECTORS,
+    DEADLINES,
+    ELASTIC,
+    TOPOLOGY,
+    ARRAYS,
+    SHARES,
+    MIG,
+    ROLES,
+    HOST_RESOURCES,
+    CHECKPOINTS,
+    PROTECTED_JOBS,
+    DEPENDENCIES,
+    SCHEDULES,
+    FAILING_JOBS,
+    RIGHT_SIZING,
+    IMAGES,
+    JOB_CONTROL,
+    NODE_CONTROL,
+    FAULTS,
+    FAILOVERS,
+    POLICY_CHANGES,
+    ADMINISTRATION
+}

@@ -1,0 +1,144 @@
+package io.stoker.chaos.script;
+
+import io.stoker.model.FaultKind;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+
+/// Draws a whole script: the experiment, then what users, operators and machines do.
+public final class ScriptDraw {
+
+    private static final int SPAN_SECONDS = 3_600;
+
+    private final Choices draw;
+    private final List<Step> steps = new ArrayList<>();
+
+    private ScriptDraw(long seed) {
+        draw = new Choices(seed);
+    }
+
+    public static List<String> of(long seed) {
+        var script = new ScriptDraw(seed);
+        List<String> lines = new ArrayList<>(List.of("seed: " + seed));
+        lines.addAll(new ClusterDraw(script.draw).lines());
+        script.setUp();
+        script.jobs();
+        for (int round = 0; round < 3; round++) {
+            script.operations();
+        }
+        script.steps.stream()
+                .sorted(Comparator.comparingLong(Step::seconds))
+                .map(Step::line)
+                .forEach(lines::add);
+        return lines;
+    }
+
+    private void setUp() {
+        if (draw.chance(0.8)) {
+            steps.add(new Step(0, "plan-on-demand"));
+        }
+        add(0, Feature.MIG, 1, "mig " + draw.fixedNode() + " 2");
+    }
+
+    private void jobs() {
+        int at = 1;
+        for (int number = 0; number < (draw.busy ? 5 : 26); number++) {
+            at += draw.below(draw.busy ? 500 : 150);
+            String job = "j" + number;
+            steps.add(new Step(at, "submit " + job + " " + JobDraw.any(draw, number)));
+            int later = at + draw.oneOf(1, 10, 30 + draw.below(300));
+            add(
+                    later,
+                    Feature.JOB_CONTROL,
+                    0.25,
+                    "cancel " + job,
+                    "requeue " + job,
+                    "hold " + job + " 400",
+                    "priority " + job + " " + draw.oneOf(0, 1_000));
+            add(later, Feature.ELASTIC, 0.15, "scale " + job + " " + draw.below(4));
+            add(later, Feature.DEPENDENCIES, 0.05, "depend " + job + " j" + draw.below(number + 1));
+            add(later, Feature.CHECKPOINTS, 0.15, "save " + job);
+            add(later, Feature.FAILING_JOBS, 0.2, "hang " + job, "straggle " + job);
+            add(
+                    later,
+                    Feature.RIGHT_SIZING,
+                    0.25,
+                    "out-of-memory " + job,
+                    "measure " + job + " " + draw.oneOf(2, 40, 500));
+            add(later, Feature.FAILOVERS, 0.08, "failover");
+        }
+        // Offers about as much work as the cluster can do.
+        for (at = 1;
+                draw.busy && at < SPAN_SECONDS;
+                at += 1 + draw.below(760 / (draw.nodes * draw.gpus))) {
+            steps.add(new Step(at, "submit s" + at + " " + JobDraw.small(draw)));
+        }
+    }
+
+    private void operations() {
+        add(
+                Feature.NODE_CONTROL,
+                0.8,
+                "drain " + draw.anyNode() + " 700",
+                "decommission " + draw.anyNode() + " 900 " + draw.chance(0.5),
+                "foreign " + draw.fixedNode() + " 600");
+        add(
+                Feature.FAULTS,
+                0.9,
+                "break "
+                        + draw.anyNode()
+                        + " "
+                        + draw.oneOf(FaultKind.values())
+                        + " "
+                        + draw.oneOf(5, 500, 500, 8_000));
+        add(
+                Feature.MAINTENANCE,
+                0.4,
+                "maintain " + draw.anyNode() + " 4000 " + draw.oneOf("once", "recurring"));
+        add(Feature.RESERVATIONS, 0.1, "unreserve kept");
+        add(Feature.POWER, 0.4, "power " + draw.nodes * draw.gpus * draw.oneOf(400, 600) + " 1500");
+        add(Feature.PRICES, 0.3, "price " + draw.oneOf(1, 4));
+        add(Feature.POOLS, 0.1, "recreate-pool cloud 300");
+        add(Feature.QUEUES, 0.3, "pause " + draw.oneOf("a", "b") + " 900");
+        add(
+                Feature.SERVICES,
+                0.5,
+                "rollout chat " + draw.oneOf(1, 2) + " " + draw.oneOf("works", "works", "crashes"));
+        add(
+                Feature.SERVICES,
+                0.7,
+                "rollback chat",
+                "replicas chat " + draw.below(4),
+                "out-of-memory chat");
+        add(
+                Feature.SCHEDULES,
+                0.4,
+                "schedule timed"
+                        + draw.below(2)
+                        + " "
+                        + JobDraw.small(draw)
+                        + "; schedule: {cron: \"*/4 * * * *\", overlap: "
+                        + draw.oneOf("skip", "queue")
+                        + "}");
+        add(Feature.DEPENDENCIES, 0.3, "workflow flow " + JobDraw.small(draw));
+        add(Feature.FAILOVERS, 0.4, "failover");
+        add(Feature.POLICY_CHANGES, 0.4, "policy " + String.join(" ", ClusterDraw.policy(draw)));
+        add(
+                Feature.ADMINISTRATION,
+                0.7,
+                "access u1 600",
+                "temporary-queue extra 600",
+                "generate 2 180",
+                "witnesses");
+    }
+
+    private void add(Feature feature, double probability, String... alternatives) {
+        add(1 + draw.below(SPAN_SECONDS), feature, probability, alternatives);
+    }
+
+    private void add(int seconds, Feature feature, double probability, String... alternatives) {
+        if (draw.uses(feature, probability)) {
+            steps.add(new Step(seconds, draw.oneOf(alternatives)));
+        }
+    }
+}
