@@ -5,6 +5,11 @@
   <module name="TreeWalker">
     <module name="MethodLength"><property name="max" value="60"/><property name="countEmpty" value="false"/></module>
     <module name="ParameterNumber"><property name="ignoreOverriddenMethods" value="true"/></module>
+    <!-- A released record that gains a component keeps its earlier constructor. -->
+    <module name="SuppressionXpathSingleFilter">
+      <property name="checks" value="ParameterNumber"/>
+      <property name="query" value="//RECORD_DEF/OBJBLOCK/CTOR_DEF/IDENT"/>
+    </module>
     <module name="NestedIfDepth"><property name="max" value="2"/></module>
     <module name="NestedTryDepth"><property name="max" value="2"/></module>
 

@@ -11,6 +11,7 @@ import io.stoker.api.job.JobDryRun;
 import io.stoker.api.job.JobOutputs;
 import io.stoker.api.job.JobProfile;
 import io.stoker.api.job.LogLines;
+import io.stoker.api.job.NodeSelectorRequest;
 import io.stoker.api.job.ScaleRequest;
 import io.stoker.api.job.Schedule;
 import io.stoker.api.job.SubmittedWorkflow;
@@ -66,6 +67,13 @@ public final class Jobs extends Resources<Job> {
     /// Replaces what a job waits for, such as `afterok:12`; empty for nothing.
     public Reply<Job> depend(String id, String dependencies) {
         return action(id, "dependencies", new DependenciesRequest(dependencies));
+    }
+
+    /// Replaces the node selector of a waiting job; empty for any node.
+    ///
+    /// @param role whose own selector is replaced; null for that of the whole job
+    public Reply<Job> constrain(String id, @Nullable String role, String selector) {
+        return action(id, "node-selector", new NodeSelectorRequest(selector, role));
     }
 
     /// Asks a running job to save, and returns before it has.

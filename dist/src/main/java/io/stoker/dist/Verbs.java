@@ -22,6 +22,7 @@ import io.stoker.cli.verb.cluster.SimVerb;
 import io.stoker.cli.verb.cluster.StatusVerb;
 import io.stoker.cli.verb.files.CpVerb;
 import io.stoker.cli.verb.job.CheckpointVerb;
+import io.stoker.cli.verb.job.ConstrainVerb;
 import io.stoker.cli.verb.job.DecisionVerb;
 import io.stoker.cli.verb.job.DependVerb;
 import io.stoker.cli.verb.job.EffVerb;
@@ -105,6 +106,7 @@ public final class Verbs {
                 new CheckpointVerb(),
                 new ScaleVerb(),
                 new DependVerb(),
+                new ConstrainVerb(),
                 ScheduleVerb.verb(),
                 ServiceVerb.listVerb("services"),
                 ServiceVerb.verb(),

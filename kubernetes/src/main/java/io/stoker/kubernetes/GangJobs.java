@@ -1,6 +1,5 @@
 package io.stoker.kubernetes;
 
-import io.stoker.control.kubernetes.ForeignUses;
 import io.stoker.control.state.ClusterState;
 import io.stoker.kubernetes.object.Amounts;
 import io.stoker.kubernetes.object.KubeNode;
@@ -18,6 +17,7 @@ import io.stoker.model.Role;
 import io.stoker.model.TimeRules;
 import io.stoker.model.WorkerRequest;
 import io.stoker.model.Workload;
+import io.stoker.model.feature.JobFeature;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -58,7 +58,7 @@ final class GangJobs {
     /// choose it: nobody gets hold of a namespace's pods by submitting a job like this.
     static Optional<Workload.Builtin> pods(JobSpec job) {
         return job.workload() instanceof Workload.Builtin work
-                        && work.executor().equals(ForeignUses.PODS)
+                        && work.executor().equals(JobFeature.PODS_EXECUTOR)
                         && job.user().equals(user(namespace(work)))
                 ? Optional.of(work)
                 : Optional.empty();
@@ -188,7 +188,7 @@ final class GangJobs {
                 .roles(roles.size() > 1 ? roles : List.of())
                 .workload(
                         new Workload.Builtin(
-                                ForeignUses.PODS,
+                                JobFeature.PODS_EXECUTOR,
                                 new TreeMap<>(
                                         Map.of("namespace", gang.namespace, "gang", gang.name))))
                 .time(new TimeRules(first.limitMillis(), 0, 0, 0))

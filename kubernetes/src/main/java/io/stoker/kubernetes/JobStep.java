@@ -22,6 +22,7 @@ import io.stoker.model.Order;
 import io.stoker.model.WorkerExit;
 import io.stoker.model.WorkerRequest;
 import io.stoker.model.WorkerState;
+import io.stoker.model.feature.Capability;
 import java.util.ArrayDeque;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -292,13 +293,19 @@ final class JobStep {
 
     /// The other pods are made once the first has an address, which they get as `MASTER_ADDR`.
     private void create(Job job, Map<Worker, String> unplaced, String master) {
-        Optional<String> problem = OwnJobs.unsupported(job.spec());
+        int missing = Capability.missingInPods(job.spec());
         Map<String, Amounts> used = new LinkedHashMap<>();
         for (var place : unplaced.entrySet()) {
             Worker worker = place.getKey();
             Placement as = Placement.of(worker);
-            if (problem.isPresent()) {
-                exit(as, new WorkerExit(126, Cause.USER_ERROR, problem.get()));
+            // Only during an upgrade, before the node is registered with its capabilities.
+            if (missing != 0) {
+                exit(
+                        as,
+                        new WorkerExit(
+                                126,
+                                Cause.NODE,
+                                "pods do not support " + Capability.describe(missing)));
                 return;
             }
             // A first pod that has ended already needs no address.

@@ -9,9 +9,11 @@ import io.stoker.kubernetes.object.Amounts;
 import io.stoker.kubernetes.object.KubeNode;
 import io.stoker.kubernetes.object.Placement;
 import io.stoker.model.Command;
+import io.stoker.model.FeatureLevel;
 import io.stoker.model.NodeSpec;
 import io.stoker.model.NodeState;
 import io.stoker.model.RunningWorker;
+import io.stoker.model.feature.Capability;
 import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -47,7 +49,7 @@ final class NodeStep {
             connected.remove(name);
             return real == null || state.decommissions().containsKey(name)
                     ? Optional.empty()
-                    : register(real.spec(), List.of());
+                    : register(described(state, real), List.of());
         }
         int id = node.id();
         if (!KubeNode.is(node.spec())) {
@@ -65,10 +67,11 @@ final class NodeStep {
         }
         // Any change but one of labels would end the node's workers, so it waits until they end.
         List<Worker> holders = node.holders();
+        NodeSpec wanted = described(state, real);
         NodeSpec spec =
                 holders.isEmpty()
-                        ? real.spec()
-                        : node.spec().toBuilder().labels(real.spec().labels()).build();
+                        ? wanted
+                        : node.spec().toBuilder().labels(wanted.labels()).build();
         if (!spec.equals(node.spec()) || node.state() != NodeState.UP) {
             return register(spec, holders);
         }
@@ -87,6 +90,12 @@ final class NodeStep {
         return real.closed().isEmpty() && node.drainReason().startsWith(DRAINED)
                 ? Optional.of(at -> new Command.UndrainNode(at, id, Cache.ACTOR))
                 : Optional.empty();
+    }
+
+    private static NodeSpec described(ClusterState state, KubeNode node) {
+        return state.featureLevel() < FeatureLevel.RULES
+                ? node.spec()
+                : Capability.withPods(node.spec());
     }
 
     private static Optional<LongFunction<Command>> register(NodeSpec spec, List<Worker> holders) {

@@ -94,6 +94,7 @@ public final class Reconciler {
                 gangStep.version++;
                 markNode(state, e.nodeId());
             }
+            case Event.FeatureLevelRaised _ -> cache.dirtyNodes.addAll(cache.nodes.keySet());
             case Event.QueueEvent _ -> gangStep.version++;
             case Event.PolicyChanged _ -> cache.dirtyGangs.addAll(cache.gangs.values());
             default -> {}

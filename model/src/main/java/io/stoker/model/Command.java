@@ -81,6 +81,13 @@ public sealed interface Command
     /// Changes a job's priority.
     record SetPriority(long at, long jobId, int priority, String by) implements JobCommand {}
 
+    /// Replaces the selector of a waiting job, which keeps its number, age and hold.
+    ///
+    /// @param role whose own selector is replaced; empty for that of the whole job
+    /// @param selector a [NodeSelector]; empty for any node
+    record SetNodeSelector(long at, long jobId, String role, String selector, String by)
+            implements JobCommand {}
+
     /// Changes how many workers an elastic job has, now and from now on.
     ///
     /// @param workers the size it is to have; 0 leaves that to the scheduler again

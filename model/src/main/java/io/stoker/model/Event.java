@@ -153,6 +153,10 @@ public sealed interface Event
     /// A job's priority changed.
     record PriorityChanged(long jobId, int priority, String by) implements JobEvent {}
 
+    /// A waiting job, or one of its roles, may use other nodes.
+    record NodeSelectorChanged(long jobId, String role, String selector, String by)
+            implements JobEvent {}
+
     /// A person chose how many workers an elastic job has.
     ///
     /// @param workers the size it is to have; 0 when that is the scheduler's choice again

@@ -53,6 +53,9 @@ public final class FeatureLevel {
         int level = FIRST;
         for (Command command : commands) {
             level = Math.max(level, of(command));
+            for (JobSpec job : CarriedJobs.of(command)) {
+                level = Math.max(level, of(job));
+            }
         }
         return level;
     }
@@ -60,14 +63,10 @@ public final class FeatureLevel {
     // No default and no family: a new command must not compile until it has a level.
     private static int of(Command command) {
         return switch (command) {
-            case Command.SubmitJob c -> of(c.spec());
-            case Command.SubmitWorkflow c ->
-                    c.workflow().steps().stream()
-                            .mapToInt(step -> of(step.job()))
-                            .max()
-                            .orElse(FIRST);
+            case Command.SubmitJob _, Command.SubmitWorkflow _, Command.PutSchedule _ -> FIRST;
+            case Command.SetNodeSelector _ -> RULES;
             case Command.PutQueue c -> c.queue().limits().any() ? SIXTH : FIRST;
-            case Command.PutSchedule c -> of(c.schedule().job());
+
             case Command.RegisterNode c ->
                     c.spec().gpus().stream().mapToInt(FeatureLevel::of).max().orElse(FIRST);
             case Command.CancelJob _,
@@ -148,6 +147,11 @@ public final class FeatureLevel {
     }
 
     private static int of(JobSpec job) {
+        for (Role role : job.roles()) {
+            if (!NodeSelector.of(job, role.name()).isEmpty()) {
+                return RULES;
+            }
+        }
         if (!NodeSelector.of(job).isEmpty()) {
             return SIXTH;
         }

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.regex.Pattern;
 
 /// Which nodes a job may use, such as `zone=a,nvme|ssd,!hostname=n[3-5]`: commas separate
 /// conditions that must all hold, `|` alternatives, and `!` negates one.
@@ -24,17 +25,31 @@ public final class NodeSelector {
     public static final String TAINTED = "stoker/tainted";
 
     public static final String HOSTNAME = "hostname";
+
+    /// The maximum in a job file.
     public static final int MAX_LENGTH = 4_096;
+
+    /// The maximum for [Command.SetNodeSelector], which takes long lists of nodes.
+    public static final int MAX_SET_LENGTH = 1 << 19;
 
     /// What a label's key or value may be.
     public static final String WORD = "[A-Za-z0-9][A-Za-z0-9._/:+-]{0,126}";
 
     private static final int MAX_NAMES = 100_000;
 
+    /// Twice what fits into a job file, because the selectors of a job and a role may be joined.
+    private static final int MAX_CONDITIONS = MAX_LENGTH;
+
+    private static final Pattern WORD_PATTERN = Pattern.compile(WORD);
+
     private final List<List<Condition>> all = new ArrayList<>();
 
     /// @param values any of them; empty for any value
     private record Condition(boolean negated, String key, SortedSet<String> values) {
+
+        boolean listsValuesOf(String label) {
+            return !negated && !values.isEmpty() && key.equals(label);
+        }
 
         boolean holds(NodeSpec node) {
             String value =
@@ -81,22 +96,24 @@ public final class NodeSelector {
 
     /// @throws IllegalArgumentException that says what is wrong
     public static NodeSelector parse(String text) {
-        if (text.length() > MAX_LENGTH) {
-            throw new IllegalArgumentException(
-                    "nodeSelector: expected at most %d characters, found %d"
-                            .formatted(MAX_LENGTH, text.length()));
-        }
+        requireAtMost(2 * MAX_SET_LENGTH + 1, text.length(), "characters");
         NodeSelector selector = new NodeSelector();
         int names = 0;
+        int conditions = 0;
         for (String term : split(text)) {
             List<Condition> any = new ArrayList<>();
             for (String word : term.split("\\|", -1)) {
-                any.add(condition(word.strip()));
-                names += any.getLast().values().size();
-                if (names > MAX_NAMES) {
-                    throw new IllegalArgumentException(
-                            "nodeSelector: expected at most %d names, found more"
-                                    .formatted(MAX_NAMES));
+                Condition next = condition(word.strip());
+                names += next.values().size();
+                requireAtMost(MAX_NAMES, names, "names");
+                // A list of values is one lookup for each node, however long it is.
+                if (!any.isEmpty()
+                        && any.getLast().listsValuesOf(next.key())
+                        && next.listsValuesOf(next.key())) {
+                    any.getLast().values().addAll(next.values());
+                } else {
+                    any.add(next);
+                    requireAtMost(MAX_CONDITIONS, ++conditions, "conditions");
                 }
             }
             selector.all.add(any);
@@ -104,9 +121,28 @@ public final class NodeSelector {
         return selector;
     }
 
+    private static void requireAtMost(int maximum, int found, String what) {
+        if (found > maximum) {
+            throw new IllegalArgumentException(
+                    "nodeSelector: expected at most %d %s, found more".formatted(maximum, what));
+        }
+    }
+
     /// {@return the parts between commas, except those in the brackets of a host list}
     public static List<String> split(String text) {
-        return List.of(text.split(",(?![^\\[]*])", -1));
+        var parts = new ArrayList<String>();
+        int end = text.length();
+        boolean inBrackets = false;
+        for (int at = end - 1; at >= 0; at--) {
+            char c = text.charAt(at);
+            inBrackets = c == ']' || inBrackets && c != '[';
+            if (c == ',' && !inBrackets) {
+                parts.add(text.substring(at + 1, end));
+                end = at;
+            }
+        }
+        parts.add(text.substring(0, end));
+        return List.copyOf(parts.reversed());
     }
 
     private static Condition condition(String word) {
@@ -114,7 +150,8 @@ public final class NodeSelector {
         String key = sides[0].strip();
         String value = sides.length == 2 ? sides[1].strip() : "";
         boolean hosts = key.equals(HOSTNAME) && !value.isEmpty();
-        if (!key.matches(WORD) || sides.length == 2 && !hosts && !value.matches(WORD)) {
+        if (!WORD_PATTERN.matcher(key).matches()
+                || sides.length == 2 && !hosts && !WORD_PATTERN.matcher(value).matches()) {
             throw new IllegalArgumentException(
                     "nodeSelector: expected a condition such as zone=a, nvme or !hostname=n[1-4], found \"%s\""
                             .formatted(word));

@@ -28,7 +28,8 @@ public record ReplicaTemplate(
     public static final long DEFAULT_DRAIN_MILLIS = 300_000;
     public static final long MAX_DRAIN_MILLIS = 3_600_000;
 
-    private static final String DRAIN = "stoker.io/drain-millis";
+    /// The label with the drain time in milliseconds.
+    public static final String DRAIN = "stoker.io/drain-millis";
 
     /// A check of a replica's port by its node.
     ///

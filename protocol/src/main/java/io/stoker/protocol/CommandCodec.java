@@ -171,6 +171,13 @@ public final class CommandCodec {
                                     .setJobId(c.jobId())
                                     .setBy(c.by())
                                     .setReason(c.reason()));
+            case Command.SetNodeSelector c ->
+                    record.setSetNodeSelector(
+                            CommandRecord.SetNodeSelector.newBuilder()
+                                    .setJobId(c.jobId())
+                                    .setRole(c.role())
+                                    .setSelector(c.selector())
+                                    .setBy(c.by()));
             case Command.SetPriority c ->
                     record.setSetPriority(
                             CommandRecord.SetPriority.newBuilder()
@@ -389,6 +396,15 @@ public final class CommandCodec {
                 case LINK_ISSUER_USER, UNLINK_ISSUER_USER -> IssuerUserCodec.decode(record);
                 case DECOMMISSION_NODE, CANCEL_DECOMMISSION -> DecommissionCodec.decode(record);
                 case RECOVER_JOB -> PlanCodec.decode(record.getAt(), record.getRecoverJob());
+                case SET_NODE_SELECTOR -> {
+                    var body = record.getSetNodeSelector();
+                    yield new Command.SetNodeSelector(
+                            record.getAt(),
+                            body.getJobId(),
+                            body.getRole(),
+                            body.getSelector(),
+                            body.getBy());
+                }
                 case RIGHT_SIZE_JOB, RIGHT_SIZE_SERVICE -> RightSizeCodec.decode(record);
                 case POOL -> PoolCodec.decode(record.getAt(), record.getPool());
                 case SERVICE -> ServiceCodec.decode(record.getAt(), record.getService());

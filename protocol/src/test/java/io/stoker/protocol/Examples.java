@@ -78,6 +78,7 @@ final class Examples {
         all.put("HoldJob", new Command.HoldJob(AT, 17, "ada"));
         all.put("ReleaseJob", new Command.ReleaseJob(AT, 17, "ada"));
         all.put("RequeueJob", new Command.RequeueJob(AT, 17, "ada", "slow disk"));
+        all.put("SetNodeSelector", new Command.SetNodeSelector(AT, 17, "a", "nvme", "ada"));
         all.put("SetPriority", new Command.SetPriority(AT, 17, -300, "ada"));
         all.put(
                 "SetDependencies",

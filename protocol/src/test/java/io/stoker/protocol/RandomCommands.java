@@ -29,7 +29,9 @@ final class RandomCommands extends RandomCluster {
 
     private Command command() {
         long at = number();
-        return switch (draws.below(57)) {
+        return switch (draws.below(58)) {
+            case 57 ->
+                    new Command.SetNodeSelector(at, number(), text(0, 9), text(0, 30), text(0, 9));
             case 0 -> new Command.SubmitJob(at, job(), maybe(this::key));
             case 1 -> new Command.CancelJob(at, number(), text(0, 9), text(0, 30));
             case 2 -> new Command.HoldJob(at, number(), text(0, 9));

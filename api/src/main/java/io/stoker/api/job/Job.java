@@ -1,7 +1,9 @@
 package io.stoker.api.job;
 
 import io.stoker.api.schema.Doc;
+import io.stoker.api.schema.Omitted;
 import io.stoker.api.schema.Timestamp;
+import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -14,7 +16,21 @@ public record Job(
         String kind,
         Metadata metadata,
         JobSpecification spec,
-        JobStatus status) {
+        JobStatus status,
+        @Doc("in the reply to a submission: what will not work as written") @Omitted
+                @Nullable List<String> warnings) {
+    public Job(
+            String apiVersion,
+            String kind,
+            Metadata metadata,
+            JobSpecification spec,
+            JobStatus status) {
+        this(apiVersion, kind, metadata, spec, status, null);
+    }
+
+    public Job withWarnings(List<String> all) {
+        return new Job(apiVersion, kind, metadata, spec, status, all.isEmpty() ? null : all);
+    }
 
     public record Metadata(
             long id,

@@ -2,6 +2,8 @@ package io.stoker.api.job;
 
 import io.stoker.api.cost.CostEstimate;
 import io.stoker.api.schema.Doc;
+import io.stoker.api.schema.Omitted;
+import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -12,7 +14,23 @@ public record JobDryRun(
         Metadata metadata,
         JobSpecification spec,
         boolean dryRun,
-        @Nullable CostEstimate cost) {
+        @Nullable CostEstimate cost,
+        @Doc("in the reply to a submission: what will not work as written") @Omitted
+                @Nullable List<String> warnings) {
+    public JobDryRun(
+            String apiVersion,
+            String kind,
+            Metadata metadata,
+            JobSpecification spec,
+            boolean dryRun,
+            @Nullable CostEstimate cost) {
+        this(apiVersion, kind, metadata, spec, dryRun, cost, null);
+    }
+
+    public JobDryRun withWarnings(List<String> all) {
+        return new JobDryRun(
+                apiVersion, kind, metadata, spec, dryRun, cost, all.isEmpty() ? null : all);
+    }
 
     public record Metadata(
             @Doc("always null") @Nullable Long id, String name, Map<String, String> labels) {}

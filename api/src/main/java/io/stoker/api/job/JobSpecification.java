@@ -49,7 +49,102 @@ public record JobSpecification(
         @Nullable String progressPattern,
         @Nullable Double keepLogsSeconds,
         List<String> outputs,
-        @Nullable Double keepOutputsSeconds) {
+        @Nullable Double keepOutputsSeconds,
+        boolean outputAppend,
+        @Nullable String nodeSelector,
+        List<String> ports,
+        @Nullable Double idleTimeoutSeconds,
+        @Doc("the resources that are sized by measured use") List<String> rightSize,
+        @Doc("null for other users") @Nullable Notify notify_,
+        @Doc("the id of its folder; null for other users") @Nullable String upload) {
+    public JobSpecification(
+            String kind,
+            String realm,
+            String queue,
+            String user,
+            int priority,
+            int workers,
+            Gpus gpus,
+            long cpuMilli,
+            long memoryMib,
+            long bandwidthMbps,
+            long scratchMib,
+            long powerWatts,
+            Workload workload,
+            Map<String, String> env,
+            Map<String, String> secrets,
+            @Nullable String workdir,
+            Timing time,
+            Retries retries,
+            Stop stop,
+            @Nullable Elastic elastic,
+            List<WorkerRole> roles,
+            @Nullable Topology topology,
+            Checkpointing checkpoint,
+            Preemption preemption,
+            boolean held,
+            @Nullable String taskId,
+            @Nullable String dependencies,
+            @Nullable String array,
+            @Nullable String reservation,
+            List<Long> inputs,
+            @Nullable String output,
+            String launcher,
+            @Nullable String image,
+            @Nullable Integer ranksPerWorker,
+            @Nullable String progressPattern,
+            @Nullable Double keepLogsSeconds,
+            List<String> outputs,
+            @Nullable Double keepOutputsSeconds) {
+        this(
+                kind,
+                realm,
+                queue,
+                user,
+                priority,
+                workers,
+                gpus,
+                cpuMilli,
+                memoryMib,
+                bandwidthMbps,
+                scratchMib,
+                powerWatts,
+                workload,
+                env,
+                secrets,
+                workdir,
+                time,
+                retries,
+                stop,
+                elastic,
+                roles,
+                topology,
+                checkpoint,
+                preemption,
+                held,
+                taskId,
+                dependencies,
+                array,
+                reservation,
+                inputs,
+                output,
+                launcher,
+                image,
+                ranksPerWorker,
+                progressPattern,
+                keepLogsSeconds,
+                outputs,
+                keepOutputsSeconds,
+                false,
+                null,
+                List.of(),
+                null,
+                List.of(),
+                null,
+                null);
+    }
+
+    public record Notify(List<String> on, @Nullable String webhook, @Nullable String to) {}
 
     public record Gpus(
             int count,
@@ -87,7 +182,33 @@ public record JobSpecification(
             boolean killOnBadExit,
             @Nullable Double hangTimeoutSeconds,
             int noProgressRestarts,
-            List<RetryRule> rules) {}
+            List<RetryRule> rules,
+            @Nullable Double lostAfterSeconds) {
+        public Retries(
+                int max,
+                double firstBackoffSeconds,
+                double maxBackoffSeconds,
+                ExitCodes exitCodes,
+                @Nullable Double windowSeconds,
+                boolean avoidSameNode,
+                boolean killOnBadExit,
+                @Nullable Double hangTimeoutSeconds,
+                int noProgressRestarts,
+                List<RetryRule> rules) {
+            this(
+                    max,
+                    firstBackoffSeconds,
+                    maxBackoffSeconds,
+                    exitCodes,
+                    windowSeconds,
+                    avoidSameNode,
+                    killOnBadExit,
+                    hangTimeoutSeconds,
+                    noProgressRestarts,
+                    rules,
+                    null);
+        }
+    }
 
     public record ExitCodes(List<Integer> requeue, List<Integer> hold, List<Integer> fail) {}
 
@@ -108,9 +229,34 @@ public record JobSpecification(
             int firstRank,
             RoleGpus gpus,
             long cpuMilli,
-            long memoryMib) {}
+            long memoryMib,
+            long bandwidthMbps,
+            long scratchMib,
+            long powerWatts,
+            @Doc("holds in addition to the job's") @Nullable String nodeSelector) {
+        public WorkerRole(
+                String name,
+                int workers,
+                int firstRank,
+                RoleGpus gpus,
+                long cpuMilli,
+                long memoryMib) {
+            this(name, workers, firstRank, gpus, cpuMilli, memoryMib, 0, 0, 0, null);
+        }
+    }
 
-    public record RoleGpus(int count, int milliEach, long memoryMib, List<String> types) {}
+    public record RoleGpus(
+            int count,
+            int milliEach,
+            long memoryMib,
+            List<String> types,
+            boolean typesInOrder,
+            @Values({"none", "memory", "hardware"}) String isolation,
+            @Nullable String mig) {
+        public RoleGpus(int count, int milliEach, long memoryMib, List<String> types) {
+            this(count, milliEach, memoryMib, types, true, "none", null);
+        }
+    }
 
     public record Topology(
             @Nullable String required,

@@ -114,7 +114,21 @@ public record JobSubmission(
             @Quantity @Nullable Object bandwidth,
             @Quantity @Nullable Object scratch,
             @Quantity @Nullable Object power,
-            @Nullable Resources resources) {}
+            @Nullable Resources resources,
+            @Doc("holds in addition to the job's") @Nullable Object nodeSelector) {
+        public WorkerRole(
+                String name,
+                @Nullable Integer workers,
+                @Nullable Object gpus,
+                @Nullable Object cpus,
+                @Nullable Object memory,
+                @Nullable Object bandwidth,
+                @Nullable Object scratch,
+                @Nullable Object power,
+                @Nullable Resources resources) {
+            this(name, workers, gpus, cpus, memory, bandwidth, scratch, power, resources, null);
+        }
+    }
 
     public record MapInputs(
             @AnyOf({String.class, String[].class}) Object inputs, @Nullable String output) {}

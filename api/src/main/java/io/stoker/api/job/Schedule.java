@@ -17,7 +17,31 @@ public record Schedule(
         Status status,
         @Doc("in the reply to a submission: whether a schedule of this name existed") @Omitted
                 @Nullable Boolean replaced,
-        @Omitted @Nullable Boolean dryRun) {
+        @Omitted @Nullable Boolean dryRun,
+        @Doc("in the reply to a submission: what will not work as written") @Omitted
+                @Nullable List<String> warnings) {
+    public Schedule(
+            String apiVersion,
+            String kind,
+            NamedMetadata metadata,
+            Spec spec,
+            Status status,
+            @Nullable Boolean replaced,
+            @Nullable Boolean dryRun) {
+        this(apiVersion, kind, metadata, spec, status, replaced, dryRun, null);
+    }
+
+    public Schedule withWarnings(List<String> all) {
+        return new Schedule(
+                apiVersion,
+                kind,
+                metadata,
+                spec,
+                status,
+                replaced,
+                dryRun,
+                all.isEmpty() ? null : all);
+    }
 
     public record Spec(
             String cron,

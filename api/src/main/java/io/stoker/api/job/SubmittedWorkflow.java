@@ -14,7 +14,22 @@ public record SubmittedWorkflow(
         String kind,
         Metadata metadata,
         List<Step> jobs,
-        @Omitted @Nullable Boolean dryRun) {
+        @Omitted @Nullable Boolean dryRun,
+        @Doc("in the reply to a submission: what will not work as written") @Omitted
+                @Nullable List<String> warnings) {
+    public SubmittedWorkflow(
+            String apiVersion,
+            String kind,
+            Metadata metadata,
+            List<Step> jobs,
+            @Nullable Boolean dryRun) {
+        this(apiVersion, kind, metadata, jobs, dryRun, null);
+    }
+
+    public SubmittedWorkflow withWarnings(List<String> all) {
+        return new SubmittedWorkflow(
+                apiVersion, kind, metadata, jobs, dryRun, all.isEmpty() ? null : all);
+    }
 
     public record Metadata(String name) {}
 

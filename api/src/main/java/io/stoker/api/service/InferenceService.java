@@ -21,7 +21,31 @@ public record InferenceService(
         Status status,
         @Doc("in the reply to a submission: whether a service of this name existed") @Omitted
                 @Nullable Boolean replaced,
-        @Omitted @Nullable Boolean dryRun) {
+        @Omitted @Nullable Boolean dryRun,
+        @Doc("in the reply to a submission: what will not work as written") @Omitted
+                @Nullable List<String> warnings) {
+    public InferenceService(
+            String apiVersion,
+            String kind,
+            NamedMetadata metadata,
+            Spec spec,
+            Status status,
+            @Nullable Boolean replaced,
+            @Nullable Boolean dryRun) {
+        this(apiVersion, kind, metadata, spec, status, replaced, dryRun, null);
+    }
+
+    public InferenceService withWarnings(List<String> all) {
+        return new InferenceService(
+                apiVersion,
+                kind,
+                metadata,
+                spec,
+                status,
+                replaced,
+                dryRun,
+                all.isEmpty() ? null : all);
+    }
 
     public record Spec(
             Scaling replicas,

@@ -171,7 +171,7 @@ public final class ArrayDecisions {
         return Decision.done(events, array.id());
     }
 
-    private static void forEachOpen(ClusterState state, Job array, Consumer<Job> action) {
+    static void forEachOpen(ClusterState state, Job array, Consumer<Job> action) {
         ArrayProgress tasks = Invariant.present(array.tasks(), "job %d is no array", array.id(), 0);
         tasks.forEachOpen(place -> {
             Job task = state.jobs().get(ArrayTask.numberOf(array.id(), place));

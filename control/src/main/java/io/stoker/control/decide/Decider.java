@@ -35,6 +35,7 @@ public final class Decider {
             case Command.HoldJob c -> JobDecisions.hold(state, c);
             case Command.ReleaseJob c -> JobDecisions.release(state, c);
             case Command.RequeueJob c -> JobDecisions.requeue(state, c);
+            case Command.SetNodeSelector c -> SelectorDecisions.set(state, c);
             case Command.SetPriority c -> JobDecisions.setPriority(state, c);
             case Command.ScaleJob c -> ScaleDecisions.scale(state, c);
             case Command.SetDependencies c -> DependencyDecisions.set(state, c);

@@ -10,7 +10,6 @@ import io.stoker.model.Command;
 import io.stoker.model.Event;
 import io.stoker.model.JobSpec;
 import io.stoker.model.JobState;
-import io.stoker.model.NodeSelector;
 import io.stoker.model.Rejection;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,38 +27,10 @@ final class JobDecisions {
             return replayed.get();
         }
         JobSpec spec = ForeignUses.confined(state, c.spec());
-        Optional<Rejection> refusal = refuses(state, spec);
+        Optional<Rejection> refusal = JobAdmission.refusesAtAnySize(state, spec);
         return refusal.isPresent()
                 ? Decision.refused(refusal.get())
                 : accept(state, c, PriceDecisions.withBestStart(state, spec, c.at()));
-    }
-
-    /// {@return why a job may not be submitted, whatever its size}
-    static Optional<Rejection> refuses(ClusterState state, JobSpec spec) {
-        if (spec.externalId().isPresent()) {
-            Long taken = state.externalIds().get(spec.externalId().get());
-            if (taken != null) {
-                return Optional.of(new Rejection.DuplicateTaskId(spec.externalId().get(), taken));
-            }
-        }
-        if (!state.queues().containsKey(spec.queue())) {
-            return Optional.of(new Rejection.UnknownQueue(spec.queue()));
-        }
-        Optional<Rejection> reserved = ReservationDecisions.refuses(state, spec);
-        if (reserved.isPresent()) {
-            return reserved;
-        }
-        JobSpec confined = ForeignUses.confined(state, spec);
-        String selector = NodeSelector.of(confined);
-        // A pool may bring the nodes.
-        if (!selector.isEmpty() && state.pools().isEmpty() && state.free().hasNodes(spec.realm())) {
-            long fitting = state.scheduling().windows().selections().capacity(confined);
-            int least = spec.elastic().active() ? spec.elastic().minWorkers() : spec.places();
-            if (fitting < least) {
-                return Optional.of(new Rejection.NoSuchNodes(selector, least, fitting));
-            }
-        }
-        return DependencyDecisions.unknown(state, spec);
     }
 
     static Event.JobSubmitted submitted(ClusterState state, long id, JobSpec spec, long at) {

@@ -32,8 +32,7 @@ final class ReplicaDecisions {
                     new Rejection.ServiceRefused(
                             "a service has no array, dependencies, task_id, deadline, begin or held; leave them out"));
         }
-        return JobDecisions.refuses(state, job)
-                .or(() -> Optional.ofNullable(GangSizes.tooLarge(state, 0, job)));
+        return JobAdmission.refuses(state, job);
     }
 
     static Decision update(ClusterState state, Service service, ServiceCommand.UpdateReplicas c) {

@@ -23,9 +23,10 @@ public final class ScheduleDecisions {
         if (replayed.isPresent()) {
             return replayed.get();
         }
-        String queue = c.schedule().job().queue();
-        if (!state.queues().containsKey(queue)) {
-            return Decision.refused(new Rejection.UnknownQueue(queue));
+        // The other checks only warn here, and decide at each run.
+        Optional<Rejection> refusal = JobAdmission.unknownQueue(state, c.schedule().job());
+        if (refusal.isPresent()) {
+            return Decision.refused(refusal.get());
         }
         boolean replaces = state.schedules().containsKey(c.schedule().name());
         if (!replaces && state.schedules().size() >= Limits.MOST_SCHEDULES) {

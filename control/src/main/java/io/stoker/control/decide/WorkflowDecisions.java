@@ -31,9 +31,7 @@ final class WorkflowDecisions {
         var events = new ArrayList<Event>(steps.size() + 1);
         for (int i = 0; i < steps.size(); i++) {
             JobSpec job = steps.get(i).job();
-            Optional<Rejection> refusal =
-                    JobDecisions.refuses(state, job)
-                            .or(() -> Optional.ofNullable(GangSizes.tooLarge(state, 0, job)));
+            Optional<Rejection> refusal = JobAdmission.refuses(state, job);
             long now = Math.max(c.at(), state.lastAt());
             refusal = refusal.or(() -> PromiseDecisions.refusesInWorkflow(now, job));
             for (Workflow.Need need : steps.get(i).needs()) {

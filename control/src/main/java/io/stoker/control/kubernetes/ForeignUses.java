@@ -6,19 +6,18 @@ import io.stoker.control.state.Worker;
 import io.stoker.model.Allocation;
 import io.stoker.model.Command;
 import io.stoker.model.Event;
+import io.stoker.model.FeatureLevel;
 import io.stoker.model.ForeignUse;
 import io.stoker.model.GpuRequest;
 import io.stoker.model.JobSpec;
 import io.stoker.model.NodeSelector;
 import io.stoker.model.Realm;
-import io.stoker.model.Workload;
+import io.stoker.model.feature.JobFeature;
 import java.util.List;
 import java.util.TreeMap;
 
 /// Decisions about the nodes that Stoker shares with other Kubernetes schedulers.
 public final class ForeignUses {
-    /// The executor of jobs that stand for pods which others made.
-    public static final String PODS = "pods";
 
     private ForeignUses() {}
 
@@ -63,11 +62,12 @@ public final class ForeignUses {
     }
 
     /// {@return the job with a selector that keeps it off the Kubernetes nodes that cannot run it}
+    /// From [FeatureLevel#RULES] on, capabilities do that.
     public static JobSpec confined(ClusterState state, JobSpec job) {
-        if (state.foreign().isEmpty()
+        if (state.featureLevel() >= FeatureLevel.RULES
+                || state.foreign().isEmpty()
                 || job.realm() != Realm.REAL
-                || job.workload() instanceof Workload.Builtin work
-                        && work.executor().equals(PODS)) {
+                || JobFeature.standsForPods(job)) {
             return job;
         }
         String condition =

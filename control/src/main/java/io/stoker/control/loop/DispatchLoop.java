@@ -13,6 +13,7 @@ import io.stoker.model.Event;
 import io.stoker.model.Order;
 import io.stoker.model.RunningWorker;
 import io.stoker.model.WorkerState;
+import io.stoker.model.feature.JobFeature;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -291,7 +292,7 @@ public final class DispatchLoop implements Loop {
                         worker.attempt().number(),
                         worker.attempt().epoch(),
                         allocation,
-                        worker.job().spec(),
+                        JobFeature.forNodes(worker.job().spec()),
                         muster.gang(),
                         muster.recovery()));
     }

@@ -35,6 +35,7 @@ public final class PromiseLoop implements Loop {
                         Event.NodeUndrained.class,
                         Event.FaultOpened.class,
                         Event.FaultClosed.class,
+                        Event.NodeSelectorChanged.class,
                         Event.JobRequeued.class)) {
             on.event(
                     type,

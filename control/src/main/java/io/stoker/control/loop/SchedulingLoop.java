@@ -280,6 +280,7 @@ public final class SchedulingLoop implements Loop {
                     Event.JobReleased _,
                     Event.JobResumed _,
                     Event.PriorityChanged _,
+                    Event.NodeSelectorChanged _,
                     Event.JobScaled _,
                     Event.JobRightSized _,
                     Event.DependenciesChanged _,

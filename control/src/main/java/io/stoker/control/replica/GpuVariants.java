@@ -4,6 +4,7 @@ import io.stoker.control.state.ClusterState;
 import io.stoker.control.state.Node;
 import io.stoker.model.FeatureLevel;
 import io.stoker.model.NodeSpec;
+import io.stoker.model.feature.Capability;
 
 /// When a node's description gains the variants of its GPUs. A changed description ends the node's
 /// workers, and the upgrade of an agent must not do that.
@@ -25,7 +26,10 @@ final class GpuVariants {
                         .gpus(offered.gpus().stream().map(gpu -> gpu.withVariant("")).toList())
                         .build();
         Node node = state.nodesByName().get(offered.name());
-        boolean busy = node != null && !node.holders().isEmpty() && node.spec().equals(plain);
+        boolean busy =
+                node != null
+                        && !node.holders().isEmpty()
+                        && Capability.sameMachine(node.spec(), plain);
         return busy || state.featureLevel() < FeatureLevel.SIXTH ? plain : offered;
     }
 }

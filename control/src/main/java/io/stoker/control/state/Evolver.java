@@ -9,6 +9,7 @@ import io.stoker.model.FeatureLevel;
 import io.stoker.model.IssuerUserEvent;
 import io.stoker.model.JobSpec;
 import io.stoker.model.JobState;
+import io.stoker.model.NodeSelector;
 import io.stoker.model.NodeState;
 import io.stoker.model.PoolEvent;
 import io.stoker.model.PriceEvent;
@@ -101,6 +102,7 @@ public final class Evolver {
                 Job job = job(state, e.jobId());
                 respecify(state, job, job.spec.withPriority(e.priority()));
             }
+            case Event.NodeSelectorChanged e -> selectorChanged(state, e);
             case Event.JobRightSized e -> {
                 Job job = job(state, e.jobId());
                 respecify(state, job, e.size().applyTo(job.spec));
@@ -467,6 +469,17 @@ public final class Evolver {
         }
         int[] surplus = {CLOSED_FAULTS_KEPT};
         state.faults.removeIf(fault -> fault.closedAt() != 0 && surplus[0]-- > 0);
+    }
+
+    private static void selectorChanged(ClusterState state, Event.NodeSelectorChanged e) {
+        Job job = job(state, e.jobId());
+        var selections = state.scheduling.windows().selections();
+        state.pending.remove(job.id);
+        selections.count(job.spec, -1);
+        job.spec = NodeSelector.with(job.spec, e.role(), e.selector());
+        selections.count(job.spec, 1);
+        PromisesEvolver.waitsAgain(state, job);
+        reindex(state, job);
     }
 
     /// The job wants something else from now on, whether it waits or runs.

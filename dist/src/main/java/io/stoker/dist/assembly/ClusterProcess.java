@@ -89,9 +89,9 @@ public final class ClusterProcess implements AutoCloseable {
                                 .filter(host -> !host.isEmpty())
                                 .toList(),
                         settings.text(Setting.NOTIFY_COMMAND));
-        shell.viewStore().notifyRules(notify);
+        shell.notifyRules(notify);
         if (!notify.equals(NotifyRules.NONE)) {
-            parts.keep(Notifier.start(shell.views()));
+            parts.keep(Notifier.start(shell));
         }
         Metrics metrics = parts.keep(Metrics.of(shell, Version.NUMBER));
         controller.endpoint().register(metrics.registry());

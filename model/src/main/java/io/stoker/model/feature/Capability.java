@@ -4,7 +4,9 @@ import io.stoker.model.FeatureLevel;
 import io.stoker.model.JobSpec;
 import io.stoker.model.NodeSelector;
 import io.stoker.model.NodeSpec;
+import java.util.Collections;
 import java.util.List;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
@@ -18,6 +20,7 @@ public enum Capability {
     RESIZING("elastic gangs", FeatureLevel.FIRST, false),
     SECRETS("secrets", FeatureLevel.FIRST, false),
     RESULTS("inputs and outputs", FeatureLevel.FIRST, false),
+    MAP("map", FeatureLevel.FIRST, false),
     LOST_AFTER("retries.lostAfter", FeatureLevel.WITNESSES, true),
     REPLICAS("replicas of services", FeatureLevel.SERVICES, true),
     UPLOADS("uploads", FeatureLevel.SEVENTH, false),
@@ -31,7 +34,7 @@ public enum Capability {
 
     private static final String POD = "pod";
     private static final String AGENT = "agent-";
-    private static final TreeMap<String, Integer> LACKED = lackedByRuntime();
+    private static final SortedMap<String, Integer> LACKED = lackedByRuntime();
 
     private final String description;
     private final int agentLevel;
@@ -43,7 +46,7 @@ public enum Capability {
         this.inPods = inPods;
     }
 
-    private static TreeMap<String, Integer> lackedByRuntime() {
+    private static SortedMap<String, Integer> lackedByRuntime() {
         var lacked = new TreeMap<String, Integer>();
         for (Capability one : values()) {
             if (!one.inPods) {
@@ -53,7 +56,7 @@ public enum Capability {
                 lacked.merge(AGENT + level, one.bit(), Integer::sum);
             }
         }
-        return lacked;
+        return Collections.unmodifiableSortedMap(lacked);
     }
 
     /// {@return the words that complete "the node does not support"}
@@ -100,6 +103,16 @@ public enum Capability {
     /// @param level as reported; agents of 0.1.0 report 0
     public static NodeSpec withAgent(NodeSpec node, int level) {
         return withRuntime(node, AGENT + Math.max(level, FeatureLevel.SIMILAR_JOBS));
+    }
+
+    /// {@return whether two descriptions differ at most in what runs the node's workers}
+    public static boolean sameMachine(NodeSpec one, NodeSpec other) {
+        return one.equals(other) || withRuntime(one, "").equals(withRuntime(other, ""));
+    }
+
+    /// {@return what a job needs and a pod cannot do}
+    public static int missingInPods(JobSpec job) {
+        return neededBy(job) & LACKED.getOrDefault(POD, 0);
     }
 
     private static NodeSpec withRuntime(NodeSpec node, String runtime) {

@@ -1,79 +1,233 @@
 package io.stoker.model.feature;
 
+import static io.stoker.model.feature.Storage.field;
+import static io.stoker.model.feature.Storage.label;
+import static io.stoker.model.feature.Storage.variable;
+import static io.stoker.model.feature.Storage.variables;
+
 import io.stoker.model.GpuRequest;
 import io.stoker.model.JobKind;
 import io.stoker.model.JobSpec;
 import io.stoker.model.LaunchRules;
 import io.stoker.model.LostAfter;
+import io.stoker.model.NodeSelector;
 import io.stoker.model.Realm;
 import io.stoker.model.ReplicaTemplate;
 import io.stoker.model.ResultRules;
+import io.stoker.model.WorkerSize;
 import io.stoker.model.Workload;
 import io.stoker.model.files.JobFiles;
 import io.stoker.model.interactive.Interactive;
+import io.stoker.model.interactive.Notification;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Predicate;
+import java.util.TreeMap;
 
-/// The features of a job that not every node supports.
+/// Every feature of a job that is stored under a reserved name, or that not every node supports:
+/// its key in the job file, where the job holds it, and what its nodes need.
 public enum JobFeature {
-    HOST_PROGRAM(
-            Capability.HOST_PROGRAMS,
-            job -> job.launch().image().isEmpty() || job.workload() instanceof Workload.Builtin),
-    IMAGE(Capability.UNTAINTED, job -> !job.launch().image().isEmpty()),
-    GPU_SHARE(
-            Capability.GPU_SHARES,
-            job -> anyGpus(job, gpus -> gpus.fractional() || gpus.wantsMig())),
-    RANKS(
-            Capability.RANKS,
-            job ->
-                    job.launch().launcher() == LaunchRules.Launcher.RANKS
-                            && job.launch().ranks(job.worker().gpus().count()) > 1),
-    ELASTIC(Capability.RESIZING, job -> job.elastic().active()),
-    SECRETS(
-            Capability.SECRETS,
-            job ->
-                    job.environment().keySet().stream()
-                            .anyMatch(name -> name.startsWith(JobSpec.SECRET))),
-    RESULTS(
-            Capability.RESULTS,
-            job -> !job.inputs().isEmpty() || !job.results().equals(ResultRules.NONE)),
-    LOST_AFTER(Capability.LOST_AFTER, job -> LostAfter.millis(job) > 0),
-    READINESS(
-            Capability.REPLICAS,
-            job ->
-                    job.kind() == JobKind.SERVICE
-                            && job.labels().containsKey(ReplicaTemplate.READINESS)),
-    UPLOAD(Capability.UPLOADS, job -> JobFiles.upload(job).isPresent()),
-    PORTS(Capability.PORTS, job -> job.labels().containsKey(Interactive.PORTS)),
+    HOST_PROGRAM("run", field(JobFeature::runsOnHost), Capability.HOST_PROGRAMS),
+    IMAGE("image", field(job -> !job.launch().image().isEmpty()), Capability.UNTAINTED),
+    GPU_SHARE("gpus", field(JobFeature::sharesGpus), Capability.GPU_SHARES),
+    RANKS("ranksPerWorker", field(JobFeature::hasSeveralRanks), Capability.RANKS),
+    ELASTIC("elastic", field(job -> job.elastic().active()), Capability.RESIZING),
+    SECRETS("secrets", field(JobFeature::hasSecrets), Capability.SECRETS),
+    INPUTS("dependencies", field(job -> !job.inputs().isEmpty()), Capability.RESULTS),
+    OUTPUTS("outputs", field(job -> !job.results().equals(ResultRules.NONE)), Capability.RESULTS),
+    MAP("map", field(JobFeature::mapsInputs), Capability.MAP),
+    LOST_AFTER(
+            "retries.lostAfter",
+            label(LostAfter.LABEL, job -> LostAfter.millis(job) > 0),
+            Capability.LOST_AFTER),
+    UPLOAD(
+            "upload",
+            variables(List.of(JobFiles.UPLOAD), job -> JobFiles.upload(job).isPresent()),
+            Capability.UPLOADS),
+    PORTS(
+            "ports",
+            label(Interactive.PORTS, job -> !Interactive.of(job.labels()).ports().isEmpty()),
+            Capability.PORTS),
     IDLE_TIMEOUT(
-            Capability.IDLE_TIMEOUT, job -> job.labels().containsKey(Interactive.IDLE_SECONDS)),
-    INPUT(Capability.INPUT, job -> job.labels().containsKey(Interactive.INPUT));
+            "idleTimeout",
+            label(Interactive.IDLE_SECONDS, job -> Interactive.of(job.labels()).idleMillis() > 0),
+            Capability.IDLE_TIMEOUT),
+    INPUT("", label(Interactive.INPUT), Capability.INPUT),
+    READINESS("readiness", probe(ReplicaTemplate.READINESS), Capability.REPLICAS),
+
+    RIGHT_SIZE("rightSize", label(WorkerSize.LABEL, JobFeature::isRightSized), InPods.IGNORED),
+    OUTPUT_FILE("output", field(job -> !job.output().file().isEmpty()), InPods.IGNORED),
+    PROGRESS(
+            "progressPattern",
+            field(job -> !job.logs().progressPattern().isEmpty()),
+            InPods.IGNORED),
+    KEEP_LOGS("keepLogs", field(job -> job.logs().keepMillis() > 0), InPods.IGNORED),
+    HANG_TIMEOUT(
+            "retries.hangTimeout", field(job -> job.failures().hangMillis() > 0), InPods.IGNORED),
+    CHECKPOINT(
+            "checkpoint", field(job -> !job.stop().checkpointSignal().isEmpty()), InPods.IGNORED),
+
+    NODE_SELECTOR("nodeSelector", label(NodeSelector.LABEL)),
+    NOTIFY(
+            "notify",
+            variables(
+                    Notification.VARIABLES, job -> Notification.of(job.environment()).isPresent())),
+    RELATIVE_WORKDIR("workdir", label(JobFiles.RELATIVE_WORKDIR)),
+    LIVENESS("liveness", probe(ReplicaTemplate.LIVENESS)),
+    DRAIN("drain", label(ReplicaTemplate.DRAIN, job -> ReplicaTemplate.drainMillis(job) > 0)),
+    SERVICE("", label(ReplicaTemplate.SERVICE)),
+    REVISION("", label(ReplicaTemplate.REVISION)),
+    SUBMITTED_BY("", label("stoker/submitted-by-job")),
+    BOUND_TO_QUEUE("", label("stoker/bound-to-its-queue")),
+    SIGNAL_TARGET("", variable("STOKER_SIGNAL_TO")),
+    LENIENT_SRUN("", variable("STOKER_SRUN_LENIENT"));
+
+    /// The executor of jobs that stand for Kubernetes pods which others made.
+    public static final String PODS_EXECUTOR = "pods";
+
+    /// The agent's program that runs a job with `map`.
+    public static final String MAP_PROGRAM = "stoker-map";
 
     private static final List<JobFeature> ALL = List.of(values());
 
-    private final Capability capability;
-    private final Predicate<JobSpec> used;
+    /// What becomes of a feature that keeps a job off no node.
+    private enum InPods {
+        WORKS,
+        IGNORED
+    }
 
-    JobFeature(Capability capability, Predicate<JobSpec> used) {
-        this.capability = capability;
-        this.used = used;
+    private final String key;
+    private final Storage storage;
+    private final int needed;
+    private final InPods inPods;
+
+    JobFeature(String key, Storage storage) {
+        this(key, storage, 0, InPods.WORKS);
+    }
+
+    JobFeature(String key, Storage storage, Capability capability) {
+        this(key, storage, capability.bit(), InPods.WORKS);
+    }
+
+    JobFeature(String key, Storage storage, InPods inPods) {
+        this(key, storage, 0, inPods);
+    }
+
+    JobFeature(String key, Storage storage, int needed, InPods inPods) {
+        this.key = key;
+        this.storage = storage;
+        this.needed = needed;
+        this.inPods = inPods;
+    }
+
+    /// {@return its key in a job or service file; empty for what Stoker sets itself}
+    public String key() {
+        return key;
+    }
+
+    /// {@return the labels or variables that hold it}
+    public List<String> reservedNames() {
+        return storage.names();
+    }
+
+    public boolean usedBy(JobSpec job) {
+        return storage.inEffect().test(job);
+    }
+
+    /// {@return whether a job stands for Kubernetes pods which others made}
+    public static boolean standsForPods(JobSpec job) {
+        return job.workload() instanceof Workload.Builtin work
+                && work.executor().equals(PODS_EXECUTOR);
     }
 
     static int capabilities(JobSpec job) {
-        if (job.realm() != Realm.REAL
-                || job.workload() instanceof Workload.Builtin work
-                        && work.executor().equals("pods")) {
+        if (job.realm() != Realm.REAL || standsForPods(job)) {
             return 0;
         }
         int mask = 0;
         for (JobFeature feature : ALL) {
-            mask |= feature.used.test(job) ? feature.capability.bit() : 0;
+            if (feature.needed != 0 && feature.usedBy(job)) {
+                mask |= feature.needed;
+            }
         }
         return mask;
     }
 
-    private static boolean anyGpus(JobSpec job, Predicate<GpuRequest> test) {
-        return test.test(job.worker().gpus())
-                || job.roles().stream().anyMatch(role -> test.test(role.worker().gpus()));
+    /// {@return the job's keys that have no effect in a pod, although it runs there}
+    public static List<String> ignoredInPods(JobSpec job) {
+        return ALL.stream()
+                .filter(one -> one.inPods == InPods.IGNORED && one.usedBy(job))
+                .map(JobFeature::key)
+                .toList();
+    }
+
+    /// {@return a warning for each reserved label or variable whose value its reader ignores}
+    public static List<String> malformed(JobSpec job) {
+        var warnings = new ArrayList<String>();
+        for (JobFeature feature : ALL) {
+            // `lostAfter: 0` is stored too, and means what it says.
+            if (feature != LOST_AFTER || !"0".equals(job.labels().get(LostAfter.LABEL))) {
+                feature.storage
+                        .ignored(job)
+                        .map(name ->
+                                name
+                                        + " is reserved, and this value has no effect; use the key "
+                                        + feature.key)
+                        .ifPresent(warnings::add);
+            }
+        }
+        return warnings;
+    }
+
+    /// {@return the job as its nodes get it: without `notify`, whose URL may be a secret}
+    public static JobSpec forNodes(JobSpec job) {
+        if (!NOTIFY.usedBy(job)) {
+            return job;
+        }
+        var variables = new TreeMap<>(job.environment());
+        NOTIFY.reservedNames().forEach(variables::remove);
+        return job.withEnvironment(variables);
+    }
+
+    private static Storage probe(String name) {
+        return label(
+                name,
+                job ->
+                        job.kind() == JobKind.SERVICE
+                                && ReplicaTemplate.Probe.parse(job.labels().getOrDefault(name, ""))
+                                        .isPresent());
+    }
+
+    private static boolean runsOnHost(JobSpec job) {
+        return job.launch().image().isEmpty() || job.workload() instanceof Workload.Builtin;
+    }
+
+    private static boolean sharesGpus(JobSpec job) {
+        return isShare(job.worker().gpus())
+                || !job.roles().isEmpty()
+                        && job.roles().stream().anyMatch(role -> isShare(role.worker().gpus()));
+    }
+
+    private static boolean isShare(GpuRequest gpus) {
+        return gpus.fractional() || gpus.wantsMig();
+    }
+
+    private static boolean hasSeveralRanks(JobSpec job) {
+        return job.launch().launcher() == LaunchRules.Launcher.RANKS
+                && job.launch().ranks(job.worker().gpus().count()) > 1;
+    }
+
+    private static boolean hasSecrets(JobSpec job) {
+        return !job.environment().isEmpty()
+                && job.environment().keySet().stream()
+                        .anyMatch(name -> name.startsWith(JobSpec.SECRET));
+    }
+
+    private static boolean mapsInputs(JobSpec job) {
+        return job.workload() instanceof Workload.Exec exec
+                && exec.argv().getFirst().equals(MAP_PROGRAM);
+    }
+
+    private static boolean isRightSized(JobSpec job) {
+        return WorkerSize.optedIn(job).stream().anyMatch(WorkerSize.RESOURCES::contains);
     }
 }

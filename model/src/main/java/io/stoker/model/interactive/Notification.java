@@ -18,6 +18,10 @@ public record Notification(List<String> on, String webhook, String to) {
     private static final String ON = "STOKER_NOTIFY_ON";
     private static final String WEBHOOK = "STOKER_NOTIFY_WEBHOOK";
     private static final String TO = "STOKER_NOTIFY_TO";
+
+    /// The variables that hold a notification.
+    public static final List<String> VARIABLES = List.of(ON, WEBHOOK, TO);
+
     private static final int MAX_URL_LENGTH = 2_048;
     private static final String ADDRESS = "[A-Za-z0-9_][A-Za-z0-9._+@-]{0,253}";
 

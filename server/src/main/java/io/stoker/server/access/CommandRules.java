@@ -2,6 +2,7 @@ package io.stoker.server.access;
 
 import io.stoker.model.AccessRole;
 import io.stoker.model.AccessToken;
+import io.stoker.model.CarriedJobs;
 import io.stoker.model.Command;
 import io.stoker.model.DecommissionCommand;
 import io.stoker.model.IssuerUserCommand;
@@ -11,12 +12,10 @@ import io.stoker.model.PoolCommand;
 import io.stoker.model.PriceCommand;
 import io.stoker.model.QueueSpec;
 import io.stoker.model.RecoveryCommand.RecoverJob;
-import io.stoker.model.ReplicaTemplate;
 import io.stoker.model.RightSizeCommand;
 import io.stoker.model.ScheduleImage;
 import io.stoker.model.ScheduleSpec;
 import io.stoker.model.ServiceCommand;
-import io.stoker.model.Workflow;
 import io.stoker.server.view.Views;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -48,6 +47,7 @@ final class CommandRules {
             case Command.HoldJob c -> job(who, c.jobId());
             case Command.ReleaseJob c -> release(who, c.jobId());
             case Command.RequeueJob c -> job(who, c.jobId());
+            case Command.SetNodeSelector c -> job(who, c.jobId());
             case Command.SetPriority c -> job(who, c.jobId());
             case Command.ScaleJob c -> job(who, c.jobId());
             case Command.SetDependencies c -> job(who, c.jobId());
@@ -131,29 +131,8 @@ final class CommandRules {
     /// {@return the wish as it is proposed: a job that names nobody belongs to who submits it, and
     /// one that a worker submits says so, as does one of somebody who is bound to queues}
     static Command asked(Identity who, Command command) {
-        return switch (command) {
-            case Command.SubmitJob c ->
-                    new Command.SubmitJob(c.at(), owned(who, c.spec()), c.idempotencyKey());
-            case Command.SubmitWorkflow c ->
-                    new Command.SubmitWorkflow(
-                            c.at(), owned(who, c.workflow()), c.idempotencyKey());
-            case Command.PutSchedule c ->
-                    new Command.PutSchedule(
-                            c.at(),
-                            owned(who, c.schedule()),
-                            c.nextAt(),
-                            c.by(),
-                            c.idempotencyKey());
-            case ServiceCommand.PutService c -> {
-                ReplicaTemplate template = c.spec().template();
-                yield new ServiceCommand.PutService(
-                        c.at(),
-                        c.spec().withTemplate(template.withJob(owned(who, template.job()))),
-                        c.by(),
-                        c.idempotencyKey());
-            }
-            default -> command;
-        };
+        return CarriedJobs.with(
+                command, CarriedJobs.of(command).stream().map(job -> owned(who, job)).toList());
     }
 
     private static JobSpec owned(Identity who, JobSpec spec) {
@@ -173,23 +152,6 @@ final class CommandRules {
             labels.put(Identity.BOUND, "true");
         }
         return own.withLabels(labels);
-    }
-
-    private static Workflow owned(Identity who, Workflow workflow) {
-        return new Workflow(
-                workflow.name(),
-                workflow.steps().stream()
-                        .map(step -> new Workflow.Step(owned(who, step.job()), step.needs()))
-                        .toList());
-    }
-
-    private static ScheduleSpec owned(Identity who, ScheduleSpec schedule) {
-        return new ScheduleSpec(
-                schedule.name(),
-                schedule.cron(),
-                schedule.overlap(),
-                schedule.paused(),
-                owned(who, schedule.job()));
     }
 
     private void submit(Identity who, JobSpec spec) {

@@ -12,7 +12,9 @@ import io.stoker.server.port.LeaderLookout;
 import io.stoker.server.port.Members;
 import io.stoker.server.port.TunnelRequest;
 import io.stoker.server.port.WorkerLines;
+import io.stoker.server.view.NotifyRules;
 import io.stoker.server.view.Views;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongFunction;
 
@@ -44,6 +46,16 @@ public final class GuardedController implements Controller {
     @Override
     public CompletableFuture<Outcome> dryRun(LongFunction<Command> commandAt) {
         return all.dryRun(allowed(commandAt));
+    }
+
+    @Override
+    public CompletableFuture<List<String>> warnings(Command command) {
+        return all.warnings(allowed(_ -> command).apply(command.at()));
+    }
+
+    @Override
+    public NotifyRules notifyRules() {
+        return all.notifyRules();
     }
 
     private LongFunction<Command> allowed(LongFunction<Command> commandAt) {
@@ -160,5 +172,10 @@ public final class GuardedController implements Controller {
     @Override
     public JournalStats journalStats() {
         return all.journalStats();
+    }
+
+    @Override
+    public long planRefusals() {
+        return all.planRefusals();
     }
 }

@@ -36,7 +36,6 @@ import io.stoker.server.view.CheckpointCopies;
 import io.stoker.server.view.DecisionId;
 import io.stoker.server.view.EventJobs;
 import io.stoker.server.view.JobProgress;
-import io.stoker.server.view.NotifyRules;
 import io.stoker.server.view.PlanRecord;
 import io.stoker.server.view.Views;
 import io.stoker.server.view.WorkerUse;
@@ -277,8 +276,8 @@ final class GuardedViews implements Views {
     // What follows tells nothing of anybody's jobs.
 
     @Override
-    public NotifyRules notifyRules() {
-        return all.notifyRules();
+    public void awaitListeners() {
+        all.awaitListeners();
     }
 
     @Override

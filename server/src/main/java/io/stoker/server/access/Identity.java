@@ -4,6 +4,7 @@ import io.stoker.model.AccessRole;
 import io.stoker.model.AccessToken;
 import io.stoker.model.JobImage;
 import io.stoker.model.JobSpec;
+import io.stoker.model.feature.JobFeature;
 import java.util.List;
 
 /// Who asks, and what he may do.
@@ -30,11 +31,11 @@ public record Identity(
     public static final long SESSION_MILLIS = 12 * 3_600_000L;
 
     /// Label of a job that another job submitted: the number of that one.
-    public static final String SUBMITTED_BY = "stoker/submitted-by-job";
+    public static final String SUBMITTED_BY = JobFeature.SUBMITTED_BY.reservedNames().getFirst();
 
     /// Label of a job whose submitter was bound to queues: the job's own token opens no queue but
     /// the job's, whatever other tokens its user has.
-    public static final String BOUND = "stoker/bound-to-its-queue";
+    public static final String BOUND = JobFeature.BOUND_TO_QUEUE.reservedNames().getFirst();
 
     public Identity {
         queues = List.copyOf(queues);

@@ -15,6 +15,7 @@ import io.stoker.model.Order;
 import io.stoker.model.Rejection;
 import io.stoker.model.RunningWorker;
 import io.stoker.model.WorkerExit;
+import io.stoker.model.feature.Capability;
 import io.stoker.model.health.NodeCheck;
 import io.stoker.protocol.CheckpointCodec;
 import io.stoker.protocol.MalformedException;
@@ -81,6 +82,10 @@ final class AgentSession implements StreamObserver<FromAgent> {
 
     private volatile Revocations told = Revocations.NONE;
     private volatile boolean pullsImages;
+
+    /// Whether the agent lacks capabilities that its registration could not name yet.
+    private volatile boolean unmarked;
+
     private boolean ended;
     private volatile List<String> toldControllers = List.of();
 
@@ -135,7 +140,10 @@ final class AgentSession implements StreamObserver<FromAgent> {
 
     private void register(Register message) throws MalformedException {
         NodeLimits.require(message);
-        NodeSpec spec = WordsCodec.decode(message.getNode());
+        NodeSpec offered = WordsCodec.decode(message.getNode());
+        NodeSpec marked = Capability.withAgent(offered, message.getFeatureLevel());
+        NodeSpec spec = knowsCapabilities() ? marked : offered;
+        unmarked = !spec.equals(marked);
         if (peer.isPresent() && !isFor(peer.get(), spec.name())) {
             end("wrong_name", peer.get().refuseToBe(Holder.node(spec.name())));
             return;
@@ -167,6 +175,10 @@ final class AgentSession implements StreamObserver<FromAgent> {
                         running,
                         live,
                         current));
+    }
+
+    private boolean knowsCapabilities() {
+        return shell.views().featureLevel() >= FeatureLevel.RULES;
     }
 
     /// A node that has workers is let in with any clock: leases do not depend on it, and it may be
@@ -328,6 +340,10 @@ final class AgentSession implements StreamObserver<FromAgent> {
     }
 
     private Optional<HeartbeatSeen.Builder> hear(Heartbeat message) {
+        if (unmarked && knowsCapabilities()) {
+            end("register_again", "the feature level was raised; register again");
+            return Optional.empty();
+        }
         Optional<NodeImage> node = protocol.heartbeat();
         if (node.isEmpty()) {
             return Optional.empty();

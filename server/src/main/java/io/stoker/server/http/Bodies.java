@@ -6,7 +6,6 @@ import io.stoker.model.Pool;
 import io.stoker.model.PoolSpec;
 import io.stoker.model.ServiceSpec;
 import io.stoker.model.Workflow;
-import io.stoker.model.interactive.Notification;
 import io.stoker.server.view.Views;
 import io.stoker.spec.document.Fields;
 import io.stoker.spec.document.FileProblem;
@@ -58,32 +57,20 @@ public final class Bodies {
     public static JobFile.Accepted file(Tree body, Request request, long now, Views views) {
         JobFile.Result result = JobFile.parse(body, defaults(request, now, views));
         return switch (result) {
-            case JobFile.Accepted accepted -> {
-                requireWebhook(accepted.spec(), views);
-                yield OldDependencies.resolve(accepted, views, now);
-            }
+            case JobFile.Accepted accepted -> accepted;
             case JobFile.Refused refused ->
                     throw new ProblemException(Problem.ofFields(refused.problems()));
         };
     }
 
-    private static void requireWebhook(JobSpec job, Views views) {
-        Notification.of(job.environment())
-                .filter(one -> !one.webhook().isEmpty())
-                .flatMap(one -> views.notifyRules().refuses(one.webhook()))
-                .ifPresent(why -> {
-                    throw new ProblemException(
-                            Problem.of(ProblemCode.INVALID_FIELD, "notify.webhook: " + why));
-                });
+    private static JobFile.Defaults defaults(Request request, long now, Views views) {
+        return defaults(Callers.submitter(request), now, views);
     }
 
-    private static JobFile.Defaults defaults(Request request, long now, Views views) {
+    /// {@return what the reader of a job file needs to know of the cluster}
+    public static JobFile.Defaults defaults(String user, long now, Views views) {
         return new JobFile.Defaults(
-                now,
-                Callers.submitter(request),
-                jobNamed(views),
-                () -> gpuTypes(views),
-                () -> gpus(views));
+                now, user, jobNamed(views), () -> gpuTypes(views), () -> gpus(views));
     }
 
     /// {@return the GPUs of the cluster's nodes, and of those that its pools can start}
@@ -121,10 +108,7 @@ public final class Bodies {
     public static Workflow workflow(Tree body, Request request, long now, Views views) {
         WorkflowFile.Result result = WorkflowFile.parse(body, defaults(request, now, views));
         return switch (result) {
-            case WorkflowFile.Accepted accepted -> {
-                accepted.workflow().steps().forEach(step -> requireWebhook(step.job(), views));
-                yield accepted.workflow();
-            }
+            case WorkflowFile.Accepted accepted -> accepted.workflow();
             case WorkflowFile.Refused refused ->
                     throw new ProblemException(Problem.ofFields(refused.problems()));
         };

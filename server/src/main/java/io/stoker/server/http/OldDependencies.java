@@ -2,9 +2,7 @@ package io.stoker.server.http;
 
 import io.stoker.model.DependencyRules;
 import io.stoker.model.JobImage;
-import io.stoker.model.JobSpec;
 import io.stoker.server.view.Views;
-import io.stoker.spec.jobfile.JobFile;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -13,16 +11,6 @@ import java.util.Optional;
 public final class OldDependencies {
 
     private OldDependencies() {}
-
-    static JobFile.Accepted resolve(JobFile.Accepted file, Views views, long now) {
-        JobSpec spec = resolve(file.spec(), views, now);
-        return spec == file.spec() ? file : new JobFile.Accepted(spec, file.schedule());
-    }
-
-    public static JobSpec resolve(JobSpec spec, Views views, long now) {
-        DependencyRules open = resolve(spec.dependencies(), views, now);
-        return open == spec.dependencies() ? spec : spec.withDependencies(open);
-    }
 
     /// {@return the conditions that are still open}
     ///

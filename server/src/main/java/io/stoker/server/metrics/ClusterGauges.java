@@ -19,6 +19,7 @@ final class ClusterGauges {
     private final Gauge journalSize;
     private final Gauge journalIndex;
     private final Counter journalAppends;
+    private final Counter planRefusals;
     private final Counter journalCommands;
     private final Gauge generatorRate;
     private final InfoSeries policy;
@@ -44,6 +45,11 @@ final class ClusterGauges {
                         registry,
                         "stoker_journal_applied_index",
                         "Newest journal entry that is applied");
+        planRefusals =
+                Counter.builder()
+                        .name("stoker_plan_refusals_total")
+                        .help("Decisions of this leader's plans that the commit refused")
+                        .register(registry);
         journalAppends =
                 Counter.builder()
                         .name("stoker_journal_appends_total")
@@ -95,8 +101,10 @@ final class ClusterGauges {
         long now = controller.now();
         jobs.look(controller.views(), now);
         nodes.look(controller.views(), now);
+        controller.views().awaitListeners();
         checkpoints.look(controller.views());
         leader.set(controller.views().ready() ? 1 : 0);
+        planRefusals.inc(controller.planRefusals() - planRefusals.getLongValue());
         JournalStats journal = controller.journalStats();
         journalSize.set(journal.sizeBytes());
         journalIndex.set(journal.appliedIndex());

@@ -1,8 +1,10 @@
 package io.stoker.server.notify;
 
 import io.stoker.model.Event;
+import io.stoker.model.JobImage;
 import io.stoker.model.interactive.Notification;
 import io.stoker.server.http.Json;
+import io.stoker.server.port.Controller;
 import io.stoker.server.view.NotifyRules;
 import io.stoker.server.view.Views;
 import java.io.IOException;
@@ -15,6 +17,7 @@ import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ExecutorService;
@@ -46,15 +49,15 @@ public final class Notifier implements AutoCloseable {
     private final AutoCloseable subscription;
     private final Thread thread;
 
-    private Notifier(Views views) {
-        this.views = views;
-        this.rules = views.notifyRules();
+    private Notifier(Controller controller) {
+        this.views = controller.views();
+        this.rules = controller.notifyRules();
         this.thread = Thread.ofVirtual().name("stoker-notify").unstarted(this::dispatch);
         this.subscription = views.subscribe(this::take);
     }
 
-    public static Notifier start(Views views) {
-        Notifier notifier = new Notifier(views);
+    public static Notifier start(Controller controller) {
+        Notifier notifier = new Notifier(controller);
         notifier.thread.start();
         return notifier;
     }
@@ -74,24 +77,21 @@ public final class Notifier implements AutoCloseable {
         try {
             while (true) {
                 Views.Recorded one = events.take();
-                while (views.index() < one.index()) {
-                    Thread.sleep(5);
-                }
-                // An array is told of as a whole.
-                views.job(((Event.JobEvent) one.event()).jobId())
-                        .filter(job -> job.spec().task().isEmpty())
-                        .ifPresent(job ->
-                                Notification.of(job.spec().environment())
-                                        .ifPresent(asked ->
-                                                Message.of(one, job)
-                                                        .filter(message ->
-                                                                asked.wants(message.event()))
-                                                        .ifPresent(message ->
-                                                                enqueue(asked, message))));
+                views.job(((Event.JobEvent) one.event()).jobId()).ifPresent(job -> send(one, job));
             }
         } catch (InterruptedException closed) {
             users.values().forEach(ExecutorService::shutdownNow);
             http.shutdownNow();
+        }
+    }
+
+    private void send(Views.Recorded event, JobImage job) {
+        Optional<Notification> asked = Notification.of(job.spec().environment());
+        // An array is reported as a whole.
+        if (asked.isPresent() && job.spec().task().isEmpty()) {
+            Message.of(event, job)
+                    .filter(message -> asked.get().wants(message.event()))
+                    .ifPresent(message -> enqueue(asked.get(), message));
         }
     }
 

@@ -5,7 +5,9 @@ import io.stoker.control.service.GatewayReport;
 import io.stoker.model.Command;
 import io.stoker.model.StateImage;
 import io.stoker.model.edge.Duplex;
+import io.stoker.server.view.NotifyRules;
 import io.stoker.server.view.Views;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongFunction;
 
@@ -22,6 +24,12 @@ public interface Controller extends JobSignals {
 
     /// {@return what [#propose] would answer now} The command is decided and not journalled.
     CompletableFuture<Outcome> dryRun(LongFunction<Command> commandAt);
+
+    /// {@return what the present state has against the jobs of a command, short of a refusal}
+    CompletableFuture<List<String>> warnings(Command command);
+
+    /// {@return where notifications may go}
+    NotifyRules notifyRules();
 
     /// {@return the cluster as it is shown to readers}
     Views views();
@@ -65,6 +73,9 @@ public interface Controller extends JobSignals {
 
     /// {@return the journal in numbers}
     JournalStats journalStats();
+
+    /// {@return how many decisions of its own plans the commit has refused since the start}
+    long planRefusals();
 
     /// A piece of a log.
     ///

@@ -6,8 +6,8 @@ import io.stoker.model.JobSpec;
 import io.stoker.model.JobState;
 import io.stoker.server.access.NotAllowedException;
 import io.stoker.server.history.HistoryUnavailableException;
+import io.stoker.server.http.AdmittedCommand;
 import io.stoker.server.http.Bodies;
-import io.stoker.server.http.OldDependencies;
 import io.stoker.server.http.ProblemException;
 import io.stoker.server.http.Reply;
 import io.stoker.server.port.Controller;
@@ -147,7 +147,8 @@ public final class SlurmCommands implements ScriptCommands {
             throw new Refused(
                     "--test-only is not answered inside a job; `stoker estimate` does it");
         }
-        long id = submit(question, script);
+        AdmittedCommand admitted = admit(question, script);
+        long id = new JobActions(controller, question).await(admitted::at);
         boolean quiet = script.manner().quiet();
         String said = quiet ? "" : "Submitted batch job " + id + "\n";
         String output = script.manner().parsable() ? id + "\n" : said;
@@ -156,6 +157,10 @@ public final class SlurmCommands implements ScriptCommands {
                         .filter(_ -> !quiet)
                         .map(text -> "sbatch: note: " + text + "\n")
                         .orElse("");
+        errors +=
+                admitted.warnings().stream()
+                        .map(text -> "sbatch: warning: " + text + "\n")
+                        .collect(Collectors.joining());
         return script.manner().waits()
                 ? new Reply.Later(id, output, errors)
                 : new Reply.Answer(0, output, errors);
@@ -165,12 +170,12 @@ public final class SlurmCommands implements ScriptCommands {
         return controller.views().job(jobId).filter(job -> !job.state().terminal()).isPresent();
     }
 
-    private long submit(Question question, SlurmScript.Job script) {
+    private AdmittedCommand admit(Question question, SlurmScript.Job script) {
         JobSpec spec = spec(question, script);
         var key =
                 new Command.IdempotencyKey("sbatch " + question.key(), question.words().hashCode());
-        return new JobActions(controller, question)
-                .await(at -> new Command.SubmitJob(at, spec, Optional.of(key)));
+        return AdmittedCommand.ofSbatch(
+                controller, at -> new Command.SubmitJob(at, spec, Optional.of(key)));
     }
 
     private static int codeOf(JobImage job) {
@@ -179,15 +184,9 @@ public final class SlurmCommands implements ScriptCommands {
 
     private JobSpec spec(Question question, SlurmScript.Job script) {
         JobFile.Defaults defaults =
-                new JobFile.Defaults(
-                        controller.now(),
-                        question.user(),
-                        controller.views()::jobNamed,
-                        () -> Bodies.gpuTypes(controller.views()),
-                        () -> Bodies.gpus(controller.views()));
+                Bodies.defaults(question.user(), controller.now(), controller.views());
         return switch (JobFile.parse(script.file(), defaults)) {
-            case JobFile.Accepted accepted ->
-                    OldDependencies.resolve(accepted.spec(), controller.views(), controller.now());
+            case JobFile.Accepted accepted -> accepted.spec();
             case JobFile.Refused refused ->
                     throw new Refused(
                             refused.problems().stream()

@@ -1,63 +1,50 @@
 package io.stoker.server.view;
 
+import io.stoker.control.Effect;
 import io.stoker.control.forecast.Calibration;
 import io.stoker.control.forecast.StartEstimate;
 import io.stoker.control.health.HealthStatus;
 import io.stoker.control.scale.ScalingStatus;
 import io.stoker.control.size.Recommendation;
 import io.stoker.control.state.ClusterState;
-import io.stoker.model.AccessImage;
 import io.stoker.model.Event;
 import io.stoker.model.FaultImage;
-import io.stoker.model.FeatureLevel;
 import io.stoker.model.GeneratorSpec;
 import io.stoker.model.JobImage;
 import io.stoker.model.NodeImage;
 import io.stoker.model.PendingReason;
 import io.stoker.model.PolicySpec;
 import io.stoker.model.PowerBudget;
-import io.stoker.model.PriceEvent;
 import io.stoker.model.QueueSpec;
 import io.stoker.model.Resource;
 import io.stoker.model.Service;
 import io.stoker.model.ServiceEvent;
 import io.stoker.model.StateImage;
 import io.stoker.model.Subject;
-import io.stoker.model.SuspendedNode;
 import io.stoker.scheduler.CycleReport;
 import io.stoker.scheduler.running.QueueUse;
 import io.stoker.server.history.HistoryReader;
+import java.util.ArrayList;
 import java.util.Collection;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/// The views of a live controller. Written by the brain's thread: an event marks what it touched,
-/// and each turn of the brain ends with fresh images of that. Read by anybody.
+/// The views of a live controller: [StateImages], events, and what nodes and loops report beside
+/// the journal. Read by any thread.
 public final class ViewStore implements Views {
 
-    private final ConcurrentSkipListMap<String, QueueUse> uses = new ConcurrentSkipListMap<>();
-    private final ConcurrentSkipListMap<Long, JobImage> jobs = new ConcurrentSkipListMap<>();
-    private final ConcurrentSkipListMap<Integer, NodeImage> nodes = new ConcurrentSkipListMap<>();
-    private volatile List<PowerBudget> powerBudgets = List.of();
-    private final Map<String, Map<String, Resource>> resources = new ConcurrentHashMap<>();
-    private final ConcurrentSkipListMap<String, QueueSpec> queues = new ConcurrentSkipListMap<>();
-    private final ConcurrentSkipListMap<Long, FaultImage> faults = new ConcurrentSkipListMap<>();
-    private final ConcurrentHashMap<String, Long> externalIds = new ConcurrentHashMap<>();
-    private final ConcurrentHashMap<String, Integer> nodeNames = new ConcurrentHashMap<>();
     private final Map<Integer, NodeTelemetry> telemetry = new ConcurrentHashMap<>();
     private final Map<Integer, Long> heardAt = new ConcurrentHashMap<>();
     private final CopyOnWriteArrayList<EventListener> listeners = new CopyOnWriteArrayList<>();
     private final WantedDrains drains = new WantedDrains();
-    private final MovingJobs moving = new MovingJobs();
     private final EstimateBoard estimates = new EstimateBoard();
     private final EventRing ring = new EventRing(10_000);
     private final ProgressHistory progress = new ProgressHistory();
@@ -68,167 +55,53 @@ public final class ViewStore implements Views {
             new ConcurrentSkipListMap<>();
     private final CheckpointCopies copies = new CheckpointCopies();
     private final DecisionBook decisions = new DecisionBook();
-    private volatile PolicySpec policy = PolicySpec.DEFAULT;
-    private volatile AccessBook access = AccessBook.of(AccessImage.NONE);
-    private volatile GeneratorSpec generator = GeneratorSpec.OFF;
     private volatile Optional<CycleReport> lastCycle = Optional.empty();
-    private volatile long index;
     private volatile Map<String, ScalingStatus> scaling = Map.of();
     private volatile HealthStatus health = HealthStatus.OFF;
-    private volatile int featureLevel = FeatureLevel.FIRST;
     private volatile boolean ready;
-    private volatile NotifyRules notifyRules = NotifyRules.NONE;
+    private volatile StateImages shown;
+    private final ReentrantLock flushing = new ReentrantLock();
+
     private volatile Optional<HistoryReader> history = Optional.empty();
 
     // Owned by the brain's thread.
     private long scalingAt;
-    private final Set<Long> touchedJobs = new LinkedHashSet<>();
-    private final Set<Integer> touchedNodes = new LinkedHashSet<>();
-    private final Set<String> touchedQueues = new LinkedHashSet<>();
+    private final List<Effect.Publish> events = new ArrayList<>();
+
+    public ViewStore(ClusterState state) {
+        shown = new StateImages(state, state.image());
+    }
 
     /// Forgets everything and shows `state` instead.
     ///
     /// @param image that the state was restored from
     public void reset(ClusterState state, StateImage image) {
-        jobs.clear();
-        moving.clear();
-        nodes.clear();
-        queues.clear();
-        uses.clear();
-        powerBudgets = image.powerBudgets();
-        resources.clear();
-        image.allResources()
-                .forEach(one -> ofKind(one.subject().kind()).put(one.subject().id(), one));
-        faults.clear();
         decisions.clear();
-        externalIds.clear();
-        nodeNames.clear();
-        image.jobs().forEach(job -> show(state.restoredImage(job)));
-        image.nodes().forEach(this::show);
-        image.queues().forEach(queue -> queues.put(queue.name(), queue));
-        touchedQueues.addAll(queues.keySet());
-        showUses(state);
-        image.faults().forEach(fault -> faults.put(fault.id(), fault));
-        access = AccessBook.of(image.access());
-        policy = image.policy();
-        generator = image.generator();
-        index = image.appliedIndex();
-        featureLevel = image.featureLevel();
+        shown = new StateImages(state, image);
     }
 
-    private void show(JobImage job) {
-        jobs.put(job.id(), job);
-        moving.show(job);
-        job.spec().externalId().ifPresent(id -> externalIds.put(id, job.id()));
-    }
-
-    private void show(NodeImage node) {
-        nodes.put(node.id(), node);
-        nodeNames.put(node.spec().name(), node.id());
-    }
-
-    /// Takes one event. The images that it touches follow with the next [#flush].
+    /// Takes one event. It is shown with the next [#flush], as is what it changed.
     public void publish(long atIndex, long at, Event event, ClusterState state) {
         if (event instanceof ServiceEvent.LoadRecorded) {
             return;
         }
-        touch(event, state);
-        Recorded recorded = ring.add(atIndex, at, event);
+        shown.touch(event, state);
+        events.add(new Effect.Publish(atIndex, at, event));
+        // These read the job or node as it was before the event.
         use.observe(at, event, this);
-        for (EventListener listener : listeners) {
-            listener.onEvent(recorded);
-        }
-        if (event instanceof Event.GangPlaced placed) {
-            estimates.placed(placed.jobId(), at);
-        }
-    }
-
-    private void touch(Event event, ClusterState state) {
-        switch (event) {
-            case Event.JobEvent e -> touchJob(e, state);
-            case Event.NodeEvent e -> {
-                touchedNodes.add(e.nodeId());
-                if (e instanceof Event.NodeRemoved || e instanceof Event.NodeUndrained) {
-                    drains.forget(e.nodeId());
-                }
-                if (e instanceof Event.NodeRemoved) {
-                    telemetry.remove(e.nodeId());
-                    heardAt.remove(e.nodeId());
-                    node(e.nodeId())
-                            .ifPresent(node -> formerNodes.put(node.id(), node.spec().name()));
-                    formerNodes.headMap(e.nodeId() - FORMER_NODES_KEPT).clear();
-                }
-            }
-            case Event.FaultEvent e -> {
-                state.fault(e.faultId())
-                        .ifPresent(fault -> {
-                            faults.put(fault.id(), fault);
-                            touchedNodes.add(fault.nodeId());
-                        });
-                if (e instanceof Event.FaultOpened) {
-                    faults.keySet().removeIf(id -> state.fault(id).isEmpty());
-                }
-            }
-            case Event.QueueEvent e -> {
-                touchedQueues.add(e.name());
-                queues.compute(e.name(), (name, _) -> state.queues().get(name));
-            }
-            case PriceEvent e -> {
-                touchedQueues.addAll(queues.keySet());
-                touchResource(e.subject(), state);
-            }
-            case Event.PowerEvent _ -> powerBudgets = List.copyOf(state.powerBudgets().values());
-            case Event.AccessEvent _ -> access = AccessBook.of(state.access());
-            case Event.ClusterEvent _ -> {
-                policy = state.policy();
-                generator = state.generator();
-                featureLevel = state.featureLevel();
-                touchedQueues.addAll(queues.keySet());
-            }
-            case Event.KeyEvent _ -> {}
-            default -> touchResource(event.subject(), state);
+        if (event instanceof Event.NodeUndrained e) {
+            drains.forget(e.nodeId());
+        } else if (event instanceof Event.NodeRemoved e) {
+            forgetNode(e.nodeId());
         }
     }
 
-    private void touchResource(Subject subject, ClusterState state) {
-        ofKind(subject.kind())
-                .compute(subject.id(), (_, _) -> state.resource(subject).orElse(null));
-    }
-
-    private void touchJob(Event.JobEvent event, ClusterState state) {
-        touchedJobs.add(event.jobId());
-        switch (event) {
-            case Event.GangPlaced e -> {
-                state.queueOf(e.jobId()).ifPresent(touchedQueues::add);
-                e.workers().forEach(worker -> touchedNodes.add(worker.nodeId()));
-            }
-            case Event.GangGrown e -> {
-                state.queueOf(e.jobId()).ifPresent(touchedQueues::add);
-                e.joining().forEach(worker -> touchedNodes.add(worker.nodeId()));
-            }
-            case Event.CheckpointReported _, Event.JobFinished _ ->
-                    state.queueOf(event.jobId()).ifPresent(touchedQueues::add);
-            case Event.AllocationReleased e -> {
-                state.queueOf(e.jobId()).ifPresent(touchedQueues::add);
-                touchedNodes.add(state.nodeOf(e.jobId(), e.epoch(), e.rank()));
-            }
-            default -> {}
-        }
-    }
-
-    private Map<String, Resource> ofKind(String kind) {
-        return resources.computeIfAbsent(kind, _ -> new ConcurrentSkipListMap<>());
-    }
-
-    private void showUses(ClusterState state) {
-        for (String name : touchedQueues) {
-            if (queues.containsKey(name)) {
-                uses.put(name, state.scheduling().use(name));
-            } else {
-                uses.remove(name);
-            }
-        }
-        touchedQueues.clear();
+    private void forgetNode(int id) {
+        drains.forget(id);
+        telemetry.remove(id);
+        heardAt.remove(id);
+        node(id).ifPresent(node -> formerNodes.put(id, node.spec().name()));
+        formerNodes.headMap(id - FORMER_NODES_KEPT).clear();
     }
 
     /// Shows what the last scheduling cycle found out.
@@ -295,40 +168,33 @@ public final class ViewStore implements Views {
         lastCycle = Optional.empty();
     }
 
-    /// Ends one turn of the brain.
+    /// Ends one turn of the brain: shows the state, then its events, and tells the listeners.
     public void flush(ClusterState state, boolean leads) {
-        Set<Long> touchedArrays = new LinkedHashSet<>();
-        for (long id : touchedJobs) {
-            Optional<JobImage> image = state.jobImage(id);
-            if (image.isPresent()) {
-                show(image.get());
-                image.get().spec().task().ifPresent(task -> touchedArrays.add(task.arrayId()));
-            } else {
-                JobImage gone = jobs.remove(id);
-                if (gone != null) {
-                    gone.spec().externalId().ifPresent(externalIds::remove);
-                }
-            }
+        flushing.lock();
+        try {
+            shown.update(state);
+            events.forEach(this::announce);
+            events.clear();
+            ready = leads;
+        } finally {
+            flushing.unlock();
         }
-        touchedJobs.clear();
-        touchedArrays.forEach(id -> state.jobImage(id).ifPresent(this::show));
-        for (int id : touchedNodes) {
-            ofKind(SuspendedNode.KIND)
-                    .compute(Integer.toString(id), (_, _) -> state.suspended().get(id));
-            Optional<NodeImage> image = state.nodeImage(id);
-            if (image.isPresent()) {
-                show(image.get());
-            } else {
-                NodeImage gone = nodes.remove(id);
-                if (gone != null) {
-                    nodeNames.remove(gone.spec().name());
-                }
-            }
+    }
+
+    private void announce(Effect.Publish published) {
+        Recorded recorded = ring.add(published.index(), published.at(), published.event());
+        for (EventListener listener : listeners) {
+            listener.onEvent(recorded);
         }
-        touchedNodes.clear();
-        showUses(state);
-        index = state.appliedIndex();
-        ready = leads;
+        if (published.event() instanceof Event.GangPlaced placed) {
+            estimates.placed(placed.jobId(), published.at());
+        }
+    }
+
+    @Override
+    public void awaitListeners() {
+        flushing.lock();
+        flushing.unlock();
     }
 
     /// Takes new estimates of when waiting jobs start.
@@ -393,15 +259,6 @@ public final class ViewStore implements Views {
                 .or(() -> history.flatMap(one -> one.removedNode(nodeId)));
     }
 
-    public void notifyRules(NotifyRules rules) {
-        notifyRules = rules;
-    }
-
-    @Override
-    public NotifyRules notifyRules() {
-        return notifyRules;
-    }
-
     public void history(HistoryReader reader) {
         history = Optional.of(reader);
     }
@@ -432,7 +289,7 @@ public final class ViewStore implements Views {
 
     @Override
     public long index() {
-        return index;
+        return shown.index;
     }
 
     @Override
@@ -442,96 +299,97 @@ public final class ViewStore implements Views {
 
     @Override
     public Optional<JobImage> job(long id) {
-        JobImage own = jobs.get(id);
+        JobImage own = shown.jobs.get(id);
         return own != null ? Optional.of(own) : WaitingTask.of(this::arrayOf, id);
     }
 
     /// {@return the array whose numbers may include this one}
     private Optional<JobImage> arrayOf(long id) {
-        return Optional.ofNullable(jobs.floorEntry(id))
+        return Optional.ofNullable(shown.jobs.floorEntry(id))
                 .map(Map.Entry::getValue)
                 .flatMap(found ->
                         found.spec()
                                 .task()
-                                .map(task -> Optional.ofNullable(jobs.get(task.arrayId())))
+                                .map(task -> Optional.ofNullable(shown.jobs.get(task.arrayId())))
                                 .orElse(Optional.of(found)));
     }
 
     @Override
     public Optional<JobImage> jobByExternalId(String externalId) {
-        Long id = externalIds.get(externalId);
+        Long id = shown.externalIds.get(externalId);
         return id == null ? Optional.empty() : job(id);
     }
 
     @Override
     public Collection<JobImage> jobs() {
-        return jobs.values();
+        return shown.jobs.values();
     }
 
     @Override
     public Stream<JobImage> jobsAfter(long id, boolean descending) {
-        return (descending ? jobs.descendingMap() : jobs).tailMap(id, false).values().stream();
+        return (descending ? shown.jobs.descendingMap() : shown.jobs)
+                .tailMap(id, false).values().stream();
     }
 
     @Override
     public Optional<NodeImage> node(int id) {
-        return Optional.ofNullable(nodes.get(id));
+        return Optional.ofNullable(shown.nodes.get(id));
     }
 
     @Override
     public Optional<NodeImage> nodeByName(String name) {
-        Integer id = nodeNames.get(name);
+        Integer id = shown.nodeNames.get(name);
         return id == null ? Optional.empty() : node(id);
     }
 
     @Override
     public Collection<NodeImage> nodes() {
-        return nodes.values();
+        return shown.nodes.values();
     }
 
     @Override
     public AccessBook access() {
-        return access;
+        return shown.access;
     }
 
     @Override
     public Collection<PowerBudget> powerBudgets() {
-        return powerBudgets;
+        return shown.powerBudgets;
     }
 
     @Override
     public <T extends Resource> List<T> resources(String kind, Class<T> type) {
-        return ofKind(kind).values().stream().map(type::cast).toList();
+        return shown.ofKind(kind).values().stream().map(type::cast).toList();
     }
 
     @Override
     public Collection<QueueSpec> queues() {
-        return queues.values();
+        return shown.queues.values();
     }
 
     @Override
     public Optional<QueueUse> queueUse(String queue) {
-        return Optional.ofNullable(uses.get(queue));
+        return Optional.ofNullable(shown.uses.get(queue));
     }
 
     @Override
     public Collection<FaultImage> faults() {
-        return faults.values();
+        return shown.faults.values();
     }
 
     @Override
     public PolicySpec policy() {
-        return policy;
+        return shown.policy;
     }
 
     @Override
     public GeneratorSpec generator() {
-        return generator;
+        return shown.generator;
     }
 
     @Override
     public PendingReason reason(JobImage job) {
-        return new WaitReasons(this, moving, queues).reason(job);
+        return new WaitReasons(this, shown.moving, shown.queues).reason(job);
     }
 
     @Override
@@ -541,6 +399,7 @@ public final class ViewStore implements Views {
 
     @Override
     public List<Recorded> eventsAfter(long afterSequence, int most) {
+        awaitListeners();
         return ring.after(afterSequence, most);
     }
 
@@ -563,6 +422,6 @@ public final class ViewStore implements Views {
 
     @Override
     public int featureLevel() {
-        return featureLevel;
+        return shown.featureLevel;
     }
 }

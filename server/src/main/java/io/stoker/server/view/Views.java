@@ -64,9 +64,6 @@ public interface Views {
         return job(id).or(() -> olderJobs().flatMap(history -> history.job(id)).map(this::shown));
     }
 
-    /// {@return where notifications may go}
-    NotifyRules notifyRules();
-
     /// {@return the job as it may be shown to who asks, whose programs and environments stay his
     /// own}
     default JobImage shown(JobImage job) {
@@ -283,10 +280,13 @@ public interface Views {
     long lastHeardAt(int nodeId);
 
     /// Calls `listener` on the brain's thread for every event from now on. It must return fast and
-    /// never block.
+    /// never block. The views show the event's effect by then.
     ///
     /// @return a handle that ends the subscription
     AutoCloseable subscribe(EventListener listener);
+
+    /// Returns once the listeners have heard of everything that the views showed before this call.
+    void awaitListeners();
 
     /// One event with its place in history.
     ///

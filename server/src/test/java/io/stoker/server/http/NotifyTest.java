@@ -74,11 +74,8 @@ class NotifyTest {
     }
 
     private Notifier notifier(String command) {
-        server.cluster
-                .controller()
-                .viewStore()
-                .notifyRules(new NotifyRules(List.of(host), command));
-        return Notifier.start(server.cluster.controller().views());
+        server.cluster.controller().notifyRules(new NotifyRules(List.of(host), command));
+        return Notifier.start(server.cluster.controller());
     }
 
     private void run(String user, String notify, int code) {
@@ -134,7 +131,6 @@ class NotifyTest {
     void onlyAllowedHostsAreAccepted(String url, boolean allowed) {
         server.cluster
                 .controller()
-                .viewStore()
                 .notifyRules(new NotifyRules(List.of("a.example.org", "*.chat.test"), ""));
         TestServer.Got got =
                 server.post(

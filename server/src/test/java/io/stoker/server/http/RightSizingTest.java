@@ -46,15 +46,11 @@ class RightSizingTest {
         server.cluster.join("n", Realm.REAL, 1);
         assertThat(server.post("/api/v1/services", CHAT.formatted("v1", rightSize)).status())
                 .isEqualTo(201);
-        long job =
-                server.until(
-                                "/api/v1/services/chat",
-                                service -> service.at("/status/replicas").size() == 1)
-                        .at("/status/replicas/0/job")
-                        .asLong();
-        // A service shows a replica a moment before its job is shown.
-        server.until("/api/v1/jobs/" + job, shown -> shown.has("spec"));
-        return job;
+        return server.until(
+                        "/api/v1/services/chat",
+                        service -> service.at("/status/replicas").size() == 1)
+                .at("/status/replicas/0/job")
+                .asLong();
     }
 
     private long memoryOfNextRollout() {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.stoker.control.Outcome;
 import io.stoker.model.ArrayRules;
 import io.stoker.model.Command;
+import io.stoker.model.FeatureLevel;
 import io.stoker.model.JobImage;
 import io.stoker.model.JobSpec;
 import io.stoker.model.JobState;
@@ -244,6 +245,7 @@ class SlurmCommandsTest {
 
     @Test
     void saysWhatItCannotDo() {
+        cluster.ask(at -> new Command.RaiseFeatureLevel(at, FeatureLevel.NEWEST));
         assertThat(ask("scontrol", Map.of(), "update", "JobId=1", "TimeLimit=9").errors())
                 .contains("expected Priority, Nice or Dependency, found timelimit");
         assertThat(ask("scontrol", Map.of(), "show", "licenses").errors())

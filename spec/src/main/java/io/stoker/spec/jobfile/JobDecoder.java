@@ -320,7 +320,7 @@ final class JobDecoder {
             JobSpec before = job;
             job = fields.made("reservation", job, () -> before.withReservation(reservation.get()));
         }
-        job = SelectorField.read(fields, job);
+        job = SelectorField.read(fields, job, "");
         job = NotifyField.read(fields, job);
         job = job.withOutput(output(fields));
         Optional<String> workdir = fields.text("workdir");
@@ -406,7 +406,7 @@ final class JobDecoder {
         fields.notYet("setup", "put it at the start of run");
         fields.notYet("energy", "leave it out");
         fields.notYet("budget", "leave it out");
-        fields.notYet("idlePolicy", "leave it out");
+        fields.notYet("idlePolicy", "say `idleTimeout: 30m`");
     }
 
     private static Map<String, JobKind> kinds() {

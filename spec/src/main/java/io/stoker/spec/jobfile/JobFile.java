@@ -3,6 +3,7 @@ package io.stoker.spec.jobfile;
 import io.stoker.model.DependencyRules;
 import io.stoker.model.GpuSpec;
 import io.stoker.model.JobSpec;
+import io.stoker.model.NodeSelector;
 import io.stoker.model.ScheduleSpec;
 import io.stoker.spec.document.Fields;
 import io.stoker.spec.document.FileProblem;
@@ -93,6 +94,15 @@ public final class JobFile {
     public static DependencyRules dependencies(
             Fields fields, Function<String, OptionalLong> jobNamed) {
         return DependencyFields.read(fields, jobNamed);
+    }
+
+    /// {@return the key `nodeSelector` of a request that changes a job; empty for any node}
+    public static String nodeSelector(Fields fields) {
+        if (!fields.has("nodeSelector")) {
+            fields.missing(
+                    "nodeSelector", "expected a selector such as zone=a, or \"\" for any node");
+        }
+        return SelectorField.text(fields, "", NodeSelector.MAX_SET_LENGTH);
     }
 
     /// {@return the job that a tree describes, or what is wrong with it}

@@ -2,6 +2,7 @@ package io.stoker.spec.jobfile;
 
 import io.stoker.model.JobSpec;
 import io.stoker.model.Workload;
+import io.stoker.model.feature.JobFeature;
 import io.stoker.spec.document.Fields;
 import io.stoker.spec.document.Tree;
 import java.util.ArrayList;
@@ -24,7 +25,7 @@ final class MapFields {
         if (job.elastic().active() || job.array().isPresent()) {
             fields.wrong("map", "expected neither elastic nor array beside it");
         }
-        List<String> argv = new ArrayList<>(List.of("stoker-map"));
+        List<String> argv = new ArrayList<>(List.of(JobFeature.MAP_PROGRAM));
         inputs(map.get(), argv);
         String output = map.get().text("output").orElse("");
         if (output.isEmpty()) {

@@ -6,6 +6,7 @@ import io.stoker.model.WorkerRequest;
 import io.stoker.spec.document.Fields;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.TreeMap;
 
 /// Reads `roles`: sub-groups of a gang whose workers need different things. Each says what its
 /// workers need as a job does; the gang is all of them together, ranks in the order of the list.
@@ -27,6 +28,7 @@ final class RoleFields {
             }
         }
         List<Role> roles = new ArrayList<>();
+        var labels = new TreeMap<>(job.labels());
         for (Fields entry : entries) {
             String name = entry.text("name").orElse("");
             if (name.isEmpty()) {
@@ -34,6 +36,7 @@ final class RoleFields {
             }
             int workers = (int) entry.whole("workers", 1, JobSpec.MAX_WORKERS).orElse(1);
             WorkerRequest worker = resources.read(entry);
+            labels.putAll(SelectorField.read(entry, job, name).labels());
             entry.finish();
             Role role =
                     entry.made(
@@ -57,6 +60,7 @@ final class RoleFields {
                         job.toBuilder()
                                 .workers((int) Math.min(together, Integer.MAX_VALUE))
                                 .roles(roles)
+                                .labels(labels)
                                 .build());
     }
 }

@@ -6,8 +6,6 @@ import io.stoker.spec.document.Fields;
 import io.stoker.spec.document.Tree;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /// Reads `nodeSelector`: a map of labels to one value or a list of values, or the selector as text.
@@ -17,23 +15,34 @@ final class SelectorField {
 
     private SelectorField() {}
 
-    static JobSpec read(Fields fields, JobSpec job) {
+    /// @param role whose map `fields` is; empty for the job's own
+    static JobSpec read(Fields fields, JobSpec job, String role) {
+        String text = text(fields, NodeSelector.of(job, role), NodeSelector.MAX_LENGTH);
+        return text.isEmpty() ? job : NodeSelector.with(job, role, text);
+    }
+
+    /// {@return the selector; empty for none and for a wrong one}
+    static String text(Fields fields, String absent, int maxLength) {
         String text =
                 fields.tree(KEY).filter(Tree.Entries.class::isInstance).isPresent()
                         ? ofMap(fields)
-                        : fields.text(KEY).orElse(NodeSelector.of(job));
-        if (text.isEmpty()) {
-            return job;
+                        : fields.text(KEY).orElse(absent);
+        if (text.length() > maxLength) {
+            fields.wrong(
+                    KEY,
+                    "expected at most %d characters, found %d; use a label or a host list such as hostname=n[1-500]"
+                            .formatted(maxLength, text.length()));
+            return "";
         }
-        return fields.made(
-                KEY,
-                job,
-                () -> {
-                    NodeSelector.parse(text);
-                    SortedMap<String, String> labels = new TreeMap<>(job.labels());
-                    labels.put(NodeSelector.LABEL, text);
-                    return job.withLabels(labels);
-                });
+        return text.isEmpty()
+                ? ""
+                : fields.made(
+                        KEY,
+                        "",
+                        () -> {
+                            NodeSelector.parse(text);
+                            return text;
+                        });
     }
 
     private static String ofMap(Fields fields) {

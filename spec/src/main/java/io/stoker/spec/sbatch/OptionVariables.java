@@ -1,5 +1,6 @@
 package io.stoker.spec.sbatch;
 
+import io.stoker.model.feature.JobFeature;
 import io.stoker.spec.document.Quantities;
 import java.util.List;
 import java.util.Locale;
@@ -18,7 +19,7 @@ public final class OptionVariables {
     public static final String SUBMIT_DIR = "SLURM_SUBMIT_DIR";
 
     /// Who gets the signal of `--signal`: `batch` or `steps`.
-    public static final String SIGNAL_TO = "STOKER_SIGNAL_TO";
+    public static final String SIGNAL_TO = JobFeature.SIGNAL_TARGET.reservedNames().getFirst();
 
     /// Options whose variable has their name and their value.
     private static final List<String> SAME =

@@ -1,5 +1,6 @@
 package io.stoker.spec.sbatch;
 
+import io.stoker.model.feature.JobFeature;
 import io.stoker.spec.sbatch.SbatchOption.Value;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -18,7 +19,7 @@ import java.util.stream.Collectors;
 public record SrunOptions(Map<String, String> options, List<String> argv) {
 
     /// Set in a job that was submitted leniently: its steps leave out what would be refused.
-    public static final String LENIENT = "STOKER_SRUN_LENIENT";
+    public static final String LENIENT = JobFeature.LENIENT_SRUN.reservedNames().getFirst();
 
     private static final String NO_IMAGES =
             "steps run outside of containers; start the container in the script, or write a job file with `image`";

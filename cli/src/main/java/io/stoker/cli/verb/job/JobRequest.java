@@ -176,7 +176,12 @@ public record JobRequest(
         String sent =
                 new LocalFiles(session, dryRun ? Optional.empty() : Optional.of(target.client()))
                         .resolve(body);
-        return naming(sent, () -> target.submit(new Submission(sent, session.user(), dryRun, key)));
+        Reply<? extends Record> reply =
+                naming(
+                        sent,
+                        () -> target.submit(new Submission(sent, session.user(), dryRun, key)));
+        reply.json().at("warnings").items().forEach(one -> session.say("warning: " + one.text()));
+        return reply;
     }
 
     /// {@return the id of the job, which is submitted once; empty for a schedule or workflow}

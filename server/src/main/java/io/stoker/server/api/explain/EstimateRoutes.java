@@ -24,6 +24,7 @@ import io.stoker.server.api.job.JobNumbers;
 import io.stoker.server.api.job.JobShape;
 import io.stoker.server.api.resource.ResourceApi;
 import io.stoker.server.cost.Costs;
+import io.stoker.server.http.AdmittedCommand;
 import io.stoker.server.http.Asking;
 import io.stoker.server.http.Bodies;
 import io.stoker.server.http.Problem;
@@ -138,7 +139,8 @@ public final class EstimateRoutes implements ResourceApi {
 
     private Reply estimate(Request request) {
         long now = controller.now();
-        JobSpec spec = Bodies.job(request, now, controller.views());
+        JobSpec spec =
+                AdmittedCommand.preview(controller, Bodies.job(request, now, controller.views()));
         StateImage image = Asking.await(controller.image());
         Advisor advisor = Advisor.over(image, now);
         Optional<Rejection> refusal = advisor.refuses(spec);

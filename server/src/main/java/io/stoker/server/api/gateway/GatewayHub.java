@@ -37,7 +37,7 @@ public final class GatewayHub implements AutoCloseable {
     /// A poll ends after this long without a change, so that a drain soon sees the newest index.
     private static final long POLL_MILLIS = 1_000;
 
-    /// Events come before the views show them, and in bursts.
+    /// Events come in bursts.
     private static final long SETTLE_MILLIS = 2;
 
     private static final int MAX_GATEWAYS = 1_000;
@@ -50,7 +50,6 @@ public final class GatewayHub implements AutoCloseable {
     private final AutoCloseable subscription;
     private final Map<String, Seen> seen = new ConcurrentHashMap<>();
     private volatile CompletableFuture<Void> nextChange = new CompletableFuture<>();
-    private volatile long changedIndex;
 
     /// @param controller the whole one, not a guarded one
     /// @param open whether the API asks for no tokens
@@ -64,7 +63,7 @@ public final class GatewayHub implements AutoCloseable {
     private void heard(Views.Recorded recorded) {
         if (recorded.event() instanceof ServiceEvent
                 || recorded.event() instanceof Event.AccessEvent) {
-            changedIndex = recorded.index();
+
             CompletableFuture<Void> waiters = nextChange;
             nextChange = new CompletableFuture<>();
             waiters.complete(null);
@@ -76,9 +75,7 @@ public final class GatewayHub implements AutoCloseable {
         long untilNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(POLL_MILLIS);
         while (true) {
             CompletableFuture<Void> change = nextChange;
-            while (controller.views().index() < changedIndex && System.nanoTime() < untilNanos) {
-                Thread.sleep(SETTLE_MILLIS);
-            }
+
             RoutingTable table = table();
             long leftNanos = untilNanos - System.nanoTime();
             if (!table.version().equals(knownVersion)) {

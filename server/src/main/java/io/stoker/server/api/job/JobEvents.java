@@ -52,6 +52,7 @@ final class JobEvents {
                     of("%s has priority %d, set by %s", job, e.priority(), e.by())
                             .with("priority", e.priority())
                             .by(e.by());
+            case Event.NodeSelectorChanged e -> selectorChanged(job, e);
             case Event.JobRightSized e ->
                     EventText.of(
                             "%s changes %s: %s", job, e.size().changesFrom(e.before()), e.reason());
@@ -93,6 +94,16 @@ final class JobEvents {
             case Event.JobFinished e -> finished(job, e);
             case Event.JobForgotten e -> of("job %d left the memory of finished jobs", e.jobId());
         };
+    }
+
+    private static EventText selectorChanged(String job, Event.NodeSelectorChanged e) {
+        return of(
+                        "%s%s may use %.200s, set by %s",
+                        e.role().isEmpty() ? "" : "role " + e.role() + " of ",
+                        job,
+                        e.selector().isEmpty() ? "any node" : e.selector(),
+                        e.by())
+                .by(e.by());
     }
 
     private static EventText recovery(String job, Event.RecoveryChosen e) {

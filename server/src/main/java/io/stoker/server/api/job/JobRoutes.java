@@ -11,6 +11,7 @@ import io.stoker.api.job.Job;
 import io.stoker.api.job.JobDryRun;
 import io.stoker.api.job.JobProfile;
 import io.stoker.api.job.JobSubmission;
+import io.stoker.api.job.NodeSelectorRequest;
 import io.stoker.api.job.PriorityRequest;
 import io.stoker.api.job.ScaleRequest;
 import io.stoker.api.job.Schedule;
@@ -24,15 +25,18 @@ import io.stoker.model.ArrayRules;
 import io.stoker.model.Command;
 import io.stoker.model.DependencyRules;
 import io.stoker.model.Event;
+import io.stoker.model.FeatureLevel;
 import io.stoker.model.JobImage;
 import io.stoker.model.JobSpec;
 import io.stoker.model.Rejection;
 import io.stoker.model.SaveReason;
+import io.stoker.model.feature.JobFeature;
 import io.stoker.server.api.resource.EventFamily;
 import io.stoker.server.api.resource.EventShape;
 import io.stoker.server.api.resource.ResourceApi;
 import io.stoker.server.api.resource.Topic;
 import io.stoker.server.cost.Costs;
+import io.stoker.server.http.AdmittedCommand;
 import io.stoker.server.http.Asking;
 import io.stoker.server.http.Bodies;
 import io.stoker.server.http.Callers;
@@ -40,6 +44,7 @@ import io.stoker.server.http.IdempotencyKeys;
 import io.stoker.server.http.Listing;
 import io.stoker.server.http.OldDependencies;
 import io.stoker.server.http.Problem;
+import io.stoker.server.http.ProblemCode;
 import io.stoker.server.http.ProblemException;
 import io.stoker.server.http.Reply;
 import io.stoker.server.http.Request;
@@ -216,6 +221,14 @@ public final class JobRoutes implements ResourceApi {
                         .takes(PriorityRequest.class)
                         .replies(Job.class),
                 Route.post(
+                                "/api/v1/jobs/{id}/node-selector",
+                                TAG,
+                                "Changes the nodes that a waiting job or one of its roles may use",
+                                this::nodeSelector)
+                        .needs(AccessRole.SUBMITTER)
+                        .takes(NodeSelectorRequest.class)
+                        .replies(Job.class),
+                Route.post(
                                 "/api/v1/jobs/{id}/scale",
                                 TAG,
                                 "Changes how many workers an elastic job has",
@@ -299,36 +312,40 @@ public final class JobRoutes implements ResourceApi {
                     ? Reply.json(schedules.planned(request, file.schedule().get()))
                     : schedules.put(request, file.schedule().get());
         }
-        JobSpec spec = file.spec();
+        AdmittedCommand admitted = admit(request, file.spec());
+        JobSpec spec = admitted.firstJob();
         if (request.query().flag("dryRun")) {
-            asking.dryRun(submission(request, spec));
+            asking.dryRun(admitted::at);
             return Reply.json(
                     new JobDryRun(
-                            V1,
-                            "Job",
-                            new JobDryRun.Metadata(null, spec.name(), spec.labels()),
-                            JobSpecShape.of(spec),
-                            true,
-                            new Costs(views, now).estimate(spec, List.of())));
+                                    V1,
+                                    "Job",
+                                    new JobDryRun.Metadata(null, spec.name(), spec.labels()),
+                                    JobSpecShape.of(spec),
+                                    true,
+                                    new Costs(views, now).estimate(spec, List.of()))
+                            .withWarnings(admitted.warnings()));
         }
-        Asking.Done done = submit(request, spec);
+        Asking.Done done = asking.ask(admitted::at);
         JobImage job = job(done.subject());
         Reply.Full reply =
                 Reply.json(
                                 done.replayed() ? 200 : 201,
-                                new JobShape(views, controller.now()).full(job))
+                                new JobShape(views, controller.now())
+                                        .full(job)
+                                        .withWarnings(admitted.warnings()))
                         .with("Location", "/api/v1/jobs/" + job.id());
         return done.replayed() ? reply.with("Idempotency-Replayed", "true") : reply;
     }
 
     /// Submits under the request's key, when it has one.
     public Asking.Done submit(Request request, JobSpec spec) {
-        return asking.ask(submission(request, spec));
+        return asking.ask(admit(request, spec)::at);
     }
 
-    private static LongFunction<Command> submission(Request request, JobSpec spec) {
+    private AdmittedCommand admit(Request request, JobSpec spec) {
         Optional<Command.IdempotencyKey> key = IdempotencyKeys.of(request);
-        return at -> new Command.SubmitJob(at, spec, key);
+        return AdmittedCommand.of(controller, at -> new Command.SubmitJob(at, spec, key));
     }
 
     private JobImage job(Request request) {
@@ -434,6 +451,29 @@ public final class JobRoutes implements ResourceApi {
                             return JobFile.priority(fields, "priority");
                         });
         return act(id, at -> new Command.SetPriority(at, id, priority, Callers.by(request)));
+    }
+
+    private Reply nodeSelector(Request request) {
+        long id = JobNumbers.of(request, views);
+        LongFunction<Command> command =
+                Bodies.fields(
+                        request,
+                        fields -> {
+                            String selector = JobFile.nodeSelector(fields);
+                            String role = fields.remark("role").orElse("");
+                            return at ->
+                                    new Command.SetNodeSelector(
+                                            at, id, role, selector, Callers.by(request));
+                        });
+        asking.requireFeatureLevel(FeatureLevel.RULES, "changes of node selectors");
+        if (JobFeature.standsForPods(job(id).spec())) {
+            throw new ProblemException(
+                    Problem.of(
+                            ProblemCode.WRONG_STATE,
+                            "job %d stands for Kubernetes pods; set their nodeSelector instead"
+                                    .formatted(id)));
+        }
+        return act(id, command);
     }
 
     private Reply scale(Request request) {

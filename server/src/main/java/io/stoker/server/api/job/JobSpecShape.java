@@ -10,14 +10,21 @@ import io.stoker.model.FailureRules;
 import io.stoker.model.GpuRequest;
 import io.stoker.model.JobSpec;
 import io.stoker.model.Level;
+import io.stoker.model.LostAfter;
+import io.stoker.model.NodeSelector;
 import io.stoker.model.RetryRules;
 import io.stoker.model.Role;
 import io.stoker.model.StopRules;
 import io.stoker.model.TimeRules;
 import io.stoker.model.TopologyRules;
 import io.stoker.model.WorkerRequest;
+import io.stoker.model.WorkerSize;
 import io.stoker.model.Workload;
 import io.stoker.model.cost.WaitFor;
+import io.stoker.model.feature.JobFeature;
+import io.stoker.model.files.JobFiles;
+import io.stoker.model.interactive.Interactive;
+import io.stoker.model.interactive.Notification;
 import io.stoker.server.http.Json;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -32,6 +39,7 @@ public final class JobSpecShape {
     public static JobSpecification of(JobSpec spec) {
         WorkerRequest worker = spec.worker();
         int ranks = spec.launch().ranksPerWorker();
+        Interactive interactive = Interactive.of(spec.labels());
         return new JobSpecification(
                 Json.lower(spec.kind()),
                 Json.lower(spec.realm()),
@@ -50,7 +58,7 @@ public final class JobSpecShape {
                 variables(spec, true),
                 Json.orNull(spec.workingDirectory().orElse("")),
                 time(spec.time()),
-                retries(spec.retries(), spec.failures()),
+                retries(spec),
                 stop(spec.stop()),
                 elastic(spec.elastic()),
                 roles(spec),
@@ -71,7 +79,19 @@ public final class JobSpecShape {
                 Json.orNull(spec.logs().progressPattern()),
                 Json.secondsOrNull(spec.logs().keepMillis()),
                 spec.results().promised(),
-                Json.secondsOrNull(spec.results().keepMillis()));
+                Json.secondsOrNull(spec.results().keepMillis()),
+                spec.output().append(),
+                Json.orNull(NodeSelector.of(spec)),
+                interactive.ports(),
+                Json.secondsOrNull(interactive.idleMillis()),
+                WorkerSize.optedIn(spec),
+                Notification.of(spec.environment()).map(JobSpecShape::notification).orElse(null),
+                JobFeature.UPLOAD.usedBy(spec) ? spec.environment().get(JobFiles.UPLOAD) : null);
+    }
+
+    private static JobSpecification.Notify notification(Notification asked) {
+        return new JobSpecification.Notify(
+                asked.on(), Json.orNull(asked.webhook()), Json.orNull(asked.to()));
     }
 
     private static JobSpecification.Gpus gpus(GpuRequest gpus) {
@@ -121,7 +141,9 @@ public final class JobSpecShape {
                 time.waitFor() == WaitFor.NONE ? null : time.waitFor().word());
     }
 
-    private static JobSpecification.Retries retries(RetryRules rules, FailureRules failures) {
+    private static JobSpecification.Retries retries(JobSpec spec) {
+        RetryRules rules = spec.retries();
+        FailureRules failures = spec.failures();
         return new JobSpecification.Retries(
                 rules.maxRetries(),
                 rules.firstBackoffMillis() / 1000.0,
@@ -135,7 +157,8 @@ public final class JobSpecShape {
                 failures.killsOnBadExit(),
                 Json.secondsOrNull(failures.hangMillis()),
                 failures.noProgressRestarts(),
-                failures.rules().stream().map(JobSpecShape::rule).toList());
+                failures.rules().stream().map(JobSpecShape::rule).toList(),
+                Json.secondsOrNull(LostAfter.millis(spec)));
     }
 
     private static JobSpecification.RetryRule rule(FailureRules.Rule rule) {
@@ -175,9 +198,19 @@ public final class JobSpecShape {
                             role.workers(),
                             rank,
                             new JobSpecification.RoleGpus(
-                                    gpus.count(), gpus.milliEach(), gpus.memoryMib(), gpus.types()),
+                                    gpus.count(),
+                                    gpus.milliEach(),
+                                    gpus.memoryMib(),
+                                    gpus.types(),
+                                    !gpus.anyOrder(),
+                                    gpus.isolation().word(),
+                                    Json.orNull(gpus.mig())),
                             role.worker().cpuMilli(),
-                            role.worker().memoryMib()));
+                            role.worker().memoryMib(),
+                            role.worker().networkMbps(),
+                            role.worker().scratchMib(),
+                            role.worker().powerWatts(),
+                            Json.orNull(NodeSelector.of(spec, role.name()))));
             rank += role.workers();
         }
         return roles;

@@ -15,6 +15,7 @@ import io.stoker.server.api.resource.EventFamily;
 import io.stoker.server.api.resource.EventText;
 import io.stoker.server.api.resource.Names;
 import io.stoker.server.api.resource.ResourceApi;
+import io.stoker.server.http.AdmittedCommand;
 import io.stoker.server.http.Asking;
 import io.stoker.server.http.Bodies;
 import io.stoker.server.http.Callers;
@@ -186,14 +187,16 @@ public final class ScheduleRoutes implements ResourceApi {
 
     /// Makes or replaces the schedule; 201 when it is new.
     Reply put(Request request, ScheduleSpec spec) {
-        Asking.Done done = asking.ask(command(request, spec, IdempotencyKeys.of(request)));
+        var admitted =
+                AdmittedCommand.of(controller, command(request, spec, IdempotencyKeys.of(request)));
+        Asking.Done done = asking.ask(admitted::at);
         boolean replaced = done.subject() == 1;
         ScheduleImage made =
                 find(spec.name())
                         .orElseThrow(() ->
                                 new ProblemException(
                                         Problem.of(new Rejection.UnknownSchedule(spec.name()))));
-        Schedule body = shape(made, replaced, null);
+        Schedule body = shape(made, replaced, null).withWarnings(admitted.warnings());
         Reply.Full reply = Reply.json(replaced || done.replayed() ? 200 : 201, body);
         return (done.replayed() ? reply.with("Idempotency-Replayed", "true") : reply)
                 .with(
@@ -227,9 +230,12 @@ public final class ScheduleRoutes implements ResourceApi {
 
     /// {@return the schedule as it would be, not made}
     Schedule planned(Request request, ScheduleSpec spec) {
-        asking.dryRun(command(request, spec, IdempotencyKeys.of(request)));
+        var admitted =
+                AdmittedCommand.of(controller, command(request, spec, IdempotencyKeys.of(request)));
+        asking.dryRun(admitted::at);
         long nextAt = spec.cron().nextAfter(controller.now());
-        return shape(new ScheduleImage(spec, nextAt, 0, List.of()), null, true);
+        return shape(new ScheduleImage(spec, nextAt, 0, List.of()), null, true)
+                .withWarnings(admitted.warnings());
     }
 
     private Schedule shape(

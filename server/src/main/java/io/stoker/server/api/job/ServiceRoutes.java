@@ -20,6 +20,7 @@ import io.stoker.server.api.resource.EventFamily;
 import io.stoker.server.api.resource.EventText;
 import io.stoker.server.api.resource.ResourceApi;
 import io.stoker.server.api.resource.Topic;
+import io.stoker.server.http.AdmittedCommand;
 import io.stoker.server.http.Asking;
 import io.stoker.server.http.Bodies;
 import io.stoker.server.http.Callers;
@@ -226,19 +227,23 @@ public record ServiceRoutes(Asking asking) implements ResourceApi {
                 at ->
                         new ServiceCommand.PutService(
                                 at, spec, Callers.by(request), IdempotencyKeys.of(request));
+        var admitted = AdmittedCommand.of(asking.controller(), put);
         if (request.query().flag("dryRun")) {
-            asking.dryRun(put);
+            asking.dryRun(admitted::at);
             Service planned =
                     new Service(
                             spec, 0, List.of(), spec.scaling().min(), List.of(), ServiceStatus.NEW);
-            return Reply.json(shape().of(planned, views().service(spec.name()).isPresent(), true));
+            return Reply.json(
+                    shape().of(planned, views().service(spec.name()).isPresent(), true)
+                            .withWarnings(admitted.warnings()));
         }
-        Asking.Done done = asking.ask(put);
+        Asking.Done done = asking.ask(admitted::at);
         boolean replaced = done.subject() == 1;
         Reply.Full reply =
                 Reply.json(
                                 replaced || done.replayed() ? 200 : 201,
-                                shape().of(known(spec.name()), replaced, null))
+                                shape().of(known(spec.name()), replaced, null)
+                                        .withWarnings(admitted.warnings()))
                         .with("Location", PATH + "/" + spec.name());
         return done.replayed() ? reply.with("Idempotency-Replayed", "true") : reply;
     }

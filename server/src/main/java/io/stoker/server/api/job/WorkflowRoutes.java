@@ -8,6 +8,7 @@ import io.stoker.model.AccessRole;
 import io.stoker.model.Command;
 import io.stoker.model.Workflow;
 import io.stoker.server.api.resource.ResourceApi;
+import io.stoker.server.http.AdmittedCommand;
 import io.stoker.server.http.Asking;
 import io.stoker.server.http.Bodies;
 import io.stoker.server.http.IdempotencyKeys;
@@ -21,7 +22,6 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.LongFunction;
 
 /// `/api/v1/workflows`: several jobs in one request, all or none. What is made are jobs with the
 /// label `workflow`; nothing else is remembered of a workflow.
@@ -59,16 +59,18 @@ public final class WorkflowRoutes implements ResourceApi {
     Reply submit(Request request, Tree body) {
         Workflow workflow = Bodies.workflow(body, request, controller.now(), controller.views());
         var key = IdempotencyKeys.of(request);
-        LongFunction<Command> submission = at -> new Command.SubmitWorkflow(at, workflow, key);
+        var admitted =
+                AdmittedCommand.of(controller, at -> new Command.SubmitWorkflow(at, workflow, key));
         if (request.query().flag("dryRun")) {
-            asking.dryRun(submission);
-            return Reply.json(shape(workflow, List.of()));
+            asking.dryRun(admitted::at);
+            return Reply.json(shape(workflow, List.of()).withWarnings(admitted.warnings()));
         }
-        Asking.Done done = asking.ask(submission);
+        Asking.Done done = asking.ask(admitted::at);
         Reply.Full reply =
                 Reply.json(
                         done.replayed() ? 200 : 201,
-                        shape(workflow, workflow.numbers(done.subject())));
+                        shape(workflow, workflow.numbers(done.subject()))
+                                .withWarnings(admitted.warnings()));
         return done.replayed() ? reply.with("Idempotency-Replayed", "true") : reply;
     }
 

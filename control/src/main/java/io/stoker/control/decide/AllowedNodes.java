@@ -1,0 +1,150 @@
+package io.stoker.control.decide;
+
+import io.stoker.control.kubernetes.ForeignUses;
+import io.stoker.control.state.ClusterState;
+import io.stoker.control.state.Node;
+import io.stoker.model.FeatureLevel;
+import io.stoker.model.JobSpec;
+import io.stoker.model.NodeSelector;
+import io.stoker.model.NodeSpec;
+import io.stoker.model.Realm;
+import io.stoker.model.Rejection;
+import io.stoker.model.Role;
+import io.stoker.model.feature.Capability;
+import io.stoker.model.feature.JobFeature;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/// Whether the nodes that selectors and capabilities leave to a job could hold it when empty.
+final class AllowedNodes {
+    /// @param part the job, or one of its roles as a job
+    /// @param missing for each selected node that lacks a capability, the mask of what it lacks
+    private record Shortage(JobSpec part, long fitting, List<Integer> missing) {
+        /// Only a missing image and taints were always refused; other jobs wait for a node.
+        int awaited() {
+            int refused = (hasImage() ? Capability.UNTAINTED : Capability.HOST_PROGRAMS).bit();
+            return missing.stream()
+                    .filter(mask -> (mask & refused) == 0)
+                    .reduce(0, (a, b) -> a | b);
+        }
+
+        Rejection rejection() {
+            String implied = "!" + (hasImage() ? NodeSelector.TAINTED : NodeSelector.KUBERNETES);
+            String selector = both(NodeSelector.of(part), missing.isEmpty() ? "" : implied);
+            return new Rejection.NoSuchNodes(selector, least(part), fitting);
+        }
+
+        private boolean hasImage() {
+            return JobFeature.IMAGE.usedBy(part);
+        }
+    }
+
+    private AllowedNodes() {}
+
+    static Optional<Rejection> tooFew(ClusterState state, JobSpec job) {
+        for (Shortage shortage : shortages(state, ForeignUses.confined(state, job))) {
+            if (shortage.awaited() == 0) {
+                return Optional.of(shortage.rejection());
+            }
+        }
+        return Optional.empty();
+    }
+
+    /// {@return the warning for a job that waits for nodes with a capability}
+    static Optional<String> unsupported(ClusterState state, JobSpec job) {
+        int awaited = 0;
+        for (Shortage shortage : shortages(state, job)) {
+            awaited |= shortage.awaited();
+        }
+        return awaited == 0
+                ? Optional.empty()
+                : Optional.of(
+                        "too few nodes support %s, so %s waits; add or upgrade agents"
+                                .formatted(Capability.describe(awaited), job.name()));
+    }
+
+    /// {@return the warning for a job that may run as pods, which ignore some of its keys}
+    static Optional<String> ignoredInPods(ClusterState state, JobSpec job) {
+        if (state.foreign().isEmpty()
+                || job.realm() != Realm.REAL
+                || Capability.missingInPods(job) != 0) {
+            return Optional.empty();
+        }
+        List<String> keys = JobFeature.ignoredInPods(job);
+        if (keys.isEmpty()
+                || selected(state, job)
+                        .noneMatch(node -> node.labels().containsKey(NodeSelector.KUBERNETES))) {
+            return Optional.empty();
+        }
+        return Optional.of(
+                "%s: no effect on Kubernetes nodes; to avoid them, say nodeSelector: \"!%s\""
+                        .formatted(String.join(", ", keys), NodeSelector.KUBERNETES));
+    }
+
+    private static List<Shortage> shortages(ClusterState state, JobSpec job) {
+        // A pool may bring the nodes.
+        if (!state.pools().isEmpty() || !state.free().hasNodes(job.realm())) {
+            return List.of();
+        }
+        var found = new ArrayList<Shortage>();
+        shortage(state, job).ifPresent(found::add);
+        for (Role role : job.roles()) {
+            String own = NodeSelector.of(job, role.name());
+            if (!own.isEmpty() && state.featureLevel() >= FeatureLevel.RULES) {
+                JobSpec alone =
+                        job.toBuilder()
+                                .roles(List.of())
+                                .workers(role.workers())
+                                .worker(role.worker())
+                                .build();
+                shortage(state, NodeSelector.with(alone, "", both(NodeSelector.of(job), own)))
+                        .ifPresent(found::add);
+            }
+        }
+        return found;
+    }
+
+    private static Optional<Shortage> shortage(ClusterState state, JobSpec part) {
+        var selections = state.scheduling().windows().selections();
+        String selector = NodeSelector.of(part);
+        boolean old = state.featureLevel() < FeatureLevel.RULES;
+        if (selector.isEmpty() && (old || selections.excluded(part).isEmpty())) {
+            return Optional.empty();
+        }
+        // Older controllers cannot read a longer selector, so it matches no node.
+        long fitting =
+                old && selector.length() > NodeSelector.MAX_LENGTH ? 0 : selections.capacity(part);
+        if (fitting >= least(part)) {
+            return Optional.empty();
+        }
+        int needed = old ? 0 : Capability.neededBy(part);
+        List<Integer> missing =
+                selected(state, part)
+                        .map(node -> needed & Capability.lackedBy(node))
+                        .filter(mask -> mask != 0)
+                        .toList();
+        return selector.isEmpty() && missing.isEmpty()
+                ? Optional.empty()
+                : Optional.of(new Shortage(part, fitting, missing));
+    }
+
+    private static Stream<NodeSpec> selected(ClusterState state, JobSpec job) {
+        Stream<NodeSpec> nodes = state.nodesByName().values().stream().map(Node::spec);
+        String selector = NodeSelector.of(job);
+        try {
+            return selector.isEmpty() ? nodes : nodes.filter(NodeSelector.parse(selector)::matches);
+        } catch (IllegalArgumentException malformed) {
+            return Stream.empty();
+        }
+    }
+
+    private static int least(JobSpec job) {
+        return job.elastic().active() ? job.elastic().minWorkers() : job.places();
+    }
+
+    private static String both(String selector, String other) {
+        return selector.isEmpty() || other.isEmpty() ? selector + other : selector + "," + other;
+    }
+}

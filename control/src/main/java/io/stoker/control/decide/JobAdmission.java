@@ -1,0 +1,73 @@
+package io.stoker.control.decide;
+
+import io.stoker.control.state.ClusterState;
+import io.stoker.model.CarriedJobs;
+import io.stoker.model.Command;
+import io.stoker.model.JobSpec;
+import io.stoker.model.Rejection;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/// The checks of a new job that need the replicated state, for every way to submit one.
+public final class JobAdmission {
+    private interface Check {
+        Optional<Rejection> refuses(ClusterState state, JobSpec job);
+    }
+
+    /// The first refusal is the answer, also in a replay: gate a new check on a feature level.
+    private static final List<Check> CHECKS =
+            List.of(
+                    JobAdmission::duplicateTaskId,
+                    JobAdmission::unknownQueue,
+                    ReservationDecisions::refuses,
+                    AllowedNodes::tooFew,
+                    DependencyDecisions::unknown);
+
+    private JobAdmission() {}
+
+    /// {@return why a job may not be submitted}
+    static Optional<Rejection> refuses(ClusterState state, JobSpec job) {
+        return refusesAtAnySize(state, job)
+                .or(() -> Optional.ofNullable(GangSizes.tooLarge(state, 0, job)));
+    }
+
+    /// For a single job, which is recorded as rejected when it is only too large.
+    static Optional<Rejection> refusesAtAnySize(ClusterState state, JobSpec job) {
+        for (Check check : CHECKS) {
+            Optional<Rejection> refusal = check.refuses(state, job);
+            if (refusal.isPresent()) {
+                return refusal;
+            }
+        }
+        return Optional.empty();
+    }
+
+    /// {@return what the submitter should know if this command is accepted}
+    public static List<String> warnings(ClusterState state, Command command) {
+        var warnings = new ArrayList<String>();
+        for (JobSpec job : CarriedJobs.of(command)) {
+            // The cluster may have changed by the time that a schedule is due.
+            if (command instanceof Command.PutSchedule) {
+                refuses(state, job)
+                        .map(why -> "a run would be refused now: " + why.message())
+                        .ifPresent(warnings::add);
+            }
+            AllowedNodes.unsupported(state, job).ifPresent(warnings::add);
+            AllowedNodes.ignoredInPods(state, job).ifPresent(warnings::add);
+        }
+        return warnings;
+    }
+
+    private static Optional<Rejection> duplicateTaskId(ClusterState state, JobSpec job) {
+        return job.externalId()
+                .map(state.externalIds()::get)
+                .map(taken -> new Rejection.DuplicateTaskId(job.externalId().orElseThrow(), taken));
+    }
+
+    static Optional<Rejection> unknownQueue(ClusterState state, JobSpec job) {
+        return state.queues().containsKey(job.queue())
+                ? Optional.empty()
+                : Optional.of(new Rejection.UnknownQueue(job.queue()));
+    }
+}

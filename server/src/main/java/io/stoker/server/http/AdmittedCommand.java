@@ -1,0 +1,129 @@
+package io.stoker.server.http;
+
+import io.stoker.model.CarriedJobs;
+import io.stoker.model.Command;
+import io.stoker.model.FeatureLevel;
+import io.stoker.model.JobSpec;
+import io.stoker.model.ServiceCommand;
+import io.stoker.model.feature.JobFeature;
+import io.stoker.model.interactive.Notification;
+import io.stoker.server.port.Controller;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.LongFunction;
+import java.util.stream.Stream;
+
+/// A command whose jobs have passed the checks that need this controller's settings or history.
+/// Every way to submit goes through it; `JobAdmission` has the checks that need the state.
+public final class AdmittedCommand {
+    /// May change the job, add a warning, or throw a [ProblemException].
+    private interface Check {
+        JobSpec apply(AdmittedCommand command, JobSpec job);
+    }
+
+    private static final List<Check> CHECKS =
+            List.of(
+                    AdmittedCommand::featureLevel,
+                    AdmittedCommand::webhook,
+                    AdmittedCommand::reservedNames,
+                    AdmittedCommand::oldDependencies);
+    private static final int MAX_WARNINGS = 20;
+
+    private final Controller controller;
+    private final LongFunction<Command> commandAt;
+    private final boolean refusesWebhooks;
+    private final List<JobSpec> jobs = new ArrayList<>();
+    private final List<String> warnings = new ArrayList<>();
+    private CompletableFuture<List<String>> stateWarnings =
+            CompletableFuture.completedFuture(List.of());
+
+    private AdmittedCommand(
+            Controller controller, LongFunction<Command> commandAt, boolean sbatch) {
+        this.controller = controller;
+        this.commandAt = commandAt;
+        Command command = commandAt.apply(controller.now());
+        // These two were always accepted with any webhook, which delivery checks again.
+        this.refusesWebhooks = !sbatch && !(command instanceof ServiceCommand);
+        for (JobSpec written : CarriedJobs.of(command)) {
+            JobSpec job = written;
+            for (Check check : CHECKS) {
+                job = check.apply(this, job);
+            }
+            jobs.add(job);
+        }
+    }
+
+    /// @throws ProblemException when a job is refused
+    public static AdmittedCommand of(Controller controller, LongFunction<Command> commandAt) {
+        return new AdmittedCommand(controller, commandAt, false).askState();
+    }
+
+    /// The same for `sbatch` inside a job.
+    public static AdmittedCommand ofSbatch(Controller controller, LongFunction<Command> commandAt) {
+        return new AdmittedCommand(controller, commandAt, true).askState();
+    }
+
+    /// {@return the job as it would be submitted; the caller needs no right to submit}
+    public static JobSpec preview(Controller controller, JobSpec job) {
+        return new AdmittedCommand(controller, at -> submission(at, job), false).firstJob();
+    }
+
+    /// Not awaited here, so that a submission waits for the brain's thread only once.
+    private AdmittedCommand askState() {
+        stateWarnings = controller.warnings(at(controller.now()));
+        return this;
+    }
+
+    /// {@return the command to propose}
+    public Command at(long at) {
+        return CarriedJobs.with(commandAt.apply(at), jobs);
+    }
+
+    public JobSpec firstJob() {
+        return jobs.getFirst();
+    }
+
+    public List<String> warnings() {
+        return Stream.concat(warnings.stream(), Asking.await(stateWarnings).stream())
+                .distinct()
+                .limit(MAX_WARNINGS)
+                .toList();
+    }
+
+    private static Command submission(long at, JobSpec job) {
+        return new Command.SubmitJob(at, job, Optional.empty());
+    }
+
+    private JobSpec featureLevel(JobSpec job) {
+        new Asking(controller)
+                .requireFeatureLevel(
+                        FeatureLevel.of(List.of(submission(0, job))), "the keys of " + job.name());
+        return job;
+    }
+
+    private JobSpec webhook(JobSpec job) {
+        Optional<String> refusal =
+                Notification.of(job.environment())
+                        .map(Notification::webhook)
+                        .filter(url -> !url.isEmpty())
+                        .flatMap(controller.notifyRules()::refuses)
+                        .map(why -> "notify.webhook: " + why);
+        if (refusal.isPresent() && refusesWebhooks) {
+            throw new ProblemException(Problem.of(ProblemCode.INVALID_FIELD, refusal.get()));
+        }
+        refusal.ifPresent(warnings::add);
+        return job;
+    }
+
+    private JobSpec reservedNames(JobSpec job) {
+        warnings.addAll(JobFeature.malformed(job));
+        return job;
+    }
+
+    private JobSpec oldDependencies(JobSpec job) {
+        return job.withDependencies(
+                OldDependencies.resolve(job.dependencies(), controller.views(), controller.now()));
+    }
+}

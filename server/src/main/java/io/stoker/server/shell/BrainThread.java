@@ -1,0 +1,369 @@
+package io.stoker.server.shell;
+
+import io.stoker.control.Effect;
+import io.stoker.control.Input;
+import io.stoker.control.Outcome;
+import io.stoker.control.SteadyClock;
+import io.stoker.control.bounds.Invariant;
+import io.stoker.control.loop.PlanningFailure;
+import io.stoker.control.replica.ControllerCore;
+import io.stoker.control.replica.Reply;
+import io.stoker.control.state.ClusterState;
+import io.stoker.model.Command;
+import io.stoker.model.StateImage;
+import io.stoker.raft.api.JournalException;
+import io.stoker.scheduler.explain.PlanNotes;
+import io.stoker.server.history.Recorder;
+import io.stoker.server.port.Controller;
+import io.stoker.server.port.JournalPort;
+import io.stoker.server.port.LeadListener;
+import io.stoker.server.view.ViewStore;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.LongFunction;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// The one thread that steps the brain. Each turn takes a batch of messages, updates the views, and
+/// only then lets anything out: events, orders and replies.
+final class BrainThread {
+    private static final Logger LOG = LoggerFactory.getLogger(BrainThread.class);
+    private static final int MOST_MESSAGES_PER_TURN = 4_096;
+
+    // Shared with LiveShell, on any thread.
+    final ViewStore views;
+    final List<LeadListener> leadListeners = new CopyOnWriteArrayList<>();
+    final CompletableFuture<Throwable> broken = new CompletableFuture<>();
+    final PlanRefusals refusals = new PlanRefusals();
+    volatile JournalPort journal = new NoJournalYet();
+    volatile LongFunction<Optional<StateImage>> stateBefore = _ -> Optional.empty();
+
+    private final ShellConfig config;
+    private final Fleets fleets;
+    private final LinkedBlockingQueue<Message> inbox = new LinkedBlockingQueue<>();
+    private final AtomicInteger waiting = new AtomicInteger();
+    private final Thread thread;
+    private volatile boolean stopping;
+    private volatile long term;
+    private volatile long appliedIndex;
+    private volatile long appends;
+    private volatile long commands;
+
+    // Used by this thread alone.
+    private final ControllerCore core;
+    private final @Nullable Recorder recorder;
+    private final HeapRoom heap = HeapRoom.ofThisProcess();
+
+    BrainThread(
+            ShellConfig config, InstantSource clock, Fleets fleets, @Nullable Recorder recorder) {
+        this.config = config;
+        this.fleets = fleets;
+        this.recorder = recorder;
+        long suspectMillis = config.brain().suspectAfterMillis();
+        this.core =
+                new ControllerCore(
+                        config.brain(),
+                        config.mostCommandsPerEntry(),
+                        config.mostEntriesInFlight(),
+                        () -> new SteadyClock(clock::millis, System::nanoTime, suspectMillis),
+                        new Host());
+        this.views = new ViewStore(core.state());
+        this.thread = Thread.ofPlatform().name("stoker-brain").daemon(true).unstarted(this::run);
+    }
+
+    void start() {
+        thread.start();
+    }
+
+    void stop() {
+        stopping = true;
+        thread.interrupt();
+        try {
+            thread.join(TimeUnit.SECONDS.toMillis(5));
+        } catch (InterruptedException hurried) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    void fail(Exception why) {
+        LOG.error("stopping: {}", why.getMessage(), why);
+        stopping = true;
+        broken.complete(why);
+        thread.interrupt();
+    }
+
+    void post(Message message) {
+        inbox.add(message);
+    }
+
+    void read(Consumer<ClusterState> reader) {
+        post(new Message.Run(() -> reader.accept(core.state())));
+    }
+
+    /// {@return what a function makes of the state; its failure does not stop the thread}
+    <T> CompletableFuture<T> compute(Function<ClusterState, T> function) {
+        return CompletableFuture.supplyAsync(
+                () -> function.apply(core.state()), work -> post(new Message.Run(work)));
+    }
+
+    void afterTurn(Runnable work) {
+        post(new Message.Run(() -> core.afterTurn(work)));
+    }
+
+    long term() {
+        return term;
+    }
+
+    Controller.JournalStats journalStats() {
+        return new Controller.JournalStats(appliedIndex, journal.sizeBytes(), appends, commands);
+    }
+
+    CompletableFuture<Outcome> enqueue(LongFunction<Command> commandAt, boolean dryRun) {
+        var answer = new CompletableFuture<Outcome>();
+        if (waiting.incrementAndGet() > config.mostWaitingRequests()) {
+            waiting.decrementAndGet();
+            answer.completeExceptionally(
+                    new Controller.OverloadedException(
+                            "%d requests wait for the journal; try again in a second"
+                                    .formatted(config.mostWaitingRequests())));
+            return answer;
+        }
+        inbox.add(new Message.Ask(commandAt, dryRun, answer));
+        return answer;
+    }
+
+    private void run() {
+        var batch = new ArrayList<Message>();
+        try {
+            while (!stopping) {
+                take(batch);
+                long now = core.now();
+                for (Message message : batch) {
+                    handle(now, message);
+                    if (message instanceof Message.Lead) {
+                        now = core.now();
+                    }
+                }
+                batch.clear();
+                core.wakeIfDue(now);
+                views.scaling(now, core::scaling);
+                views.health(core.health());
+                views.flush(core.state(), core.leading());
+
+                if (recorder != null) {
+                    recorder.turn(core.state(), core.leading());
+                }
+                core.flush();
+            }
+        } catch (InterruptedException stopped) {
+            LOG.debug("the brain's thread was asked to stop");
+        } catch (Invariant.Violation bug) {
+            LOG.error("stopping: an invariant does not hold. {}", bug.getMessage(), bug);
+            broken.complete(bug);
+        } catch (RuntimeException | Error bug) {
+            LOG.error("stopping: {}", bug.toString(), bug);
+            broken.complete(bug);
+        }
+        var end =
+                JournalException.unknownOutcome(
+                        "no answer came", new JournalException("the controller stopped"));
+        core.abandon(end);
+    }
+
+    private void take(List<Message> batch) throws InterruptedException {
+        long wait = core.idleMillis();
+        Message first = wait <= 0 ? inbox.poll() : inbox.poll(wait, TimeUnit.MILLISECONDS);
+        if (first != null) {
+            batch.add(first);
+            inbox.drainTo(batch, MOST_MESSAGES_PER_TURN);
+        }
+    }
+
+    private void handle(long now, Message message) {
+        switch (message) {
+            case Message.ForBrain m -> core.tell(now, m.input());
+            case Message.Lead m -> lead(m);
+            case Message.Ask m -> ask(now, m);
+            case Message.Entry m -> entry(now, m);
+            case Message.Restored m -> {
+                core.restore(m.image());
+                views.reset(core.state(), m.image());
+                if (recorder != null) {
+                    recorder.restored(core.state());
+                }
+                appliedIndex = core.state().appliedIndex();
+                m.done().complete(null);
+            }
+            case Message.ImageWanted m -> m.image().complete(core.state().image());
+            case Message.AppendFailed m -> {
+                LOG.warn("an entry was not committed: {}", m.why().toString());
+                core.appendFailed(
+                        m.requestIds(),
+                        m.why(),
+                        !(m.why() instanceof JournalException known) || known.maybeCommitted());
+            }
+            case Message.AppendDone() -> core.appended();
+            case Message.Run m -> m.work().run();
+        }
+    }
+
+    private void lead(Message.Lead m) {
+        if (m.leads()) {
+            core.lead(m.term());
+            LOG.info("this controller leads (term {})", m.term());
+        } else if (core.leading()) {
+            core.follow();
+            views.rest();
+            LOG.info("this controller follows");
+        }
+        term = m.leads() ? m.term() : 0;
+        core.afterTurn(() -> leadListeners.forEach(one -> one.leads(m.leads())));
+    }
+
+    private void ask(long now, Message.Ask m) {
+        Reply reply =
+                (outcome, failure) -> {
+                    waiting.decrementAndGet();
+                    if (outcome != null) {
+                        m.answer().complete(outcome);
+                    } else {
+                        m.answer().completeExceptionally(failure);
+                    }
+                };
+        Command command;
+        try {
+            command = m.commandAt().apply(now);
+            heap.require(now, command);
+            if (m.dryRun()) {
+                reply.accept(core.dryRun(command), null);
+                return;
+            }
+        } catch (RuntimeException refused) {
+            reply.accept(null, refused);
+            return;
+        }
+        core.request(now, command, reply);
+    }
+
+    private void entry(long now, Message.Entry m) {
+        for (int i = 0; i < m.commands().size(); i++) {
+            var committed =
+                    new Input.Committed(m.firstIndex() + i, m.commands().get(i), m.requestIds()[i]);
+            try {
+                if (recorder != null) {
+                    recorder.begin(core.state());
+                }
+                core.tell(now, committed);
+                if (recorder != null) {
+                    recorder.end(core.state());
+                }
+            } catch (Invariant.CommandFailure bug) {
+                skip(now, committed, bug);
+            }
+        }
+        appliedIndex = core.state().appliedIndex();
+        core.afterTurn(() -> m.applied().complete(null));
+    }
+
+    /// Stopping would not help: every controller would stop here, and again at each start.
+    private void skip(long now, Input.Committed failed, Invariant.CommandFailure bug) {
+        LOG.error(
+                "command {} ({}) failed and is skipped; please report it",
+                failed.index(),
+                failed.command().getClass().getSimpleName(),
+                bug);
+        StateImage before = stateBefore.apply(failed.index()).orElseThrow(() -> bug);
+        core.skip(now, failed, before, bug);
+        if (recorder != null) {
+            recorder.begin(core.state());
+            recorder.end(core.state());
+        }
+    }
+
+    private final class Host implements ControllerCore.Host {
+        @Override
+        public void append(List<Command> entry, long[] ids) {
+            journal.append(entry, ids)
+                    .whenComplete((_, failure) ->
+                            inbox.add(
+                                    failure == null
+                                            ? new Message.AppendDone()
+                                            : new Message.AppendFailed(ids, failure)));
+            appends++;
+            commands += entry.size();
+        }
+
+        @Override
+        public void effect(Effect effect) {
+            switch (effect) {
+                case Effect.Propose e -> {
+                    if (e.command() instanceof Command.CommitPlan plan) {
+                        note(plan);
+                    }
+                }
+                case Effect.Send e -> core.afterTurn(() -> fleets.send(e.order()));
+                case Effect.Publish e -> {
+                    views.publish(e.index(), e.at(), e.event(), core.state());
+                    if (recorder != null) {
+                        recorder.published(e.event(), core.state());
+                    }
+                }
+                case Effect.Explain e -> views.explain(e.report());
+                case Effect.Recorded e -> {
+                    views.decisions().record(e, core.state().policy());
+                    if (core.leading()) {
+                        refusals.record(e);
+                    }
+                }
+                case Effect.Answer _, Effect.WakeAt _ -> {}
+            }
+        }
+
+        @Override
+        public boolean hasPeers() {
+            return journal.members().several();
+        }
+
+        @Override
+        public void planningFailed(PlanningFailure bug) {
+            LOG.error(
+                    "planning failed, so no job starts for {} s; running jobs go on. Please report it, and hold the newest jobs or undo the newest change of policy",
+                    ControllerCore.PLANNING_PAUSE_MILLIS / 1_000,
+                    bug);
+        }
+    }
+
+    /// The state is still the one that the plan was made from.
+    private void note(Command.CommitPlan plan) {
+        ClusterState state = core.state();
+        PlanNotes notes = PlanNotes.of(state.scheduling(), state.policy(), plan.plan(), plan.at());
+        views.decisions().proposed(plan.plan(), notes);
+    }
+
+    /// Stands in until the journal is open: nothing can be appended yet.
+    private static final class NoJournalYet implements JournalPort {
+        @Override
+        public CompletableFuture<?> append(List<Command> entry, long[] requestIds) {
+            return CompletableFuture.failedFuture(
+                    new IllegalStateException("the journal is not open yet"));
+        }
+
+        @Override
+        public long sizeBytes() {
+            return 0;
+        }
+
+        @Override
+        public void close() {}
+    }
+}

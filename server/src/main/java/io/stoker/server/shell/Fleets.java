@@ -1,0 +1,54 @@
+package io.stoker.server.shell;
+
+import io.stoker.control.Fleet;
+import io.stoker.model.Order;
+import io.stoker.server.port.JobSignals;
+import io.stoker.server.port.NodeLogs;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Finds the fleet of a node, for orders, signals and logs. Safe for any thread.
+final class Fleets {
+    private static final Logger LOG = LoggerFactory.getLogger(Fleets.class);
+
+    private final List<Fleet> fleets = new CopyOnWriteArrayList<>();
+    private volatile NodeLogs logs = NodeLogs.NONE;
+
+    void add(Fleet fleet) {
+        fleets.add(fleet);
+    }
+
+    void defaultLogs(NodeLogs reader) {
+        logs = reader;
+    }
+
+    void send(Order order) {
+        for (Fleet fleet : fleets) {
+            if (fleet.owns(order.nodeId())) {
+                fleet.carryOut(order);
+                return;
+            }
+        }
+        LOG.debug("node {} is not connected; its order waits until it is", order.nodeId());
+    }
+
+    boolean tell(long jobId, JobSignals.Notice notice) {
+        return fleets.stream()
+                .anyMatch(fleet -> fleet instanceof JobSignals nodes && nodes.tell(jobId, notice));
+    }
+
+    NodeLogs logsOf(int nodeId) {
+        for (Fleet fleet : fleets) {
+            if (fleet instanceof NodeLogs own && fleet.owns(nodeId)) {
+                return own;
+            }
+        }
+        return logs;
+    }
+
+    void close() {
+        fleets.forEach(Fleet::close);
+    }
+}

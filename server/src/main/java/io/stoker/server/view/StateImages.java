@@ -1,0 +1,213 @@
+package io.stoker.server.view;
+
+import io.stoker.control.state.ClusterState;
+import io.stoker.model.AccessImage;
+import io.stoker.model.Event;
+import io.stoker.model.FaultImage;
+import io.stoker.model.FeatureLevel;
+import io.stoker.model.GeneratorSpec;
+import io.stoker.model.JobImage;
+import io.stoker.model.NodeImage;
+import io.stoker.model.PolicySpec;
+import io.stoker.model.PowerBudget;
+import io.stoker.model.PriceEvent;
+import io.stoker.model.QueueSpec;
+import io.stoker.model.Resource;
+import io.stoker.model.StateImage;
+import io.stoker.model.Subject;
+import io.stoker.model.SuspendedNode;
+import io.stoker.scheduler.running.QueueUse;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListMap;
+
+/// Images of the replicated state. Events mark what they touch, and [#update] renews that. Written
+/// by the brain's thread; [ViewStore] reads the fields on any thread.
+final class StateImages {
+    final ConcurrentSkipListMap<String, QueueUse> uses = new ConcurrentSkipListMap<>();
+    final ConcurrentSkipListMap<Long, JobImage> jobs = new ConcurrentSkipListMap<>();
+    final ConcurrentSkipListMap<Integer, NodeImage> nodes = new ConcurrentSkipListMap<>();
+    volatile List<PowerBudget> powerBudgets = List.of();
+    final ConcurrentSkipListMap<String, QueueSpec> queues = new ConcurrentSkipListMap<>();
+    final ConcurrentSkipListMap<Long, FaultImage> faults = new ConcurrentSkipListMap<>();
+    final ConcurrentHashMap<String, Long> externalIds = new ConcurrentHashMap<>();
+    final ConcurrentHashMap<String, Integer> nodeNames = new ConcurrentHashMap<>();
+    final MovingJobs moving = new MovingJobs();
+    volatile PolicySpec policy = PolicySpec.DEFAULT;
+    volatile AccessBook access = AccessBook.of(AccessImage.NONE);
+    volatile GeneratorSpec generator = GeneratorSpec.OFF;
+    volatile long index;
+    volatile int featureLevel = FeatureLevel.FIRST;
+    private final Map<String, Map<String, Resource>> resources = new ConcurrentHashMap<>();
+
+    // Owned by the brain's thread.
+    private final Set<Long> touchedJobs = new LinkedHashSet<>();
+    private final Set<Integer> touchedNodes = new LinkedHashSet<>();
+    private final Set<String> touchedQueues = new LinkedHashSet<>();
+    private final Set<Long> touchedFaults = new LinkedHashSet<>();
+    private final Set<Subject> touchedResources = new LinkedHashSet<>();
+    private boolean touchedPower;
+    private boolean touchedAccess;
+
+    StateImages(ClusterState state, StateImage image) {
+        powerBudgets = image.powerBudgets();
+        image.allResources()
+                .forEach(one -> ofKind(one.subject().kind()).put(one.subject().id(), one));
+        image.jobs().forEach(job -> show(state.restoredImage(job)));
+        image.nodes().forEach(this::show);
+        image.queues().forEach(queue -> queues.put(queue.name(), queue));
+        touchedQueues.addAll(queues.keySet());
+        showUses(state);
+        image.faults().forEach(fault -> faults.put(fault.id(), fault));
+        access = AccessBook.of(image.access());
+        policy = image.policy();
+        generator = image.generator();
+        index = image.appliedIndex();
+        featureLevel = image.featureLevel();
+    }
+
+    private void show(JobImage job) {
+        jobs.put(job.id(), job);
+        moving.show(job);
+        job.spec().externalId().ifPresent(id -> externalIds.put(id, job.id()));
+    }
+
+    private void show(NodeImage node) {
+        nodes.put(node.id(), node);
+        nodeNames.put(node.spec().name(), node.id());
+    }
+
+    void touch(Event event, ClusterState state) {
+        switch (event) {
+            case Event.JobEvent e -> touchJob(e, state);
+            case Event.NodeEvent e -> touchedNodes.add(e.nodeId());
+            case Event.FaultEvent e -> {
+                touchedFaults.add(e.faultId());
+                state.fault(e.faultId()).ifPresent(fault -> touchedNodes.add(fault.nodeId()));
+            }
+            case Event.QueueEvent e -> touchedQueues.add(e.name());
+            case PriceEvent e -> {
+                touchedQueues.addAll(queues.keySet());
+                touchedResources.add(e.subject());
+            }
+            case Event.PowerEvent _ -> touchedPower = true;
+            case Event.AccessEvent _ -> touchedAccess = true;
+            case Event.ClusterEvent _ -> touchedQueues.addAll(queues.keySet());
+            case Event.KeyEvent _ -> {}
+            default -> touchedResources.add(event.subject());
+        }
+    }
+
+    private void touchJob(Event.JobEvent event, ClusterState state) {
+        touchedJobs.add(event.jobId());
+        switch (event) {
+            case Event.GangPlaced e -> {
+                state.queueOf(e.jobId()).ifPresent(touchedQueues::add);
+                e.workers().forEach(worker -> touchedNodes.add(worker.nodeId()));
+            }
+            case Event.GangGrown e -> {
+                state.queueOf(e.jobId()).ifPresent(touchedQueues::add);
+                e.joining().forEach(worker -> touchedNodes.add(worker.nodeId()));
+            }
+            case Event.CheckpointReported _, Event.JobFinished _ ->
+                    state.queueOf(event.jobId()).ifPresent(touchedQueues::add);
+            case Event.AllocationReleased e -> {
+                state.queueOf(e.jobId()).ifPresent(touchedQueues::add);
+                touchedNodes.add(state.nodeOf(e.jobId(), e.epoch(), e.rank()));
+            }
+            default -> {}
+        }
+    }
+
+    Map<String, Resource> ofKind(String kind) {
+        return resources.computeIfAbsent(kind, _ -> new ConcurrentSkipListMap<>());
+    }
+
+    private void showUses(ClusterState state) {
+        for (String name : touchedQueues) {
+            if (queues.containsKey(name)) {
+                uses.put(name, state.scheduling().use(name));
+            } else {
+                uses.remove(name);
+            }
+        }
+        touchedQueues.clear();
+    }
+
+    /// Readers take no lock, so what is named comes before what names it: a job before its service.
+    void update(ClusterState state) {
+        showSettings(state);
+        showJobs(state);
+        showNodes(state);
+        showFaults(state);
+        for (Subject subject : touchedResources) {
+            ofKind(subject.kind())
+                    .compute(subject.id(), (_, _) -> state.resource(subject).orElse(null));
+        }
+        touchedResources.clear();
+        index = state.appliedIndex();
+    }
+
+    private void showSettings(ClusterState state) {
+        policy = state.policy();
+        generator = state.generator();
+        featureLevel = state.featureLevel();
+        if (touchedPower) {
+            powerBudgets = List.copyOf(state.powerBudgets().values());
+            touchedPower = false;
+        }
+        if (touchedAccess) {
+            access = AccessBook.of(state.access());
+            touchedAccess = false;
+        }
+        touchedQueues.forEach(name -> queues.compute(name, (_, _) -> state.queues().get(name)));
+        showUses(state);
+    }
+
+    private void showJobs(ClusterState state) {
+        Set<Long> touchedArrays = new LinkedHashSet<>();
+        for (long id : touchedJobs) {
+            Optional<JobImage> image = state.jobImage(id);
+            if (image.isPresent()) {
+                show(image.get());
+                image.get().spec().task().ifPresent(task -> touchedArrays.add(task.arrayId()));
+            } else {
+                JobImage gone = jobs.remove(id);
+                if (gone != null) {
+                    gone.spec().externalId().ifPresent(externalIds::remove);
+                }
+            }
+        }
+        touchedJobs.clear();
+        touchedArrays.forEach(id -> state.jobImage(id).ifPresent(this::show));
+    }
+
+    private void showNodes(ClusterState state) {
+        for (int id : touchedNodes) {
+            ofKind(SuspendedNode.KIND)
+                    .compute(Integer.toString(id), (_, _) -> state.suspended().get(id));
+            Optional<NodeImage> image = state.nodeImage(id);
+            if (image.isPresent()) {
+                show(image.get());
+            } else {
+                NodeImage gone = nodes.remove(id);
+                if (gone != null) {
+                    nodeNames.remove(gone.spec().name());
+                }
+            }
+        }
+        touchedNodes.clear();
+    }
+
+    private void showFaults(ClusterState state) {
+        if (!touchedFaults.isEmpty()) {
+            touchedFaults.forEach(id -> state.fault(id).ifPresent(fault -> faults.put(id, fault)));
+            faults.keySet().removeIf(id -> state.fault(id).isEmpty());
+            touchedFaults.clear();
+        }
+    }
+}
