@@ -11,7 +11,9 @@ import io.stoker.model.TopologyRules;
 import io.stoker.model.WorkerRequest;
 import io.stoker.scheduler.job.Endings;
 import io.stoker.scheduler.job.RunningGang;
+import java.util.BitSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /// Free capacity of every node, indexed so that finding a node never looks at all nodes.
@@ -134,6 +136,7 @@ public final class FreeIndex {
     /// count as busy for it. There must be room, and no open transaction.
     public void withhold(Allocation part, int sign) {
         hold(part, sign);
+        roster.idle.withhold(part, sign);
         roster.grew(realmOf(part.nodeId()));
     }
 
@@ -355,6 +358,15 @@ public final class FreeIndex {
         return classAt(node).mostWorkersOn(request, nodes.sizes[node]);
     }
 
+    public IdleIndex idle() {
+        return roster.idle;
+    }
+
+    /// {@return nodes by the mask of the capabilities that they lack; read only}
+    public Map<Integer, BitSet> lacking() {
+        return roster.lacking;
+    }
+
     public Domains domains() {
         return roster.domains();
     }
@@ -490,12 +502,14 @@ public final class FreeIndex {
     /// Sets or changes the power budget of a domain.
     public void budget(PowerBudget budget) {
         power.put(budget);
+        roster.idle.budgetsChanged();
         stir();
     }
 
     /// Lifts the power budget of a domain.
     public void unbudget(Level level, String domain) {
         power.remove(level, domain);
+        roster.idle.budgetsChanged();
         stir();
     }
 

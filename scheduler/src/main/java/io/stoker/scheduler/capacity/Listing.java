@@ -1,6 +1,9 @@
 package io.stoker.scheduler.capacity;
 
+import java.util.BitSet;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 
 /// Which nodes searches may find: a node is in its class's pools while it is open and nothing
 /// leaves it out for a time. Beside [FreeIndex], which changes what is free, the only one that
@@ -9,6 +12,7 @@ public final class Listing {
 
     private final NodeTable nodes;
     private final NodeClasses classes;
+    private Map<String, BitSet> shutByRole = new TreeMap<>();
 
     Listing(NodeTable nodes, NodeClasses classes) {
         this.nodes = nodes;
@@ -86,5 +90,16 @@ public final class Listing {
         nodes.faulty[node] = gpuMask & own.allGpus();
         list(node, own);
         nodes.reprint(node);
+    }
+
+    /// Leaves nodes out for single roles of the gang that is placed next, in place of those that
+    /// were.
+    public void shutForRoles(Map<String, BitSet> nodesByRole) {
+        shutByRole = nodesByRole;
+    }
+
+    /// {@return the nodes that are left out for one role alone; read only}
+    public BitSet shutFor(String role) {
+        return shutByRole.getOrDefault(role, new BitSet());
     }
 }

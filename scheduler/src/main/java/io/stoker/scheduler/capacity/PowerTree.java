@@ -2,6 +2,7 @@ package io.stoker.scheduler.capacity;
 
 import io.stoker.model.Level;
 import io.stoker.model.NodeSpec;
+import io.stoker.model.PendingReason;
 import io.stoker.model.PowerBudget;
 import io.stoker.model.Realm;
 import java.util.ArrayList;
@@ -26,6 +27,7 @@ public final class PowerTree {
         final long limitMilliwatts;
         private final List<Integer> members = new ArrayList<>();
         private long drawn;
+        private long reserved;
 
         private Account(PowerBudget budget) {
             this.budget = budget;
@@ -37,7 +39,17 @@ public final class PowerTree {
         }
 
         long room() {
-            return limitMilliwatts - drawn;
+            return limitMilliwatts - drawn - reserved;
+        }
+
+        /// {@return why a worker waits that would add so many thousandths of a watt}
+        public PendingReason reason(long adds) {
+            return new PendingReason.PowerBudget(
+                    budget.level(),
+                    budget.domain(),
+                    budget.watts(),
+                    Math.ceilDiv(drawn + reserved, 1_000),
+                    Math.ceilDiv(adds, 1_000));
         }
 
         /// {@return the nodes it counts}
@@ -81,6 +93,28 @@ public final class PowerTree {
     void remove(Level level, String domain) {
         budgets.remove(new Key(level, domain));
         stale = true;
+    }
+
+    void copyBudgets(PowerTree other) {
+        if (!budgets.equals(other.budgets)) {
+            budgets.clear();
+            budgets.putAll(other.budgets);
+            stale = true;
+        }
+    }
+
+    /// {@return what each account draws, in thousandths of a watt}
+    public long[] drawnByAccount() {
+        make();
+        return accounts.stream().mapToLong(account -> account.drawn).toArray();
+    }
+
+    /// Keeps power from new work during one cycle, in the order of [#drawnByAccount]; an empty
+    /// array keeps none.
+    public void reserve(long[] milliwatts) {
+        for (int i = 0; i < accounts.size(); i++) {
+            accounts.get(i).reserved = i < milliwatts.length ? milliwatts[i] : 0;
+        }
     }
 
     void joined(int node, NodeSpec spec) {

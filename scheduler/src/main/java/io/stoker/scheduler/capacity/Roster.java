@@ -3,10 +3,12 @@ package io.stoker.scheduler.capacity;
 import io.stoker.model.NodeCondition;
 import io.stoker.model.NodeSpec;
 import io.stoker.model.Realm;
+import io.stoker.model.feature.Capability;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /// Which nodes there are, and which of them take work: they join and leave, open and close, lose
@@ -23,12 +25,18 @@ final class Roster {
     private final long[] versions = new long[Realm.values().length];
     private int fencedNodes;
     final BitSet suspended = new BitSet();
+    final IdleIndex idle;
+
+    /// Nodes by the mask of the capabilities that they lack; none for the mask 0.
+    final TreeMap<Integer, BitSet> lacking = new TreeMap<>();
+
     final List<@Nullable NodeSpec> specs = new ArrayList<>();
 
     Roster(NodeTable nodes, NodeClasses classes, PowerTree power, UndoLog undo) {
         this.nodes = nodes;
         this.classes = classes;
         this.power = power;
+        this.idle = new IdleIndex(nodes, this, power);
         this.listing = new Listing(nodes, classes);
         this.neighbours = new Neighbours(domains, nodes, undo, new Gates());
     }
@@ -89,7 +97,7 @@ final class Roster {
         while (specs.size() <= nodeId) {
             specs.add(null);
         }
-        specs.set(nodeId, spec);
+        describe(nodeId, spec);
         move(nodeId, spec);
         nodes.classOf[nodeId] = next.number();
         nodes.cpuMilli[nodeId] = spec.cpuMilli();
@@ -113,6 +121,16 @@ final class Roster {
         grew(spec.realm());
     }
 
+    private void describe(int nodeId, @Nullable NodeSpec spec) {
+        specs.set(nodeId, spec);
+        idle.changed(nodeId);
+        lacking.values().forEach(members -> members.clear(nodeId));
+        lacking.values().removeIf(BitSet::isEmpty);
+        if (spec != null && Capability.lackedBy(spec) != 0) {
+            lacking.computeIfAbsent(Capability.lackedBy(spec), _ -> new BitSet()).set(nodeId);
+        }
+    }
+
     private void move(int nodeId, NodeSpec spec) {
         boolean busy = nodes.holders[nodeId] > 0;
         if (busy) {
@@ -132,7 +150,7 @@ final class Roster {
                 nodes.idle(nodeId, own.allGpus()), "something is still held on node ", nodeId);
         forget(nodeId, own);
         nodes.classOf[nodeId] = NodeTable.UNKNOWN;
-        specs.set(nodeId, null);
+        describe(nodeId, null);
         domains.remove(nodeId);
         power.left(nodeId);
         suspended.clear(nodeId);
@@ -155,6 +173,7 @@ final class Roster {
         if (open == nodes.open[nodeId]) {
             return;
         }
+        idle.changed(nodeId);
         if (open) {
             listing.open(nodeId, own);
         } else {
@@ -167,6 +186,7 @@ final class Roster {
     void setSuspended(int nodeId, boolean off) {
         setOpen(nodeId, !off);
         suspended.set(nodeId, off);
+        idle.changed(nodeId);
         if (off) {
             power.left(nodeId);
         } else {
@@ -181,6 +201,7 @@ final class Roster {
         if (mask != nodes.faulty[nodeId]) {
             listing.unlist(nodeId, own);
             nodes.faulty[nodeId] = mask;
+            idle.changed(nodeId);
             listing.list(nodeId, own);
             nodes.reprint(nodeId);
             grew(own.realm());

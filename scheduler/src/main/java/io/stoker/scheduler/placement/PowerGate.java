@@ -63,14 +63,7 @@ final class PowerGate {
 
     private void leaveOut(PowerTree.Account account, int node, long adds) {
         if (why.isEmpty()) {
-            why =
-                    Optional.of(
-                            new PendingReason.PowerBudget(
-                                    account.budget().level(),
-                                    account.budget().domain(),
-                                    account.budget().watts(),
-                                    Math.ceilDiv(account.drawnMilliwatts(), 1_000),
-                                    Math.ceilDiv(adds, 1_000)));
+            why = Optional.of(account.reason(adds));
         }
         Set<Integer> all = new LinkedHashSet<>(hidden);
         for (int member : account.members()) {
