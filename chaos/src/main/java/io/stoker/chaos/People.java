@@ -65,7 +65,21 @@ final class People {
 
     /// Makes a queue. Jobs go there once it is known to have its limits.
     void open(QueueSpec queue) {
-        ask(at -> new Command.PutQueue(at, queue, "chaos"), _ -> queues.add(queue.name()));
+        ask(
+                at -> new Command.PutQueue(at, queue, "chaos"),
+                outcome -> {
+                    requireAccepted(outcome);
+                    queues.add(queue.name());
+                });
+    }
+
+    /// A repeated command may find its work done; any other refusal leaves the trial without its
+    /// set-up.
+    static void requireAccepted(Outcome outcome) {
+        if (outcome instanceof Outcome.Refused(Rejection why)
+                && !(why instanceof Rejection.NothingToDo)) {
+            throw new Violation("set-up refused: " + why.message());
+        }
     }
 
     /// Submits a job under a key of its own.

@@ -117,7 +117,9 @@ public final class World implements Replica.Listener {
 
     private void run() {
         people.ask(at -> new Command.RaiseFeatureLevel(at, FeatureLevel.NEWEST), _ -> {});
-        people.ask(at -> new Command.SetPolicy(at, Wishes.policy(trial.seed()), "chaos"), _ -> {});
+        people.ask(
+                at -> new Command.SetPolicy(at, Wishes.policy(trial.seed()), "chaos"),
+                People::requireAccepted);
         Wishes.queues(trial.seed()).forEach(people::open);
         for (Happening happening : trial.happenings()) {
             time.runUntil(happening.at());

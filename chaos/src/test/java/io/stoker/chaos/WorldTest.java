@@ -2,36 +2,24 @@ package io.stoker.chaos;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.stoker.chaos.edge.Campaign;
-import io.stoker.chaos.edge.Tally;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 class WorldTest {
 
     private static final long SEEDS = Boolean.getBoolean("stoker.nightly") ? 10_000 : 300;
 
-    private static final Campaign.Listener NOBODY =
-            new Campaign.Listener() {
-                @Override
-                public void ended(long seed, Verdict verdict) {}
-
-                @Override
-                public boolean endsNow() {
-                    return false;
-                }
-            };
-
     @Test
     void keepsItsPromisesWhateverGoesWrong() {
-        int threads = Runtime.getRuntime().availableProcessors();
-
-        Tally tally = Campaign.run(1, SEEDS, threads, NOBODY);
-
-        assertThat(tally.violations()).as("see them with `stoker chaos --seed N`").isEmpty();
-        assertThat(tally.seeds()).isEqualTo(SEEDS);
+        assertThat(
+                        LongStream.rangeClosed(1, SEEDS)
+                                .parallel()
+                                .filter(seed -> World.run(Trial.of(seed)).violation().isPresent()))
+                .as("see them with `stoker chaos --seed N`")
+                .isEmpty();
     }
 
     @Test

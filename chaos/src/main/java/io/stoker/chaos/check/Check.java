@@ -60,6 +60,7 @@ public interface Check {
                 || event instanceof Event.QueueEvent
                 || event instanceof Event.ReservationEvent
                 || event instanceof Event.PowerEvent
-                || event instanceof Event.PolicyChanged;
+                || event instanceof Event.PolicyChanged
+                || event instanceof Event.NodeSelectorChanged;
     }
 }

@@ -1,6 +1,7 @@
 package io.stoker.chaos.edge;
 
 import io.stoker.chaos.SeedRunner;
+import io.stoker.chaos.TrialRunner;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.ServiceLoader;
@@ -58,12 +59,19 @@ public final class BugBank {
     private static Found search(PlantedBug bug, int mostSeeds, BooleanSupplier endsNow) {
         var loader = new MutantLoader(BugBank.class.getClassLoader(), bug.edits());
         loader.prepare();
-        SeedRunner runner = ServiceLoader.load(SeedRunner.class, loader).findFirst().orElseThrow();
+        String name = (bug.check().isEmpty() ? TrialRunner.class : Scripts.class).getName();
+        SeedRunner runner =
+                ServiceLoader.load(SeedRunner.class, loader).stream()
+                        .filter(provider -> provider.type().getName().equals(name))
+                        .findFirst()
+                        .orElseThrow()
+                        .get();
         int seeds = 0;
         String violation = "";
         while (seeds < mostSeeds && violation.isEmpty() && !endsNow.getAsBoolean()) {
             seeds++;
-            violation = runner.run(seeds);
+            String reported = runner.run(seeds);
+            violation = reported.startsWith(bug.check()) ? reported : "";
         }
         return new Found(bug, seeds, violation);
     }

@@ -144,12 +144,32 @@ public enum PlantedBug {
             skips("agent.core.Witnesses", "assign", "shorten")),
     LOST_AFTER_IGNORED(
             "a job that outlives its node's lease is started elsewhere at once",
-            gives("control.decide.LeaseDecisions", "lost", "millis", 0L));
+            gives("control.decide.LeaseDecisions", "lost", "millis", 0L)),
+    CLAIM_DROPPED(
+            "victims are stopped, and the place that they cleared is given up",
+            "preempted-in-vain",
+            gives("control.decide.ClaimDecisions", "broken", "mayWait", 0)),
+    ORDER_REPEATED_AT_ONCE(
+            "an unanswered order is repeated without a pause",
+            "retry-without-backoff",
+            gives("control.loop.DispatchLoop", "wake", "repeatOrderMillis", 50L)),
+    UNCHANGED_POOL_WRITTEN(
+            "a pool's status is journalled every minute, changed or not",
+            "idle-cluster-writes",
+            gives("control.pool.PoolStep", "commands", "equals", 0),
+            new Edit("control.pool.PoolLoop", "observe", new Edit.Number(1_000L, 60_000L)),
+            new Edit("control.pool.PoolLoop", "plan", new Edit.Number(2_000L, 60_000L)));
 
     private final String text;
+    private final String check;
     private final List<Edit> edits;
 
     PlantedBug(String text, Edit... edits) {
+        this(text, "", edits);
+    }
+
+    PlantedBug(String text, String check, Edit... edits) {
+        this.check = check;
         this.text = text;
         this.edits = List.of(edits);
     }
@@ -157,6 +177,12 @@ public enum PlantedBug {
     /// {@return what is wrong, for people}
     public String text() {
         return text;
+    }
+
+    /// {@return the kind of violation that a feature trial must report; empty for a bug of the
+    /// fault trials}
+    String check() {
+        return check;
     }
 
     List<Edit> edits() {

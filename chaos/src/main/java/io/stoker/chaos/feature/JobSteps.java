@@ -16,6 +16,7 @@ import io.stoker.model.DependencyRules;
 import io.stoker.model.GpuRequest;
 import io.stoker.model.JobSpec;
 import io.stoker.model.Order;
+import io.stoker.model.Realm;
 import io.stoker.model.ReplicaTemplate;
 import io.stoker.model.RunningWorker;
 import io.stoker.model.SaveReason;
@@ -30,6 +31,7 @@ import io.stoker.simulator.shell.SimulatedCluster;
 import io.stoker.spec.document.Format;
 import io.stoker.spec.jobfile.JobFile;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -44,10 +46,12 @@ final class JobSteps {
     private static final long UNKNOWN_JOB = Integer.MAX_VALUE;
 
     private final Client client;
+    private final Realm realm;
     private final SimulatedCluster cluster;
     private final Map<String, Long> ids = new TreeMap<>();
 
-    JobSteps(Client client) {
+    JobSteps(Client client, Realm realm) {
+        this.realm = realm;
         this.client = client;
         this.cluster = client.cluster();
     }
@@ -72,6 +76,14 @@ final class JobSteps {
                     client.send(at ->
                             new Command.AskCheckpoint(
                                     at, id, SaveReason.REQUEST, at + Check.MINUTE, BY));
+            case "select" ->
+                    client.send(at ->
+                            new Command.SetNodeSelector(
+                                    at,
+                                    id,
+                                    step.word(2).equals("all") ? "" : step.word(2),
+                                    step.word(3),
+                                    BY));
             case "depend" -> depend(id, id(step.word(2)));
             case "measure" -> measure(id, step.number(2));
             case "hang" -> hang(workers(name));
@@ -101,7 +113,7 @@ final class JobSteps {
                 String.join(
                         "\n",
                         "name: " + step.word(1),
-                        "realm: simulated",
+                        "realm: " + realm.name().toLowerCase(Locale.ROOT),
                         keys.replace("; ", "\n"));
         return switch (JobFile.parse(
                 text, Format.YAML, new JobFile.Defaults(cluster.now(), "u1"))) {

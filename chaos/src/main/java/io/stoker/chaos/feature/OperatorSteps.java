@@ -8,6 +8,7 @@ import io.stoker.chaos.script.Step;
 import io.stoker.control.Brain;
 import io.stoker.control.Input;
 import io.stoker.control.Outcome;
+import io.stoker.control.state.Node;
 import io.stoker.model.AccessRole;
 import io.stoker.model.AccessToken;
 import io.stoker.model.Command;
@@ -48,16 +49,16 @@ final class OperatorSteps {
         this.cluster = client.cluster();
         this.agents = agents;
         this.scenario = scenario;
-        this.jobs = new JobSteps(client);
+        this.jobs = new JobSteps(client, scenario.world().nodes().getFirst().realm());
         agents.connect(cluster);
     }
 
     void run(Step step) {
         switch (step.word(0)) {
             case "drain", "break", "foreign" ->
-                    client.state().nodeId(step.word(1)).ifPresent(node -> onNode(step, node));
+                    nodeId(step.word(1)).ifPresent(node -> onNode(step, node));
             case "decommission" -> decommission(step);
-            case "maintain" -> maintain(step);
+            case "maintain" -> nodeId(step.word(1)).ifPresent(_ -> maintain(step));
             case "unreserve" ->
                     client.send(at -> new Command.DeleteReservation(at, step.word(1), BY));
             case "policy" -> policy(step);
@@ -129,6 +130,16 @@ final class OperatorSteps {
             }
             default -> jobs.run(step);
         }
+    }
+
+    /// As the API does, this first gives a number to a pool's node that has never joined.
+    private Optional<Integer> nodeId(String name) {
+        for (Pool pool : List.copyOf(client.state().pools().values())) {
+            if (pool.spec().nodeNames().contains(name) && client.state().knownNode(name) == null) {
+                client.send(at -> new PoolCommand.NumberPoolNodes(at, pool.name(), List.of(name)));
+            }
+        }
+        return Optional.ofNullable(client.state().knownNode(name)).map(Node::id);
     }
 
     private void onNode(Step step, int node) {

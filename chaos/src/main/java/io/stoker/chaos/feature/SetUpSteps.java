@@ -6,6 +6,8 @@ import io.stoker.model.GpuRequest;
 import io.stoker.model.GpuSpec;
 import io.stoker.model.Isolation;
 import io.stoker.model.NodeSpec;
+import io.stoker.model.Realm;
+import io.stoker.model.feature.Capability;
 import io.stoker.simulator.shell.Scenario;
 import io.stoker.simulator.shell.World;
 import io.stoker.simulator.workload.ArrivalSource;
@@ -15,7 +17,7 @@ import java.util.List;
 /// Steps that change the cluster before it starts, in ways that an experiment cannot say.
 final class SetUpSteps {
 
-    static final List<String> VERBS = List.of("plan-on-demand", "mig");
+    static final List<String> VERBS = List.of("plan-on-demand", "mig", "pods-only");
 
     private SetUpSteps() {}
 
@@ -23,6 +25,9 @@ final class SetUpSteps {
         BrainConfig config = BrainConfig.DEFAULT;
         List<NodeSpec> nodes = new ArrayList<>(world.nodes());
         for (Step step : steps) {
+            if (step.word(0).equals("pods-only")) {
+                nodes.replaceAll(node -> node.withRealm(Realm.REAL));
+            }
             if (step.word(0).equals("plan-on-demand")) {
                 config = config.planningWhenAsked();
             } else if (VERBS.contains(step.word(0))) {
@@ -38,6 +43,9 @@ final class SetUpSteps {
     }
 
     private static NodeSpec equip(NodeSpec node, Step step) {
+        if (step.word(0).equals("pods-only")) {
+            return Capability.withPods(node);
+        }
         List<GpuSpec> gpus = new ArrayList<>(node.gpus());
         gpus.subList(0, Math.min(gpus.size(), step.number(2)))
                 .replaceAll(gpu -> gpu.withSharing(Isolation.HARDWARE));

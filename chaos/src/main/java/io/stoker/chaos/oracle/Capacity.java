@@ -162,7 +162,7 @@ public record Capacity(
     private FreeNode free(Job job, NodeSpec spec) {
         var free = new FreeNode(spec);
         free.close(NodeRules.reservedGpus(state, job.spec(), spec, now, endAt(job)));
-        if (state.nodesByName().get(spec.name()) instanceof Node node) {
+        if (state.knownNode(spec.name()) instanceof Node node) {
             free.close(node.faultyGpus());
             for (Worker holder : holders) {
                 if (holder.allocation().nodeId() == node.id()) {
@@ -177,7 +177,7 @@ public record Capacity(
     }
 
     private boolean mayUse(Job job, int rank, NodeSpec spec) {
-        Node node = state.nodesByName().get(spec.name());
+        Node node = state.knownNode(spec.name());
         boolean open =
                 node == null
                         || !node.drained()

@@ -1,13 +1,16 @@
 package io.stoker.chaos.oracle;
 
 import io.stoker.control.state.ClusterState;
+import io.stoker.control.state.Node;
 import io.stoker.model.JobSpec;
 import io.stoker.model.Level;
 import io.stoker.model.NodeSelector;
 import io.stoker.model.NodeSpec;
 import io.stoker.model.PowerBudget;
 import io.stoker.model.ReservationImage;
+import io.stoker.model.Role;
 import io.stoker.model.TopologyRules;
+import io.stoker.model.feature.Capability;
 import java.util.Optional;
 import java.util.function.Predicate;
 
@@ -19,15 +22,28 @@ public final class NodeRules {
     private NodeRules() {}
 
     public static boolean selects(JobSpec job, int rank, NodeSpec node) {
-        String selector = NodeSelector.of(job);
+        int first = 0;
+        for (Role role : job.roles()) {
+            if (rank >= first
+                    && rank < first + role.workers()
+                    && !matches(NodeSelector.of(job, role.name()), node)) {
+                return false;
+            }
+            first += role.workers();
+        }
         return job.realm() == node.realm()
-                && (selector.isEmpty() || NodeSelector.parse(selector).matches(node));
+                && (Capability.neededBy(job) & Capability.lackedBy(node)) == 0
+                && matches(NodeSelector.of(job), node);
+    }
+
+    private static boolean matches(String selector, NodeSpec node) {
+        return selector.isEmpty() || NodeSelector.parse(selector).matches(node);
     }
 
     /// {@return the mask of a node's GPUs that reservations and maintenance deny to this run}
     public static long reservedGpus(
             ClusterState state, JobSpec job, NodeSpec node, long fromAt, long untilAt) {
-        int id = state.nodeId(node.name()).orElse(-1);
+        int id = state.knownNode(node.name()) instanceof Node known ? known.id() : -1;
         long allowed = job.reservation().isEmpty() ? WHOLE_NODE : 0;
         long denied = 0;
         for (ReservationImage window : state.reservations().values()) {

@@ -25,6 +25,11 @@ final class Choices {
         gpus = busy ? 4 : oneOf(4, 8);
         double share = busy ? 0.15 : oneOf(0.25, 0.5, 0.75);
         Stream.of(Feature.values()).filter(_ -> chance(share)).forEach(features::add);
+        // Capabilities matter in the real realm only, and an experiment's pools and services are
+        // simulated.
+        if (has(Feature.POOLS) || has(Feature.SERVICES)) {
+            features.remove(Feature.CAPABILITIES);
+        }
     }
 
     boolean has(Feature feature) {
@@ -64,7 +69,11 @@ final class Choices {
         return uses(Feature.POOLS, 0.3) ? "cloud-" + oneOf(1, 2) : fixedNode();
     }
 
-    String rack() {
+    String selector() {
+        return oneOf("rack=" + rack(), "hostname=" + anyNode(), "!hostname=" + anyNode());
+    }
+
+    private String rack() {
         return uses(Feature.POOLS, 0.2) ? "cloud" : "rack-000" + below(2);
     }
 }

@@ -52,8 +52,11 @@ final class ClusterDraw {
         add(draw.chance(0.5), "stop: " + draw.oneOf("2s", "15s"));
         add(draw.chance(0.5), "commitDelay: " + draw.oneOf("3ms", "40ms"));
         add(
-                draw.uses(Feature.FAULTS, 0.4),
-                "failures: {profile: llama3, rate: 1500, repair: 12m, precursors: 0.6}");
+                draw.uses(Feature.FAULTS, 0.85),
+                "failures: "
+                        + (draw.chance(0.4)
+                                ? "{profile: llama3, rate: 1500, repair: 12m, precursors: 0.6}"
+                                : "{profile: none, lease: 8s}"));
         add(draw.has(Feature.PRICES), "prices: {H100: 3, byHour: {1-2: 0.4}}");
         add(
                 draw.uses(Feature.POWER, 0.3),
@@ -71,7 +74,7 @@ final class ClusterDraw {
                 draw.has(Feature.SERVICES),
                 "services: {chat: {gpus: %s, memory: 8GiB, rightSize: true, replicas: {min: %s, max: 4, target: {rate: 8}}, load: {rates: [4, 30, 0, 14], step: 14m}}}"
                         .formatted(draw.oneOf("0.5", "1", "2"), draw.below(3)));
-        if (!draw.busy && draw.chance(0.2)) {
+        if (!draw.busy && !draw.has(Feature.CAPABILITIES) && draw.chance(0.2)) {
             lines.add(
                     "workload: {generate: poisson, jobs: 15, jobsPerMinute: 0.5, meanDuration: 12m, sizes: [1, 2, 2x1, 2x2], priorities: [100, 900], elasticShare: 0.3}");
             lines.add("checkpoint: " + draw.oneOf("none", "notice", "3m", "auto"));

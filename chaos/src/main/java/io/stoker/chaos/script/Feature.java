@@ -28,6 +28,7 @@ enum Feature {
     FAILING_JOBS,
     RIGHT_SIZING,
     IMAGES,
+    CAPABILITIES,
     JOB_CONTROL,
     NODE_CONTROL,
     FAULTS,

@@ -44,9 +44,8 @@ final class JobDraw {
         boolean elastic = !roles && draw.uses(Feature.ELASTIC, 0.3);
         if (roles) {
             keys.add(
-                    "roles: [{name: server, cpus: 4}, {name: trainer, workers: "
-                            + workers
-                            + ", gpus: 2}]");
+                    "roles: [{name: server, cpus: 4%s}, {name: trainer, workers: %s, gpus: 2%s}]"
+                            .formatted(roleSelector(), workers, roleSelector()));
         } else {
             keys.add("workers: " + workers);
             keys.add("gpus: " + gpus());
@@ -78,6 +77,12 @@ final class JobDraw {
                                                 : draw.oneOf(
                                                         "exclusive: node", "apart: {key: db}"))));
         time(elastic ? seconds * workers : seconds);
+    }
+
+    private String roleSelector() {
+        return draw.uses(Feature.SELECTORS, 0.5)
+                ? ", nodeSelector: \"" + draw.selector() + "\""
+                : "";
     }
 
     private String gpus() {
@@ -119,13 +124,7 @@ final class JobDraw {
         keys.add("priority: " + draw.oneOf(100, 500, 900));
         keys.add("user: " + draw.oneOf("u1", "u2"));
         if (draw.uses(Feature.SELECTORS, 0.3) || draw.busy && draw.chance(0.5)) {
-            keys.add(
-                    "nodeSelector: \""
-                            + draw.oneOf(
-                                    "rack=" + draw.rack(),
-                                    "hostname=" + draw.anyNode(),
-                                    "!hostname=" + draw.anyNode())
-                            + "\"");
+            keys.add("nodeSelector: \"" + draw.selector() + "\"");
         }
         add(Feature.RESERVATIONS, 0.15, "reservation: kept");
         add(
@@ -142,7 +141,7 @@ final class JobDraw {
                 "preemption: {minRun: 4m}");
         add(Feature.SCHEDULES, 0.1, "begin: +8m");
         add(Feature.FAILING_JOBS, 0.5, "retries: {hangTimeout: 1m}");
-        if (draw.uses(Feature.IMAGES, 0.2)) {
+        if (draw.uses(Feature.IMAGES, 0.2) || draw.uses(Feature.CAPABILITIES, 0.4)) {
             keys.set(0, "run: [train]");
             keys.add("image: registry.example/train:" + draw.below(2));
         }

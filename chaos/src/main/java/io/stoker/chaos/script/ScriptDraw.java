@@ -37,6 +37,7 @@ public final class ScriptDraw {
         if (draw.chance(0.8)) {
             steps.add(new Step(0, "plan-on-demand"));
         }
+        add(0, Feature.CAPABILITIES, 1, "pods-only " + draw.fixedNode());
         add(0, Feature.MIG, 1, "mig " + draw.fixedNode() + " 2");
     }
 
@@ -57,6 +58,11 @@ public final class ScriptDraw {
                     "priority " + job + " " + draw.oneOf(0, 1_000));
             add(later, Feature.ELASTIC, 0.15, "scale " + job + " " + draw.below(4));
             add(later, Feature.DEPENDENCIES, 0.05, "depend " + job + " j" + draw.below(number + 1));
+            add(
+                    later,
+                    Feature.SELECTORS,
+                    0.1,
+                    "select " + job + draw.oneOf(" all ", " all ", " trainer ") + draw.selector());
             add(later, Feature.CHECKPOINTS, 0.15, "save " + job);
             add(later, Feature.FAILING_JOBS, 0.2, "hang " + job, "straggle " + job);
             add(

@@ -200,6 +200,13 @@ public final class DispatchLoop implements Loop {
         Node node = state.node(nodeId);
         Optional.ofNullable(strayStops.remove(nodeId)).ifPresent(all -> all.forEach(actions::send));
         if (node != null) {
+            if (node.holders().stream()
+                    .anyMatch(one ->
+                            one.state() == WorkerState.ORDERED
+                                    || one.state() == WorkerState.STOPPING)) {
+                // Otherwise each reconnect would add one more repetition of these orders.
+                sent.removeIf(order -> order.worker().allocation().nodeId() == nodeId);
+            }
             resend(now, node, state, actions);
         }
     }

@@ -2,8 +2,10 @@ package io.stoker.dist.verb;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.stoker.chaos.CommandKinds;
 import io.stoker.dist.Shell;
 import io.stoker.dist.cluster.LiveProcess;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -32,6 +34,25 @@ class SelfChecksTest {
         assertThat(ran.code()).isZero();
         assertThat(ran.out()).contains("trial 3", "no violation; state ");
         assertThat(other.getInputStream()).hasContent(ran.out());
+    }
+
+    @Test
+    void aTracedTrialIsAScriptThatRunsTheSameWay() throws Exception {
+        Shell.Ran traced = new Shell(folder).run("chaos", "--seed", "1", "--trace");
+        Path script = Files.writeString(folder.resolve("trial.yaml"), traced.out());
+
+        Shell.Ran again = new Shell(folder).run("chaos", "--script", script.toString());
+
+        assertThat(again.out()).contains("no violation");
+        assertThat(traced.out()).contains("GangPlaced").endsWith(again.out());
+    }
+
+    @Test
+    void trialsCountTheKindsOfCommands() {
+        assertThat(new Shell(folder).run("chaos", "--seeds", "1..1", "-o", "jsonl").out())
+                .containsPattern(
+                        "\"commands\":\\{\"made\":[1-9]\\d,\"known\":"
+                                + CommandKinds.known().size());
     }
 
     @Test

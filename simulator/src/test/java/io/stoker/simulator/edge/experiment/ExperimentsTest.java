@@ -33,6 +33,16 @@ class ExperimentsTest {
     }
 
     @Test
+    void sparesWithoutARequiredDomainAreRefusedWhenTheFileIsRead() {
+        String text = "cluster: {nodes: 4}\nworkload: {generate: poisson, topology: {spares: 1}}";
+        var reader = new Experiments(new TraceFolder(Optional.empty(), Path.of(".")));
+
+        assertThatThrownBy(() -> reader.parse("e", text, "e", Path.of("."), Map.of()))
+                .isInstanceOf(ExperimentException.class)
+                .hasMessageContainingAll("e:2", "topology.spares", "required");
+    }
+
+    @Test
     void readsAClusterAndAWorkload() throws IOException {
         Experiment experiment = load(GOOD, Map.of());
 

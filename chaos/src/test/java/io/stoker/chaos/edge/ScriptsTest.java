@@ -1,0 +1,132 @@
+package io.stoker.chaos.edge;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.stoker.chaos.CommandKinds;
+import io.stoker.chaos.Trial;
+import io.stoker.chaos.Verdict;
+import io.stoker.chaos.World;
+import io.stoker.chaos.feature.FeatureTrial;
+import io.stoker.chaos.script.ScriptDraw;
+import io.stoker.control.Brain;
+import io.stoker.control.BrainConfig;
+import io.stoker.control.Effect;
+import io.stoker.control.state.ClusterState;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class ScriptsTest {
+
+    /// About a minute of one core.
+    private static final int SEEDS = Boolean.getBoolean("stoker.nightly") ? 5_000 : 150;
+
+    /// Only the fault trials have real agents, which make the commands about leases.
+    private static final int FAULT_SEEDS = 10;
+
+    private static final String CLUSTER = "cluster: {nodes: 1, gpus: 4}";
+
+    @Test
+    void trialsUseEveryCommandAndEveryLoopWithoutAViolation() {
+        Set<String> unusedCommands = CommandKinds.known();
+        Set<String> idleLoops =
+                new TreeSet<>(new Brain(BrainConfig.DEFAULT, new ClusterState()).loopNames());
+        FeatureTrial.Trace callers =
+                (_, effect) -> {
+                    if (!idleLoops.isEmpty()
+                            && (effect instanceof Effect.Propose
+                                    || effect instanceof Effect.Send)) {
+                        StackWalker.getInstance()
+                                .forEach(frame -> idleLoops.remove(frame.getClassName()));
+                    }
+                };
+        List<String> violations = new ArrayList<>();
+
+        for (long seed = 1; seed <= SEEDS; seed++) {
+            Verdict verdict = Scripts.run(ScriptDraw.of(seed), callers);
+            verdict = seed <= FAULT_SEEDS ? verdict.and(World.run(Trial.of(seed))) : verdict;
+            unusedCommands.removeAll(verdict.commands());
+            verdict.violation()
+                    .map(("stoker chaos --seed " + seed + ": ")::concat)
+                    .ifPresent(violations::add);
+        }
+
+        assertThat(unusedCommands)
+                .as("commands that never took effect; add a step to ScriptDraw")
+                .isEmpty();
+        assertThat(idleLoops).as("loops that never proposed or ordered anything").isEmpty();
+        assertThat(violations).isEmpty();
+    }
+
+    static Stream<PlantedBug> featureBugs() {
+        return Stream.of(PlantedBug.values()).filter(bug -> !bug.check().isEmpty());
+    }
+
+    @ParameterizedTest
+    @MethodSource("featureBugs")
+    void eachCheckFindsItsPlantedBug(PlantedBug bug) {
+        assertThat(
+                        BugBank.run(List.of(bug), BugBank.MOST_SEEDS, 1, () -> false)
+                                .getFirst()
+                                .violation())
+                .startsWith(bug.check());
+    }
+
+    static List<Path> regressions() throws IOException {
+        try (Stream<Path> files = Files.list(Path.of("src/test/resources/regressions"))) {
+            return files.sorted().toList();
+        }
+    }
+
+    @ParameterizedTest
+    @MethodSource("regressions")
+    void aScriptThatOnceFailedPasses(Path file) throws IOException {
+        assertThat(run(Files.readAllLines(file)).violation()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8})
+    void aSeedAlwaysRunsTheSameWay(long seed) {
+        assertThat(run(ScriptDraw.of(seed))).isEqualTo(run(ScriptDraw.of(seed)));
+    }
+
+    @Test
+    void shrinkingDropsLinesAndKeysThatDoNotMatter() {
+        String endless = "#> 5 submit b workload: {executor: compute, forever: 1}";
+        List<String> script =
+                List.of(
+                        CLUSTER,
+                        "backfill: easy",
+                        "#> 1 submit a run: x",
+                        endless + "; gpus: 2; priority: 7");
+
+        assertThat(Scripts.shrink(script, run(script))).containsExactly(CLUSTER, endless);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "#> soon failover",
+                "#> 1 dance a",
+                "#> 1 hold a",
+                "#> 1 submit a gpus: many",
+                "#> 1 policy fifo best-fit off off off true",
+                "reservations: [{name: r, duration: 1h, nodes: [nobody]}]"
+            })
+    void aBadStepOrRefusedSetUpFailsTheTrial(String line) {
+        assertThat(run(List.of(CLUSTER, line)).kind()).isEqualTo(Verdict.INVALID);
+    }
+
+    private static Verdict run(List<String> script) {
+        return Scripts.run(script, FeatureTrial.Trace.NONE);
+    }
+}
