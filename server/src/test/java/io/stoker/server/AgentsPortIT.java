@@ -10,11 +10,13 @@ import io.stoker.control.Outcome;
 import io.stoker.model.ArrayRules;
 import io.stoker.model.CheckpointReport;
 import io.stoker.model.Command;
+import io.stoker.model.FeatureLevel;
 import io.stoker.model.JobSpec;
 import io.stoker.model.NodeSpec;
 import io.stoker.model.PolicySpec;
 import io.stoker.model.Realm;
 import io.stoker.model.SigningKey;
+import io.stoker.model.feature.Capability;
 import io.stoker.protocol.Seal;
 import io.stoker.protocol.WordsCodec;
 import io.stoker.protocol.net.FreePorts;
@@ -112,6 +114,33 @@ class AgentsPortIT {
         assertThat(views.wantedDrains(id)).containsExactly("no /data");
         line.beat(Heartbeat.newBuilder().setVerdict(NodeVerdict.newBuilder().setChecked(true)));
         assertThat(views.wantedDrains(id)).isEmpty();
+    }
+
+    @Test
+    void anAgentKeepsItsWorkersWhenItsUpgradeAddsCapabilities() throws Exception {
+        var shell = controller.shell();
+        shell.propose(at -> new Command.RaiseFeatureLevel(at, FeatureLevel.NEWEST)).get();
+        Line old = new Line(node("n1"));
+        int lacked = Capability.lackedBy(shell.views().nodeByName("n1").orElseThrow().spec());
+        assertThat(Capability.in(lacked)).contains(Capability.UPLOADS, Capability.REPLICAS);
+        shell.propose(at -> new Command.SubmitJob(at, JobSpec.named("a"), Optional.empty())).get();
+        var start = old.await(ToAgent::hasStart).getStart();
+        var running =
+                RunningWorker.newBuilder().setJobId(start.getJobId()).setEpoch(start.getEpoch());
+
+        Line upgraded =
+                new Line(node("n1").setFeatureLevel(FeatureLevel.NEWEST).addRunning(running));
+
+        assertThat(upgraded.answer.hasRegistered()).isTrue();
+        assertThat(shell.views().nodeByName("n1").orElseThrow().spec().labels()).isEmpty();
+        assertThat(
+                        shell.views()
+                                .job(start.getJobId())
+                                .orElseThrow()
+                                .liveAttempt()
+                                .orElseThrow()
+                                .epoch())
+                .isEqualTo(start.getEpoch());
     }
 
     /// One agent's stream, which has asked to register.

@@ -147,7 +147,12 @@ public final class SlurmCommands implements ScriptCommands {
             throw new Refused(
                     "--test-only is not answered inside a job; `stoker estimate` does it");
         }
-        AdmittedCommand admitted = admit(question, script);
+        return submit(question, script, file);
+    }
+
+    private Reply submit(Question question, SlurmScript.Job script, String file) {
+        JobFile.Accepted accepted = parse(question, script);
+        AdmittedCommand admitted = admit(question, accepted.spec());
         long id = new JobActions(controller, question).await(admitted::at);
         boolean quiet = script.manner().quiet();
         String said = quiet ? "" : "Submitted batch job " + id + "\n";
@@ -161,6 +166,9 @@ public final class SlurmCommands implements ScriptCommands {
                 admitted.warnings().stream()
                         .map(text -> "sbatch: warning: " + text + "\n")
                         .collect(Collectors.joining());
+        if (accepted.schedule().isPresent()) {
+            errors += "sbatch: warning: schedule: the job runs once; use `stoker submit`\n";
+        }
         return script.manner().waits()
                 ? new Reply.Later(id, output, errors)
                 : new Reply.Answer(0, output, errors);
@@ -170,8 +178,7 @@ public final class SlurmCommands implements ScriptCommands {
         return controller.views().job(jobId).filter(job -> !job.state().terminal()).isPresent();
     }
 
-    private AdmittedCommand admit(Question question, SlurmScript.Job script) {
-        JobSpec spec = spec(question, script);
+    private AdmittedCommand admit(Question question, JobSpec spec) {
         var key =
                 new Command.IdempotencyKey("sbatch " + question.key(), question.words().hashCode());
         return AdmittedCommand.ofSbatch(
@@ -182,11 +189,11 @@ public final class SlurmCommands implements ScriptCommands {
         return job.state() == JobState.COMPLETED ? 0 : Math.max(1, job.exitCode());
     }
 
-    private JobSpec spec(Question question, SlurmScript.Job script) {
+    private JobFile.Accepted parse(Question question, SlurmScript.Job script) {
         JobFile.Defaults defaults =
                 Bodies.defaults(question.user(), controller.now(), controller.views());
         return switch (JobFile.parse(script.file(), defaults)) {
-            case JobFile.Accepted accepted -> accepted.spec();
+            case JobFile.Accepted accepted -> accepted;
             case JobFile.Refused refused ->
                     throw new Refused(
                             refused.problems().stream()

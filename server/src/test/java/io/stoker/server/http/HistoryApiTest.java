@@ -82,16 +82,23 @@ class HistoryApiTest {
                                             OptionalLong.empty()));
             assertThat(sacct).isEqualTo(new ScriptCommands.Reply.Answer(0, "good|COMPLETED\n", ""));
 
-            server.untilState(
-                    server.submit("{\"run\":\"true\",\"dependencies\":\"afterok:1,afterany:2\"}"),
-                    "RUNNING");
-            assertThat(
-                            server.post(
-                                            "/api/v1/jobs",
-                                            "{\"run\":\"true\",\"dependencies\":\"afterok:2\"}")
-                                    .body())
-                    .contains("afterok:2 can never hold, because job 2 ended as CANCELLED");
+            assertDependenciesOnOldJobs(server);
         }
+    }
+
+    private static void assertDependenciesOnOldJobs(TestServer server) {
+        server.untilState(
+                server.submit("{\"run\":\"true\",\"dependencies\":\"afterok:1,afterany:2\"}"),
+                "RUNNING");
+        assertThat(
+                        server.post(
+                                        "/api/v1/jobs",
+                                        "{\"run\":\"true\",\"dependencies\":\"afterok:2\"}")
+                                .body())
+                .contains("afterok:2 can never hold, because job 2 ended as CANCELLED");
+        String workflow =
+                "{\"name\":\"w\",\"jobs\":{\"a\":{\"run\":\"x\",\"dependencies\":\"afterok:1\"}}}";
+        assertThat(server.post("/api/v1/workflows", workflow).status()).isEqualTo(201);
     }
 
     private static List<Long> ids(TestServer server, String query) {

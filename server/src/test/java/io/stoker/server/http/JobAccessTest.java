@@ -7,6 +7,7 @@ import io.stoker.model.AccessRole;
 import io.stoker.model.Realm;
 import io.stoker.server.access.Identity;
 import io.stoker.server.http.TestServer.Got;
+import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -51,6 +52,24 @@ class JobAccessTest {
                 {"name":"train","task_id":"t1","run":["train.py","--key=%1$s"],"env":{"HF_TOKEN":"%1$s"}}
                 """
                         .formatted(SECRET));
+    }
+
+    @Test
+    void notifyAndUploadAreHiddenFromOtherUsers() {
+        String upload = "sha256:" + "ab".repeat(32);
+        long job =
+                door.submit(
+                        ada,
+                        "{\"run\":\"x\",\"notify\":{\"to\":\"%s\"},\"upload\":\"%s\"}"
+                                .formatted(SECRET, upload));
+
+        for (String path : List.of("/api/v1/jobs", "/api/v1/jobs/" + job)) {
+            assertThat(door.get(ada, path).body())
+                    .contains("\"to\":\"" + SECRET, "\"upload\":\"" + upload);
+            assertThat(door.get(ben, path).body())
+                    .contains("\"notify\":null")
+                    .doesNotContain(SECRET, upload);
+        }
     }
 
     @Test

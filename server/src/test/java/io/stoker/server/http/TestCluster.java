@@ -82,7 +82,10 @@ public final class TestCluster implements AutoCloseable {
 
     /// Adds a node and connects it.
     public int join(String name, Realm realm, int gpus) {
-        NodeSpec spec = NodeSpec.simulated(name, gpus, "H100").withRealm(realm).in("b1", "r1");
+        return join(NodeSpec.simulated(name, gpus, "H100").withRealm(realm).in("b1", "r1"));
+    }
+
+    int join(NodeSpec spec) {
         Outcome outcome = ask(at -> new Command.RegisterNode(at, spec, "boot-1", List.of()));
         int id = (int) ((Outcome.Done) outcome).subject();
         shell.tell(new Input.Connected(id));
