@@ -16,6 +16,7 @@ import io.stoker.model.CronRule;
 import io.stoker.model.DecommissionCommand;
 import io.stoker.model.FaultKind;
 import io.stoker.model.GeneratorSpec;
+import io.stoker.model.GpuSpec;
 import io.stoker.model.IssuerUser;
 import io.stoker.model.IssuerUserCommand;
 import io.stoker.model.Level;
@@ -149,11 +150,16 @@ final class OperatorSteps {
                             step.number(2),
                             at -> new Command.DrainNode(at, node, BY, BY),
                             at -> new Command.UndrainNode(at, node, BY));
-            case "foreign" ->
+            case "foreign" -> {
+                // Only Kubernetes nodes report this, and they offer no MIG slices.
+                if (client.state().node(node) instanceof Node known
+                        && known.spec().gpus().stream().noneMatch(GpuSpec::mig)) {
                     client.during(
                             step.number(2),
                             at -> new Command.ReportForeignUse(at, node, 1, 8_000, 0),
                             at -> new Command.ReportForeignUse(at, node, 0, 0, 0));
+                }
+            }
             default -> {
                 if (cluster.fleet().owns(node)) {
                     cluster.fleet()

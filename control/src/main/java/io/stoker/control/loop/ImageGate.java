@@ -197,7 +197,7 @@ public final class ImageGate {
     }
 
     private static boolean lost(ClusterState state, int nodeId) {
-        Node node = state.nodes().get(nodeId);
+        Node node = state.node(nodeId);
         return node == null || node.state() == NodeState.LOST;
     }
 
