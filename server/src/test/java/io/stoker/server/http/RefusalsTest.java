@@ -3,6 +3,8 @@ package io.stoker.server.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.stoker.model.Command;
+import io.stoker.model.FeatureLevel;
 import io.stoker.model.Realm;
 import io.stoker.server.http.TestServer.Got;
 import org.junit.jupiter.api.AfterAll;
@@ -20,6 +22,7 @@ class RefusalsTest {
     @BeforeAll
     static void open() {
         server = new TestServer();
+        server.cluster.ask(at -> new Command.RaiseFeatureLevel(at, FeatureLevel.NEWEST));
         server.cluster.join("n00", Realm.REAL, 2);
     }
 
