@@ -278,7 +278,7 @@ public final class Brain {
         if (leading) {
             switch (c.command()) {
                 case Command.CommitPlan _, RecoverJob _ ->
-                        scheduling.planCommitted(now, decision.rejection().isPresent(), out);
+                        scheduling.planCommitted(now, decision, state(), out);
                 case Command.RegisterNode r -> {
                     if (decision.rejection().isEmpty()) {
                         dispatch.registered((int) decision.subject(), r.running(), state(), out);

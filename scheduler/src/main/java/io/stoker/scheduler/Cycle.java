@@ -8,29 +8,33 @@ import io.stoker.model.Plan;
 import io.stoker.model.PolicySpec;
 import io.stoker.model.Realm;
 import io.stoker.model.Resize;
-import io.stoker.model.TopologyRules;
 import io.stoker.scheduler.capacity.Fingerprint;
 import io.stoker.scheduler.capacity.FreeIndex;
 import io.stoker.scheduler.defrag.Defragmentation;
 import io.stoker.scheduler.elastic.ElasticGrowth;
 import io.stoker.scheduler.elastic.ElasticShrink;
 import io.stoker.scheduler.job.PendingJob;
+import io.stoker.scheduler.placement.ClaimedPlaces;
+import io.stoker.scheduler.placement.IdleFit;
+import io.stoker.scheduler.placement.PlaceShape;
 import io.stoker.scheduler.placement.Placer;
 import io.stoker.scheduler.placement.StartSizes;
 import io.stoker.scheduler.preemption.Preemption;
 import io.stoker.scheduler.queue.JobCursor;
 import io.stoker.scheduler.queue.PendingQueue;
+import io.stoker.scheduler.queue.QueuedJob;
 import io.stoker.scheduler.queue.Reasons;
 import io.stoker.scheduler.queue.Shape;
-import io.stoker.scheduler.quota.QueueGate;
 import io.stoker.scheduler.reservation.Claims;
 import io.stoker.scheduler.reservation.PromisedPlace;
-import io.stoker.scheduler.reservation.PromisedPlaces;
-import io.stoker.scheduler.reservation.WindowView;
+import io.stoker.scheduler.rule.RuleView;
+import io.stoker.scheduler.rule.Rules;
+import io.stoker.scheduler.rule.Run;
 import io.stoker.scheduler.running.ElasticGangs;
 import io.stoker.scheduler.state.Policies;
 import io.stoker.scheduler.state.SchedulerState;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -56,8 +60,9 @@ final class Cycle {
     final long now;
     final int mostPlacements;
     final Placer placer;
-    final QueueGate gate;
-    final WindowView view;
+    final Rules rules;
+    final RuleView view;
+    final ClaimedPlaces claimed;
     final Map<Shape.Key, PendingReason> barred = new LinkedHashMap<>();
     final Optional<Preemption> preemption;
     final Optional<Defragmentation> defragmentation;
@@ -71,7 +76,7 @@ final class Cycle {
     final List<CycleReport.Refusal> refusals = new ArrayList<>();
     final List<Reasons.Blocked> blocked = new ArrayList<>();
     final Set<Long> settled = new LinkedHashSet<>();
-    private PromisedPlaces promised;
+
     private int considered;
     private long work;
     private long startWork;
@@ -80,11 +85,13 @@ final class Cycle {
     Cycle(SchedulerState state, PolicySpec policy, long now, int mostPlacements) {
         this.state = state;
         this.queue = state.pending();
-        this.promised = state.promised();
+
         this.free = state.free();
-        this.view = new WindowView(state.windows(), state.free());
+        this.rules = state.rules(policy, now);
+        this.view = new RuleView(rules, free);
+        this.claimed = new ClaimedPlaces(state);
         boolean preempts = !policy.preemption().equals("off");
-        this.gate = new QueueGate(state.running(), state.free(), now, preempts);
+
         this.policy = policy;
         this.now = now;
         this.mostPlacements = mostPlacements;
@@ -92,17 +99,16 @@ final class Cycle {
         this.work = -free.steps();
         this.preemption =
                 preempts
-                        ? Optional.of(new Preemption(state, policy, placer, gate, now))
+                        ? Optional.of(new Preemption(state, policy, placer, view, claimed, now))
                         : Optional.empty();
-        this.sizes = new StartSizes(placer, gate, policy.elastic());
+        this.sizes = new StartSizes(placer, rules, policy.elastic(), now);
         ElasticGangs elastic = state.running().elastic();
-        this.shrink = new ElasticShrink(free, elastic, placer, sizes, now);
-        this.growth = new ElasticGrowth(free, elastic, placer, gate, view, now);
+        this.shrink = new ElasticShrink(free, elastic, placer, sizes, claimed, now);
+        this.growth = new ElasticGrowth(free, elastic, placer, view, queue, now);
         this.defragmentation =
                 Policies.defragments(policy)
                         ? Optional.of(
-                                new Defragmentation(
-                                        state, policy, placer, gate, view, now, this::claim))
+                                new Defragmentation(state, policy, placer, view, claimed, now))
                         : Optional.empty();
     }
 
@@ -121,6 +127,7 @@ final class Cycle {
                 new RealmPass(this, realm).run();
             }
         }
+        defragmentation.ifPresent(by -> claims.addAll(by.claims()));
         preemption.ifPresent(by -> claims.addAll(by.claims()));
         List<Eviction> evictions = new ArrayList<>();
         preemption.ifPresent(by -> evictions.addAll(by.evictions()));
@@ -128,6 +135,7 @@ final class Cycle {
         List<Resize> resizes = new ArrayList<>(shrink.resizes());
         resizes.addAll(grown);
         queue.memory().end(!placements.isEmpty() || !resizes.isEmpty(), sum + placedSum());
+        claimed.releasePower();
         free.rollback(mark);
         for (Shape shape : served) {
             putBack(shape);
@@ -156,16 +164,31 @@ final class Cycle {
     /// Starts the gangs whose kept places are free by now, and keeps what is free of the others.
     private void settleClaims() {
         for (Claims.Claim claim : state.claims().all()) {
-            int mark = free.mark();
-            gate.placed(claim.job(), sizes.gpuMilli(claim.job().spec(), claim.workers().size()));
-            if (claim.ready() && lands(claim.job(), claim.workers())) {
-                free.commit(mark);
+            Run run = Run.claimedStart(claim.job(), now).withPlaces(claim.workers().size());
+            boolean due = claim.ready() && !queue.isSetAside(claim.job()) && !awaitsLimit(run);
+            rules.count(run);
+            if (due && takes(run, claim.workers())) {
+                free.settle(run.spec().topology(), claim.workers());
                 placements.add(claim.placement());
                 continue;
             }
-            free.rollback(mark);
-            keep(claim.workers(), claim.job().spec().topology());
+            if (due && rules.excludes(run, claim.workers()).isPresent()) {
+                // The victims stopped too late. The commit answers this start by dropping the
+                // claim.
+                placements.add(claim.placement());
+            }
+            claimed.keep(claim.workers(), run.spec().topology());
         }
+        claimed.reservePower();
+    }
+
+    /// A victim counts against its queue's limits until it is gone, even if the claimed place is
+    /// free earlier.
+    private boolean awaitsLimit(Run run) {
+        return state.running().tenants().anyLimit()
+                && rules.refuses(run).isPresent()
+                && state.running().stopping().stream()
+                        .anyMatch(gang -> gang.job().spec().queue().equals(run.spec().queue()));
     }
 
     /// {@return whether gangs may move: only in a cycle that stops and shrinks none}
@@ -175,59 +198,50 @@ final class Cycle {
                 && placements.size() < mostPlacements;
     }
 
-    private void claim(PendingJob job, List<Allocation> place) {
-        claims.add(new GangPlacement(job.jobId(), place));
-        keep(place, job.spec().topology());
-    }
-
-    /// Keeps what is free of a place; the rest is awaited.
-    void keep(List<Allocation> place, TopologyRules rules) {
-        if (preemption.isPresent()) {
-            preemption.get().keep(place);
-        } else {
-            place.forEach(worker -> free.occupy(free.freePart(worker)));
-        }
-        free.settle(rules, place);
-    }
-
     /// Starts the promised jobs whose time has come, whatever the order says.
     private void settlePromises() {
         for (PromisedPlace slot : state.promised().all()) {
-            Optional<PendingJob> job = queue.job(slot.jobId());
-            boolean due = !slot.place().isEmpty() && slot.startAt() <= now;
-            long gpuMilli =
-                    job.map(one -> sizes.gpuMilli(one.spec(), slot.place().size())).orElse(0L);
-            if (due && job.isPresent() && gate.refuses(job.get(), gpuMilli).isEmpty()) {
-                int mark = free.mark();
-                if (lands(job.get(), slot.place())) {
-                    free.commit(mark);
-                    placements.add(new GangPlacement(slot.jobId(), slot.place()));
-                    gate.placed(job.get(), gpuMilli);
+            Optional<PendingJob> job = queue.job(slot.jobId()).filter(this::isCandidate);
+            if (job.isPresent() && !slot.place().isEmpty() && slot.startAt() <= now) {
+                Run run = Run.start(job.get(), now).withPlaces(slot.place().size());
+                if (PlaceShape.mismatch(run.spec(), slot.place()).isEmpty()
+                        && rules.refuses(run).isEmpty()
+                        && takes(run, slot.place())) {
+                    start(job.get(), slot.place());
                     settled.add(slot.jobId());
-                } else {
-                    free.rollback(mark);
                 }
             }
         }
-        if (!settled.isEmpty()) {
-            promised = state.promised().copy();
-            settled.forEach(promised::remove);
-        }
     }
 
-    private boolean lands(PendingJob job, List<Allocation> workers) {
-        TopologyRules rules = job.spec().topology();
-        if (!free.permits(rules, workers)) {
-            return false;
+    /// Adds the start of a job, whose place is taken already, to the plan.
+    void start(PendingJob job, List<Allocation> workers) {
+        free.settle(job.spec().topology(), workers);
+        placements.add(new GangPlacement(job.jobId(), workers));
+        rules.count(Run.start(job, now).withPlaces(workers.size()));
+    }
+
+    /// {@return whether this cycle may still plan anything for a waiting job}
+    boolean isCandidate(PendingJob job) {
+        return (settled.isEmpty() || !settled.contains(job.jobId()))
+                && !queue.isSetAside(job)
+                && !queue.paused(job.spec().queue());
+    }
+
+    /// {@return the nodes on which a job could start now if no other ran; empty when it could not}
+    BitSet idleNodes(QueuedJob job) {
+        Shape.Key gang = sizes.leastOf(job.shape().key().at(job.job(), now));
+        return IdleFit.nodes(
+                free.idle(), rules, job.shape(), gang, rules.exclusions(Run.start(job.job(), now)));
+    }
+
+    /// Takes a place that was chosen earlier, if the commit would accept it.
+    boolean takes(Run run, List<Allocation> workers) {
+        boolean allowed = rules.refusesPlace(run, workers).isEmpty();
+        if (allowed) {
+            workers.forEach(free::occupy);
         }
-        for (Allocation worker : workers) {
-            if (!free.fits(worker)) {
-                return false;
-            }
-            free.occupy(worker);
-        }
-        free.settle(rules, workers);
-        return true;
+        return allowed;
     }
 
     private long placedSum() {
@@ -247,11 +261,6 @@ final class Cycle {
             sum += Fingerprint.of(worker);
         }
         return sum;
-    }
-
-    /// {@return the places that promised jobs are still to get}
-    PromisedPlaces promised() {
-        return promised;
     }
 
     /// {@return the counted work so far}

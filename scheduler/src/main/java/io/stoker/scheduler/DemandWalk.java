@@ -7,9 +7,11 @@ import io.stoker.scheduler.queue.IndexedHeap;
 import io.stoker.scheduler.queue.PendingQueue;
 import io.stoker.scheduler.queue.QueuedJob;
 import io.stoker.scheduler.queue.Shape;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.PriorityQueue;
+import java.util.Set;
 
 /// Tries the jobs of one realm where one order ranks them all: of each [Demand] only its first job,
 /// so that a cycle costs what is placed and how many demands there are, not how many jobs wait.
@@ -29,6 +31,9 @@ final class DemandWalk {
     private final PriorityQueue<Shape> refusedOnes =
             new PriorityQueue<>((a, b) -> a == b ? 0 : a.before(b) ? -1 : 1);
 
+    /// Demands of which all resting shapes are in `resting`, and not only the first.
+    private final Set<Demand> listed = new LinkedHashSet<>();
+
     DemandWalk(Cycle cycle, Realm realm, TimeGuard guard, JobTrial trial) {
         this.cycle = cycle;
         this.realm = realm;
@@ -45,6 +50,7 @@ final class DemandWalk {
             }
             if (guard.asksForMore()) {
                 rest(demand.resting());
+                listed.add(demand);
             } else {
                 demand.refusedHead().ifPresent(resting::add);
             }
@@ -67,7 +73,7 @@ final class DemandWalk {
             QueuedJob head = demand.ready().first().head();
             makeRoomBefore(Optional.of(head));
             while (!resting.isEmpty() && resting.peek().before(head)) {
-                trial.refused(resting.poll());
+                refused(resting.remove());
             }
             if (trial.allWait()) {
                 return;
@@ -82,8 +88,25 @@ final class DemandWalk {
             makeRoomBefore(Optional.empty());
         }
         while (demands.isEmpty() && !resting.isEmpty()) {
-            trial.refused(resting.poll());
+            refused(resting.remove());
         }
+    }
+
+    /// A job that gets no protection does not stand for the others of its demand, nor for shorter
+    /// ones of its shape.
+    private void refused(QueuedJob job) {
+        trial.refused(job);
+        if (!trial.anyRefused()) {
+            Demand demand = job.shape().demand();
+            if (listed.add(demand)) {
+                rest(demand.resting().stream().filter(shape -> job.before(shape.head())).toList());
+            }
+            restShorter(job);
+        }
+    }
+
+    private void restShorter(QueuedJob job) {
+        job.shape().placed().firstShorter(job.runMillis()).ifPresent(resting::add);
     }
 
     /// Lists shapes that were refused with all of their demand, for [#makeRoomBefore].
@@ -116,7 +139,7 @@ final class DemandWalk {
                 refusedOnes.add(shape);
             }
             if (resting.remove(head) && !claimed) {
-                trial.refused(head);
+                refused(head);
             }
             while (moves(next)) {
                 // Those who were stopped for it may come before the next that rests.
@@ -151,11 +174,14 @@ final class DemandWalk {
         if (madeRoom && shape.rest() == Shape.Rest.REFUSED && !shape.placed().atEnd()) {
             refusedOnes.add(shape);
         }
+        if (!madeRoom && shape.rest() == Shape.Rest.REFUSED && !trial.anyRefused()) {
+            restShorter(head);
+        }
         refusedTogether(demand);
         settle(demand);
         if (demand.ready().isEmpty() || demand.exhausted().isPresent()) {
             demands.remove(demand);
-            if (guard.asksForMore()) {
+            if (guard.asksForMore() || !trial.anyRefused()) {
                 rest(demand.ready().items());
             }
         } else {

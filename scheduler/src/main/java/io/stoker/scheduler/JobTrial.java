@@ -1,23 +1,24 @@
 package io.stoker.scheduler;
 
 import io.stoker.model.Allocation;
-import io.stoker.model.GangPlacement;
 import io.stoker.model.PendingReason;
-import io.stoker.model.PolicySpec;
 import io.stoker.model.Realm;
 import io.stoker.scheduler.backfill.TimeGuard;
 import io.stoker.scheduler.capacity.FreeIndex;
 import io.stoker.scheduler.capacity.Shortage;
 import io.stoker.scheduler.capacity.Target;
-import io.stoker.scheduler.cost.LimitReached;
+import io.stoker.scheduler.placement.PlaceShape;
 import io.stoker.scheduler.placement.Placer;
 import io.stoker.scheduler.placement.StartSizes;
 import io.stoker.scheduler.queue.Demand;
+import io.stoker.scheduler.queue.JobCursor;
 import io.stoker.scheduler.queue.PendingQueue;
 import io.stoker.scheduler.queue.QueuedJob;
-import io.stoker.scheduler.queue.Reasons;
 import io.stoker.scheduler.queue.Shape;
-import io.stoker.scheduler.reservation.WindowView;
+import io.stoker.scheduler.rule.Exclusions;
+import io.stoker.scheduler.rule.RuleView;
+import io.stoker.scheduler.rule.Run;
+import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
@@ -30,26 +31,26 @@ final class JobTrial {
     private static final Placer.Outcome NOWHERE = new Placer.Outcome(0, List.of());
 
     private final Cycle cycle;
-    private final Realm realm;
+
     private final PendingQueue queue;
     private final FreeIndex free;
-    private final PolicySpec policy;
+
     private final long now;
-    private final WindowView view;
+    private final RuleView view;
     private final StartSizes sizes;
     private final TimeGuard guard;
     private final MadeRoom made;
-    private Optional<Blocker> blocker = Optional.empty();
-    private boolean firstRefused;
+    private final Protection protection;
+    private final List<QueuedJob> leftOut = new ArrayList<>();
     private final Set<Demand.Key> passedOver = new LinkedHashSet<>();
     private final Set<Demand> passedOverDemands = new LinkedHashSet<>();
 
     JobTrial(Cycle cycle, Realm realm, TimeGuard guard) {
         this.cycle = cycle;
-        this.realm = realm;
+        this.protection = new Protection(cycle, realm);
         this.queue = cycle.queue;
         this.free = cycle.free;
-        this.policy = cycle.policy;
+
         this.now = cycle.now;
         this.view = cycle.view;
         this.sizes = cycle.sizes;
@@ -71,22 +72,22 @@ final class JobTrial {
 
     /// {@return whether a job was refused, which has decided if others may pass}
     boolean anyRefused() {
-        return firstRefused || guard.head().isPresent();
+        return protection.isDecided() || guard.head().isPresent();
     }
 
     /// {@return whether all others must wait for a job that was refused}
     boolean allWait() {
-        return blocker.isPresent() && blocker.get().all();
+        return cycle.policy.strict() && protection.head().isPresent();
     }
 
     /// {@return the job that others may not pass, if there is one}
     Optional<QueuedJob> unpassed() {
-        return blocker.map(Blocker::head);
+        return protection.head();
     }
 
     /// {@return whether jobs of this demand must wait for a job that was refused}
     boolean waitsBehind(Demand demand) {
-        return blocker.isPresent() && blocker.get().stops(demand, free);
+        return protection.stops(demand);
     }
 
     /// Stops gangs for the head of a shape that was refused, or lets elastic ones shrink, if that
@@ -102,7 +103,7 @@ final class JobTrial {
 
     /// Finds the first of those who were stopped another place, if it comes before these.
     boolean movesDisplaced(Optional<QueuedJob> next, Optional<QueuedJob> rests) {
-        return blocker.isEmpty() && made.movesDisplaced(next, rests);
+        return protection.head().isEmpty() && made.movesDisplaced(next, rests);
     }
 
     static void pause(Demand demand, Shape shape) {
@@ -125,106 +126,137 @@ final class JobTrial {
             return false;
         }
         cycle.look();
-        Optional<PendingReason> notOpen = view.refuses(head.job(), now);
-        if (notOpen.isPresent()) {
-            rest(demand, shape, notOpen.get(), Shape.Rest.REFUSED);
-            return false;
+        Optional<PendingReason> refusal = sizes.refuses(head);
+        if (refusal.isEmpty()) {
+            return seek(demand, head);
         }
-        Optional<PendingReason> closed = sizes.refuses(head);
-        if (closed.isPresent()) {
-            shape.setLimitedAt(cycle.state.running().tenants().version(shape.key().queue()));
-            if (closed.get() instanceof PendingReason.BudgetExhausted exhausted) {
-                queue.alarms().set(shape, exhausted.fitsAt());
-            } else if (closed.get() instanceof LimitReached reached && reached.retryAt() != 0) {
-                queue.alarms().set(shape, reached.retryAt());
+        if (makesRoom(shape)) {
+            return true;
+        }
+        limit(demand, head, refusal.get());
+        return false;
+    }
+
+    /// A rule refuses the job. Its shape rests, unless the rules admit a shorter job of it.
+    private void limit(Demand demand, QueuedJob head, PendingReason reason) {
+        Shape shape = head.shape();
+        long retryAt = cycle.rules.retryAt(reason);
+        if (retryAt != 0) {
+            queue.alarms().set(shape, retryAt);
+            Optional<QueuedJob> shorter = shape.placed().firstShorter(head.runMillis());
+            while (shorter.flatMap(sizes::refuses).isPresent()) {
+                shorter = shape.placed().firstShorter(shorter.get().runMillis());
             }
-            rest(demand, shape, closed.get(), Shape.Rest.LIMITED);
-            return false;
+            if (shorter.isPresent()) {
+                QueuedJob next = shorter.get();
+                cycle.barred.put(shape.key(), reason);
+                cycle.move(shape, cursor -> cursor.skipWhile(job -> job.before(next)));
+                return;
+            }
         }
-        return seek(demand, head);
+        cycle.preemption
+                .flatMap(by -> by.retryInQuotaAt(head.job()))
+                .ifPresent(at -> queue.alarms().set(shape, at));
+        shape.setLimitedAt(cycle.state.running().tenants().version(shape.key().queue()));
+        rest(demand, shape, reason, Shape.Rest.LIMITED);
     }
 
     private boolean seek(Demand demand, QueuedJob head) {
         Shape shape = head.shape();
-        if (head.runMillis() >= shape.placed().tooLongMillis()) {
+        boolean tooLong = head.runMillis() >= shape.placed().tooLongMillis();
+        TimeGuard.Room room = tooLong ? TimeGuard.Room.NONE : guard.enter(head);
+        if (room == TimeGuard.Room.NONE) {
             leaveOut(demand, head);
             return false;
         }
         Target target = demand.target(free);
-        TimeGuard.Room room = guard.enter(head);
         long before = cycle.work();
-        boolean shut = view.show(head.job(), now);
-        if (room == TimeGuard.Room.NONE) {
-            view.clear();
-            leaveOut(demand, head);
-            return false;
-        }
+        Run run = Run.start(head.job(), now);
+        Exclusions excluded = cycle.rules.exclusions(run);
+        Shape.Key gang = shape.key().at(head.job(), now);
         Placer.Outcome outcome =
                 room == TimeGuard.Room.TOO_LITTLE
                         ? NOWHERE
-                        : sizes.place(head, shape.key().at(head.job(), now), target);
+                        : view.search(excluded, () -> sizes.place(head, gang, target));
         guard.leave();
-        if (outcome.workers().isEmpty()) {
-            outcome = takePromised(guard.promisedPlace(head), outcome);
-        }
-        view.clear();
-        boolean guarded = room != TimeGuard.Room.OPEN || shut;
-        if (!outcome.workers().isEmpty()) {
-            free.settle(shape.key().topology(), outcome.workers());
-            cycle.placements.add(new GangPlacement(head.job().jobId(), outcome.workers()));
-            guard.placed(head, outcome.workers());
+        List<Allocation> workers =
+                outcome.workers().isEmpty() ? takePromised(run, head) : outcome.workers();
+        if (!workers.isEmpty()) {
+            cycle.start(head.job(), workers);
+            guard.placed(head, workers);
             cycle.countStart(Cycle.TURN_WORK + cycle.work() - before);
-            cycle.gate.placed(
-                    head.job(), sizes.gpuMilli(head.job().spec(), outcome.workers().size()));
             cycle.pass(shape);
-        } else if (guarded && target.fitting() >= sizes.least(shape.key())) {
-            shape.placed().setTooLongMillis(head.runMillis());
-            if (room == TimeGuard.Room.OPEN) {
-                view.reason(head.job(), now).ifPresent(why -> cycle.barred.put(shape.key(), why));
-                // What is free is reserved, but others may make room elsewhere.
-                if (makesRoom(shape)) {
-                    return true;
-                }
-            }
-            leaveOut(demand, head);
-        } else {
+            return false;
+        }
+        boolean behind = protection.affects(demand);
+        boolean guarded = room != TimeGuard.Room.OPEN || !excluded.isEmpty();
+        // Only a lack of room may be remembered: what is kept or excluded changes with time alone.
+        boolean lacksRoom =
+                !behind
+                        && !(guarded
+                                && (!gang.roles().isEmpty()
+                                        || target.fitting() >= sizes.least(gang)));
+        if (lacksRoom) {
             refuse(demand, shape, target, outcome, guarded);
-            if (makesRoom(shape)) {
-                return true;
-            }
+        } else {
+            noteExcluded(head, room, excluded);
+        }
+        if ((lacksRoom || room == TimeGuard.Room.OPEN) && makesRoom(shape)) {
+            return true;
+        }
+        if (lacksRoom) {
             refused(head);
+        } else {
+            leaveOut(demand, head);
         }
         return false;
     }
 
-    private Placer.Outcome takePromised(List<Allocation> place, Placer.Outcome otherwise) {
-        if (place.isEmpty()) {
-            return otherwise;
+    private void noteExcluded(QueuedJob head, TimeGuard.Room room, Exclusions excluded) {
+        Shape shape = head.shape();
+        // Promises go by a job's time limit, which its expected run time does not tell.
+        if (cycle.state.promised().isEmpty()) {
+            shape.placed().setTooLongMillis(head.runMillis());
         }
-        int mark = free.mark();
-        boolean allFree = true;
-        for (Allocation worker : place) {
-            allFree = allFree && free.fits(worker);
-            if (allFree) {
-                free.occupy(worker);
-            }
+        if (room == TimeGuard.Room.OPEN && !protection.affects(excluded)) {
+            excluded.reason().ifPresent(why -> cycle.barred.put(shape.key(), why));
         }
-        if (allFree) {
-            free.commit(mark);
-            return new Placer.Outcome(place.size(), place);
+        long until = shape.key().waitsUntil(head.job(), now);
+        if (until != 0 && protection.affects(shape.demand())) {
+            queue.alarms().set(shape, until);
         }
-        free.rollback(mark);
-        return otherwise;
+    }
+
+    /// {@return the place that backfilling kept for the job, now taken; empty when the rules no
+    /// longer allow it}
+    private List<Allocation> takePromised(Run run, QueuedJob head) {
+        List<Allocation> place = guard.promisedPlace(head);
+        boolean taken =
+                !place.isEmpty()
+                        && PlaceShape.mismatch(run.spec(), place).isEmpty()
+                        && cycle.rules.refuses(run.withPlaces(place.size())).isEmpty()
+                        && cycle.takes(run, place);
+        return taken ? place : List.of();
     }
 
     /// Leaves the job out of this cycle alone: another of its shape may end in time.
     private void leaveOut(Demand demand, QueuedJob job) {
         guard.refused(job);
         passOver(demand);
+        if (guard.head().isEmpty()) {
+            protection.refused(job);
+        }
+        if (cycle.mayGrow(demand.key().realm())) {
+            leftOut.add(job);
+        }
         if (guard.hearsAll() && guard.asksForMore()) {
             cycle.pass(job.shape());
         } else {
             cycle.skip(job.shape());
+        }
+        if (cycle.policy.backfill().equals("none")
+                && job.shape().placed().tooLongMillis() != Long.MAX_VALUE) {
+            cycle.move(job.shape(), JobCursor::skipTooLong);
         }
     }
 
@@ -254,36 +286,36 @@ final class JobTrial {
         demand.move(shape, where);
     }
 
-    /// The first refused job of a realm decides whether others may pass.
+    /// A job found no room, in this cycle or an earlier one. Room is kept for it only while the
+    /// rules let it start.
     void refused(QueuedJob head) {
-        if (cycle.preemption.isEmpty() && head.shape().head() == head && makesRoom(head.shape())) {
+        Shape shape = head.shape();
+        if (cycle.preemption.isEmpty()
+                && cycle.policy.elastic()
+                && !shape.placed().atEnd()
+                && shape.head() == head
+                && makesRoom(shape)) {
             return;
         }
-        guard.refused(head);
-        if (firstRefused || guard.head().isPresent()) {
-            return;
-        }
-        firstRefused = true;
-        Target target = head.shape().demand().target(free);
-        boolean protectedNow =
-                policy.reserveAfterMillis() > 0
-                        && now - head.job().queuedAt() >= policy.reserveAfterMillis()
-                        && target.fitsWhenEmpty(head.shape().key().workers());
-        if (policy.strict() || protectedNow) {
-            block(new Blocker(head, policy.strict(), target));
+        if ((guard.asksForMore() || !anyRefused()) && mayStart(head)) {
+            guard.refused(head);
+            if (guard.head().isEmpty()) {
+                protection.refused(head);
+            }
         }
     }
 
-    private void block(Blocker found) {
-        blocker = Optional.of(found);
-        Set<Demand.Key> behind = new LinkedHashSet<>();
-        for (Demand demand : queue.demands(realm)) {
-            if (found.stops(demand, free)) {
-                behind.add(demand.key());
-            }
-        }
-        cycle.blocked.add(
-                new Reasons.Blocked(
-                        realm, found.head().job().jobId(), found.head().shape().key(), behind));
+    boolean mayStart(QueuedJob job) {
+        return cycle.isCandidate(job.job()) && sizes.refuses(job).isEmpty();
+    }
+
+    /// {@return the jobs that were left out of this cycle alone; noted only where gangs may grow}
+    List<QueuedJob> leftOut() {
+        return leftOut;
+    }
+
+    /// The last job had its turn.
+    void end() {
+        protection.end();
     }
 }

@@ -90,7 +90,9 @@ final class LaneFeed {
             String queue = feed.first.key().queue();
             if (!cycle.queue.paused(queue)) {
                 feeds.put(lane, feed);
-                if (lane.size() > SMALL_LANE && lane.plain() && cycle.gate.isUnlimited(queue)) {
+                if (lane.size() > SMALL_LANE
+                        && lane.plain()
+                        && cycle.state.running().tenants().isUnlimited(queue)) {
                     large.add(feed);
                 }
                 offer(feed);
@@ -106,8 +108,8 @@ final class LaneFeed {
     void skipTooLong(Shape shape) {
         if (skips
                 && shape.placed().tooLongMillis() != Long.MAX_VALUE
-                && shape.key().reservation().isEmpty()
-                && cycle.gate.treatsAlike(shape.key().queue())) {
+                && shape.last().job().spec().reservation().isEmpty()
+                && !cycle.state.running().tenants().hasBudget(shape.key().queue())) {
             cycle.move(shape, JobCursor::skipTooLong);
             if (shape.placed().isAhead() && cycle.preemption.isPresent()) {
                 ahead.add(shape);

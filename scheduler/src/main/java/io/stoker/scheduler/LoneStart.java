@@ -2,15 +2,15 @@ package io.stoker.scheduler;
 
 import io.stoker.model.Allocation;
 import io.stoker.model.GangPlacement;
-import io.stoker.model.JobSpec;
 import io.stoker.model.Plan;
 import io.stoker.model.PolicySpec;
 import io.stoker.scheduler.capacity.Fingerprint;
 import io.stoker.scheduler.capacity.FreeIndex;
+import io.stoker.scheduler.job.PendingJob;
 import io.stoker.scheduler.placement.Placer;
 import io.stoker.scheduler.queue.QueuedJob;
-import io.stoker.scheduler.quota.QueueGate;
-import io.stoker.scheduler.running.Tenants;
+import io.stoker.scheduler.rule.Rules;
+import io.stoker.scheduler.rule.Run;
 import io.stoker.scheduler.state.Policies;
 import io.stoker.scheduler.state.SchedulerState;
 import java.util.Collections;
@@ -35,8 +35,8 @@ final class LoneStart {
                 || state.pending().isSetAside(lone.get().job())
                 || !startsOnly(policy)
                 || state.running().elastic().anyAsked()
-                || !nothingKept(state)
-                || !unlimited(lone.get().job().spec(), state.running().tenants())) {
+                || !state.claims().isEmpty()
+                || !onlyRoomDecides(lone.get().job(), state.rules(policy, now), now)) {
             return Optional.empty();
         }
         FreeIndex free = state.free();
@@ -77,16 +77,11 @@ final class LoneStart {
                 && !Policies.defragments(policy);
     }
 
-    private static boolean nothingKept(SchedulerState state) {
-        return state.claims().isEmpty() && state.promised().isEmpty() && state.windows().isEmpty();
-    }
-
     /// {@return whether only room decides whether the job starts, and with how many workers}
-    private static boolean unlimited(JobSpec job, Tenants tenants) {
-
-        return job.reservation().isEmpty()
-                && job.task().isEmpty()
-                && !job.elastic().active()
-                && QueueGate.isUnlimited(tenants, job.queue());
+    private static boolean onlyRoomDecides(PendingJob job, Rules rules, long now) {
+        Run run = Run.start(job, now);
+        return !job.spec().elastic().active()
+                && rules.refuses(run).isEmpty()
+                && rules.exclusions(run).isEmpty();
     }
 }

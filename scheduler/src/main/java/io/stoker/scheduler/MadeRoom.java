@@ -8,7 +8,7 @@ import io.stoker.scheduler.job.PendingJob;
 import io.stoker.scheduler.preemption.Preemption;
 import io.stoker.scheduler.queue.QueuedJob;
 import io.stoker.scheduler.queue.Shape;
-import io.stoker.scheduler.reservation.WindowView;
+import io.stoker.scheduler.rule.Run;
 import java.util.List;
 import java.util.Optional;
 
@@ -21,7 +21,7 @@ final class MadeRoom {
     private final Optional<Preemption> preemption;
     private final TimeGuard guard;
     private boolean shrinkTried;
-    private long slowestStop = -1;
+
     private List<Allocation> keptLast = List.of();
 
     MadeRoom(Cycle cycle, Realm realm, TimeGuard guard) {
@@ -45,52 +45,46 @@ final class MadeRoom {
         }
         TimeGuard.Room room = guard.enter(head);
         guard.leave();
-        if (room != TimeGuard.Room.OPEN || cycle.sizes.refuses(head).isPresent()) {
+        if (room != TimeGuard.Room.OPEN || !cycle.isCandidate(head.job())) {
             return false;
         }
-        showLater(head.job());
-        List<Allocation> place = shrinks ? shrinksFor(head) : List.of();
+        // The job must keep the rules even if the slowest gang uses its whole grace period.
+        long delay = cycle.rules.isPlain() ? 0 : cycle.state.running().longestGraceMillis();
+        Run whole = Run.claim(head.job(), cycle.now, delay);
+        List<Allocation> place = shrinks ? shrinksFor(head, whole) : List.of();
         // Who gives workers in this cycle is not looked at as a victim in the same one.
-        // Victims make room for all workers of an elastic gang, so its queue must allow all.
-        if (place.isEmpty()
-                && cycle.shrink.shrunk().isEmpty()
-                && (!head.job().spec().elastic().active()
-                        || cycle.gate.refuses(head.job()).isEmpty())) {
-            place = preemption.flatMap(by -> by.makeRoom(shape)).orElse(List.of());
+        if (place.isEmpty() && preemption.isPresent() && cycle.shrink.shrunk().isEmpty()) {
+            place = preemption.get().makeRoom(shape, whole).orElse(List.of());
         }
-        cycle.view.clear();
         if (place.isEmpty()) {
             return false;
         }
-        cycle.gate.placed(head.job(), cycle.sizes.gpuMilli(head.job().spec(), place.size()));
+        cycle.rules.count(whole.withPlaces(place.size()));
+        cycle.settled.add(head.job().jobId());
         keptLast = place;
         cycle.pass(shape);
         return true;
     }
 
-    /// Shows what a job may use that starts once those who stand in its way are gone: it must end
-    /// before a reservation begins although the slowest of them takes all the time it has to stop.
-    private void showLater(PendingJob job) {
-        if (!cycle.view.isPlain()) {
-            if (slowestStop < 0) {
-                slowestStop = cycle.state.running().longestGraceMillis();
-            }
-            long end = WindowView.end(job, cycle.now + slowestStop);
-            cycle.view.show(job.spec(), cycle.now, end);
-        }
-    }
-
     /// Lets elastic gangs give room, for one job a cycle, and before anybody is stopped in it.
-    private List<Allocation> shrinksFor(QueuedJob head) {
-        if (preemption.filter(by -> !by.evictions().isEmpty()).isPresent()) {
+    private List<Allocation> shrinksFor(QueuedJob head, Run whole) {
+        Run run = whole.withPlaces(cycle.sizes.smallest(head.job(), head.shape().key()).places());
+        if (!cycle.claimed.victims().isEmpty()
+                || cycle.rules.refuses(run).isPresent()
+                || cycle.idleNodes(head).isEmpty()) {
             return List.of();
         }
         shrinkTried = true;
         List<Allocation> place =
-                cycle.shrink.makesRoomFor(head, head.shape().demand().target(cycle.free));
+                cycle.view.search(
+                        run,
+                        () ->
+                                cycle.shrink.makesRoomFor(
+                                        head, head.shape().demand().target(cycle.free)));
         if (!place.isEmpty()) {
             cycle.claims.add(new GangPlacement(head.job().jobId(), place));
-            cycle.keep(place, head.shape().key().topology());
+            cycle.claimed.keep(place, head.shape().key().topology());
+            cycle.claimed.reservePower();
         }
         return place;
     }
@@ -105,9 +99,7 @@ final class MadeRoom {
         }
         boolean comesFirst = isBefore(first.get(), next) && isBefore(first.get(), rests);
         if (comesFirst) {
-            showLater(first.get());
-            preemption.ifPresent(kept -> kept.placeDisplaced(cycle.gate));
-            cycle.view.clear();
+            preemption.ifPresent(Preemption::placeDisplaced);
         }
         return comesFirst;
     }

@@ -54,7 +54,7 @@ public final class Planner {
 
     private static void begin(SchedulerState state, Predicate<String> queuePaused, long now) {
         PendingQueue queue = state.pending();
-        queue.begin(state.free(), state.running().tenants(), queuePaused);
+        queue.begin(state.free(), state.running().tenants(), state.rulesVersion(), queuePaused);
         queue.ring(now);
         state.boards().mix(queue.mix());
     }

@@ -2,17 +2,19 @@ package io.stoker.scheduler;
 
 import io.stoker.model.Realm;
 import io.stoker.scheduler.backfill.GuardRoom;
-import io.stoker.scheduler.backfill.PromiseGuard;
 import io.stoker.scheduler.backfill.TimeGuard;
-import io.stoker.scheduler.capacity.Target;
+import io.stoker.scheduler.job.RunningGang;
 import io.stoker.scheduler.preemption.Preemption;
 import io.stoker.scheduler.queue.Demand;
 import io.stoker.scheduler.queue.Line;
+import io.stoker.scheduler.queue.QueuedJob;
 import io.stoker.scheduler.queue.Reasons;
-import io.stoker.scheduler.queue.Shape;
 import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /// The part of a cycle that concerns one realm. Realms share no nodes.
 ///
@@ -39,10 +41,9 @@ final class RealmPass {
                         cycle.state.running(),
                         cycle.placer,
                         cycle.view,
+                        cycle.state.rulesVersion(),
                         cycle.now);
-        this.guard =
-                PromiseGuard.over(
-                        TimeGuard.of(cycle.policy, room), cycle.promised(), cycle.free, cycle.now);
+        this.guard = TimeGuard.of(cycle.policy, room);
         this.trial = new JobTrial(cycle, realm, guard);
     }
 
@@ -59,15 +60,18 @@ final class RealmPass {
             cycle.queue.lanes().finish(realm, 0);
             new DemandWalk(cycle, realm, guard, trial).run();
         }
+        trial.end();
         cycle.preemption.ifPresent(Preemption::forgetDisplaced);
         if (cycle.defragmentation.isPresent() && cycle.mayMove()) {
             cycle.defragmentation
                     .get()
-                    .run(realm, guard.head().or(trial::unpassed), cycle.promised());
+                    .run(realm, guard.head().or(trial::unpassed), trial::mayStart);
         }
         if (cycle.mayGrow(realm)) {
             boolean all = cycle.policy.elastic();
-            cycle.grown.addAll(cycle.growth.grow(realm, all, waiting(), cycle.shrink.shrunk()));
+            Set<RunningGang> changed = new LinkedHashSet<>(cycle.shrink.shrunk());
+            changed.addAll(cycle.claimed.victims());
+            cycle.grown.addAll(cycle.growth.grow(realm, all, this::waiting, changed));
         }
         Optional<Reasons.Blocked> behindHead = behindHead();
         behindHead.ifPresent(cycle.blocked::add);
@@ -79,30 +83,24 @@ final class RealmPass {
             return Optional.empty();
         }
         return guard.head()
-                .or(() -> PromiseGuard.first(cycle.promised()).flatMap(cycle.queue::queued))
                 .map(head ->
                         new Reasons.Blocked(
                                 realm, head.job().jobId(), head.shape().key(), trial.passedOver()));
     }
 
-    /// {@return what the jobs may use that still wait for room}
-    private List<Target> waiting() {
-        List<Target> targets = new ArrayList<>();
+    /// {@return the nodes that jobs could use which wait only for room}
+    private BitSet waiting() {
+        List<QueuedJob> jobs = new ArrayList<>(trial.leftOut());
         for (Demand demand : cycle.queue.demands(realm)) {
-            List<Shape> shapes = new ArrayList<>(demand.refused());
-            shapes.addAll(demand.ready().items());
-            Target target = demand.target(cycle.free);
-            boolean waits =
-                    trial.passedOver().contains(demand.key())
-                            || shapes.stream()
-                                    .anyMatch(shape ->
-                                            !cycle.queue.paused(shape.key().queue())
-                                                    && target.fitsWhenEmpty(
-                                                            cycle.sizes.least(shape.key())));
-            if (waits) {
-                targets.add(target);
+            demand.refused().forEach(shape -> jobs.add(shape.head()));
+            demand.ready().items().forEach(shape -> jobs.add(shape.head()));
+        }
+        var nodes = new BitSet();
+        for (int i = 0; i < jobs.size() && nodes.cardinality() < cycle.free.openNodes(realm); i++) {
+            if (trial.mayStart(jobs.get(i))) {
+                nodes.or(cycle.idleNodes(jobs.get(i)));
             }
         }
-        return targets;
+        return nodes;
     }
 }

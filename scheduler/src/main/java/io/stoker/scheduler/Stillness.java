@@ -31,7 +31,7 @@ public final class Stillness {
     ///
     /// Costs one look at each gang that has run longer than expected, under `easy`.
     public static long until(SchedulerState state, PolicySpec policy, long now) {
-        if (restless(state, policy)) {
+        if (restless(state, policy, now)) {
             return now;
         }
         long until = state.pending().nextLapse();
@@ -46,7 +46,7 @@ public final class Stillness {
         return until;
     }
 
-    private static boolean restless(SchedulerState state, PolicySpec policy) {
+    private static boolean restless(SchedulerState state, PolicySpec policy, long now) {
         return policy.elastic()
                 || state.running().elastic().anyAsked()
                 || !policy.preemption().equals("off")
@@ -54,8 +54,7 @@ public final class Stillness {
                 || policy.backfill().equals("conservative")
                 || Policies.takesTurns(policy.order())
                 || !state.claims().isEmpty()
-                || !state.promised().isEmpty()
-                || !state.windows().isEmpty()
+                || !state.rules(policy, now).isPlain()
                 || state.longestWindowWaitedFor() > 0;
     }
 }

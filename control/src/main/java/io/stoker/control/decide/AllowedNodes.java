@@ -13,6 +13,7 @@ import io.stoker.model.Role;
 import io.stoker.model.feature.Capability;
 import io.stoker.model.feature.JobFeature;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -110,12 +111,15 @@ final class AllowedNodes {
         var selections = state.scheduling().windows().selections();
         String selector = NodeSelector.of(part);
         boolean old = state.featureLevel() < FeatureLevel.RULES;
-        if (selector.isEmpty() && (old || selections.excluded(part).isEmpty())) {
+        BitSet excluded = state.rules().lastingExclusions(part);
+        if (selector.isEmpty() && excluded.isEmpty()) {
             return Optional.empty();
         }
         // Older controllers cannot read a longer selector, so it matches no node.
         long fitting =
-                old && selector.length() > NodeSelector.MAX_LENGTH ? 0 : selections.capacity(part);
+                old && selector.length() > NodeSelector.MAX_LENGTH
+                        ? 0
+                        : selections.capacity(part, excluded);
         if (fitting >= least(part)) {
             return Optional.empty();
         }

@@ -54,16 +54,6 @@ public final class ArrayDecisions {
         return new Decision(events, decision.rejection(), decision.subject(), decision.replayed());
     }
 
-    /// {@return whether as many tasks of the job's array run as may}
-    static boolean throttled(Job job) {
-        Job array = job.array();
-        if (array == null || array.tasks() == null) {
-            return false;
-        }
-        int most = array.tasks().rules().throttle();
-        return most > 0 && array.tasks().holding() >= most;
-    }
-
     /// {@return the refusal of conditions by index on what has no such indices}
     static Optional<Rejection> mismatch(
             ClusterState state, Optional<ArrayRules> own, DependencyRules rules) {

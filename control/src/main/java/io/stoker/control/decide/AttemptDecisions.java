@@ -3,26 +3,23 @@ package io.stoker.control.decide;
 import io.stoker.control.state.Attempt;
 import io.stoker.control.state.ClusterState;
 import io.stoker.control.state.Job;
-import io.stoker.control.state.Node;
 import io.stoker.control.state.Worker;
-import io.stoker.model.Allocation;
 import io.stoker.model.Cause;
 import io.stoker.model.Command;
 import io.stoker.model.Event;
 import io.stoker.model.FeatureLevel;
 import io.stoker.model.GangPlacement;
-import io.stoker.model.GpuRequest;
 import io.stoker.model.JobState;
 import io.stoker.model.LaunchRules;
-import io.stoker.model.MigProfile;
 import io.stoker.model.Rejection;
 import io.stoker.model.WorkerExit;
-import io.stoker.model.WorkerRequest;
 import io.stoker.model.WorkerState;
+import io.stoker.scheduler.placement.PlaceShape;
+import io.stoker.scheduler.rule.Rules;
+import io.stoker.scheduler.rule.Run;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import org.jspecify.annotations.Nullable;
 
 /// Decisions about attempts: where a gang starts, what its workers report, how it ends.
 final class AttemptDecisions {
@@ -36,48 +33,21 @@ final class AttemptDecisions {
         if (job == null || !job.eligible()) {
             return stale(gang, job == null ? "the job is gone" : "the job does not wait any more");
         }
-        if (ArrayDecisions.throttled(job)) {
-            return stale(gang, "as many tasks of its array run as may");
+        Rules rules = state.rules();
+        Run run =
+                job.claimed() ? Run.claimedStart(job.pending(), at) : Run.start(job.pending(), at);
+        Optional<String> wrong =
+                PlanLimits.throttled(state, rules, run)
+                        .or(() -> PlaceShape.mismatch(job.spec(), gang.workers()));
+        if (wrong.isPresent()) {
+            return stale(gang, wrong.get());
         }
-        String misfit = misfit(job, gang);
-        if (misfit != null) {
-            return stale(gang, misfit);
-        }
-        Optional<String> kept = keptOff(state, job, gang.workers());
-        if (kept.isPresent()) {
-            String why = "its nodes are kept by " + kept.get();
+        Optional<String> refusal = rules.refusesPlace(run, gang.workers());
+        if (refusal.isPresent()) {
             // Who was in the way took so long that the job would end too late there.
-            return job.claimed()
-                    ? Decision.done(new Event.ClaimDropped(job.id(), why))
-                    : stale(gang, why);
-        }
-        if (!state.free().permits(job.spec().topology(), gang.workers())) {
-            return stale(gang, "another job keeps a domain there to itself, or must not be met");
-        }
-        int mark = state.free().mark();
-        try {
-            if (!state.scheduling().promised().isEmpty()) {
-                state.scheduling()
-                        .promised()
-                        .hold(job.id(), job.spec(), at, state.free(), new ArrayList<>());
-            }
-            for (int i = 0; i < gang.workers().size(); i++) {
-                Allocation allocation = gang.workers().get(i);
-                Node node = state.node(allocation.nodeId());
-                if (node == null
-                        || node.spec().realm() != job.spec().realm()
-                        || !state.free().fits(allocation)) {
-                    return stale(
-                            gang,
-                            "node %d has no room for it any more".formatted(allocation.nodeId()));
-                }
-                // Nobody is looked at after the last one.
-                if (allocation.rank() < gang.workers().size() - 1) {
-                    state.free().allocate(allocation);
-                }
-            }
-        } finally {
-            state.free().rollback(mark);
+            return job.claimed() && rules.excludes(run, gang.workers()).isPresent()
+                    ? Decision.done(new Event.ClaimDropped(job.id(), refusal.get()))
+                    : stale(gang, refusal.get());
         }
         if (!ClaimDecisions.leavesRoom(state, job.id(), gang.workers())) {
             return stale(gang, "its place is kept for another job");
@@ -86,47 +56,6 @@ final class AttemptDecisions {
                 new Event.GangPlaced(
                         job.id(), job.attemptCount() + 1, state.nextEpoch(), gang.workers());
         return ArrayDecisions.withRecord(state, job.id(), Decision.done(placed));
-    }
-
-    /// {@return the reservation that keeps a job off these places if it starts now}
-    static Optional<String> keptOff(ClusterState state, Job job, List<Allocation> places) {
-        if (state.scheduling().windows().isEmpty() && job.spec().reservation().isEmpty()) {
-            return Optional.empty();
-        }
-        return state.scheduling()
-                .windows()
-                .keepsOff(job.spec(), places, state.lastAt(), job.pending().remainingMillis());
-    }
-
-    /// {@return what is wrong with a place for this job, wherever it is; null for nothing}
-    static @Nullable String misfit(Job job, GangPlacement gang) {
-        if (!job.spec().mayStartWith(gang.workers().size())) {
-            return "it has %d workers, not %d"
-                    .formatted(gang.workers().size(), job.spec().workers());
-        }
-        int rank = 0;
-        for (Allocation allocation : gang.workers()) {
-            if (allocation.rank() != rank++
-                    || !answers(job.spec().workerOf(rank - 1), allocation)) {
-                return "rank %d is not what was asked for".formatted(rank - 1);
-            }
-        }
-        return null;
-    }
-
-    static boolean answers(WorkerRequest wanted, Allocation given) {
-        GpuRequest gpus = wanted.gpus();
-        return given.gpuCount() == gpus.count()
-                && given.milliEach() == gpus.milliEach()
-                && given.cpuMilli() == wanted.cpuMilli()
-                && given.memoryMib() == wanted.memoryMib()
-                && given.networkMbps() == wanted.networkMbps()
-                && given.scratchMib() == wanted.scratchMib()
-                && given.powerWatts() == wanted.powerWatts()
-                && (gpus.wantsMig()
-                        ? Integer.bitCount(given.migSlices()) * GpuRequest.WHOLE_MILLI
-                                >= gpus.milliEach() * MigProfile.SLICES
-                        : given.migSlices() == 0);
     }
 
     private static Decision stale(GangPlacement gang, String why) {

@@ -10,12 +10,17 @@ import io.stoker.model.Allocation;
 import io.stoker.model.Cause;
 import io.stoker.model.Event;
 import io.stoker.model.Eviction;
+import io.stoker.model.FeatureLevel;
 import io.stoker.model.ForeignUse;
 import io.stoker.model.GangPlacement;
 import io.stoker.model.NodeState;
+import io.stoker.model.PendingReason;
 import io.stoker.model.Plan;
 import io.stoker.model.Rejection;
+import io.stoker.scheduler.placement.PlaceShape;
 import io.stoker.scheduler.reservation.Claims;
+import io.stoker.scheduler.rule.Rules;
+import io.stoker.scheduler.rule.Run;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -83,6 +88,28 @@ public final class ClaimDecisions {
         return admit(state, group, false);
     }
 
+    /// {@return the events of all groups, if they hold as one; else none} A victim of one group may
+    /// move into room that a later group frees.
+    static List<Event> admitTogether(ClusterState state, List<Group> groups) {
+        if (groups.size() < 2
+                || state.featureLevel() < FeatureLevel.RULES
+                || !groups.stream()
+                        .allMatch(group ->
+                                group.claims().stream()
+                                        .anyMatch(claim -> claim.jobId() == group.jobId()))) {
+            return List.of();
+        }
+        return admit(
+                        state,
+                        new Group(
+                                groups.getFirst().jobId(),
+                                groups.stream().flatMap(group -> group.claims().stream()).toList(),
+                                groups.stream()
+                                        .flatMap(group -> group.evictions().stream())
+                                        .toList()))
+                .events();
+    }
+
     /// @param draining whether the job's last workers may still be stopping
     static Decision admit(ClusterState state, Group group, boolean draining) {
         Set<Attempt> victims = new LinkedHashSet<>();
@@ -100,28 +127,28 @@ public final class ClaimDecisions {
             stop(job, live, eviction, events);
         }
         Map<Integer, List<Allocation>> wanted = new LinkedHashMap<>();
+        Rules rules = state.rules();
+        Set<Long> leaving = epochs(victims);
+        Map<Run, List<Allocation>> runs = new LinkedHashMap<>();
         boolean leads = false;
         for (GangPlacement claim : group.claims()) {
             leads |= claim.jobId() == group.jobId();
             Job job = ArrayDecisions.find(state, claim.jobId());
-            if (job == null || ArrayDecisions.throttled(job) || !mayClaim(job, victims, draining)) {
+            if (job == null || !mayClaim(job, victims, draining)) {
                 return stale(claim.jobId(), "it does not wait for a place");
             }
-            if (state.scheduling()
-                    .promised()
-                    .meets(job.id(), job.spec(), state.lastAt(), claim.workers())) {
-                return stale(claim.jobId(), "a job with a promised deadline needs the place");
+            Run run = Run.claim(job.pending(), state.lastAt(), 0);
+            runs.put(run, claim.workers());
+            Optional<String> wrong =
+                    PlanLimits.throttled(state, rules, run)
+                            .or(() ->
+                                    rules.excludes(run, claim.workers())
+                                            .map(PendingReason::message))
+                            .or(() -> PlaceShape.mismatch(job.spec(), claim.workers()));
+            if (wrong.isPresent()) {
+                return stale(claim.jobId(), wrong.get());
             }
-            Optional<String> window = AttemptDecisions.keptOff(state, job, claim.workers());
-            if (window.isPresent()) {
-                return stale(claim.jobId(), "its nodes are kept by " + window.get());
-            }
-            String misfit = AttemptDecisions.misfit(job, claim);
-            if (misfit != null) {
-                return stale(claim.jobId(), misfit);
-            }
-            if (!state.scheduling()
-                    .permitsLater(job.spec().topology(), claim.workers(), epochs(victims))) {
+            if (!state.scheduling().permitsLater(job.spec().topology(), claim.workers(), leaving)) {
                 return stale(
                         claim.jobId(),
                         "another job keeps a domain there to itself, or must not be met");
@@ -145,8 +172,22 @@ public final class ClaimDecisions {
             }
         }
         List<Allocation> all = wanted.values().stream().flatMap(List::stream).toList();
-        if (!state.scheduling().hasPowerLater(all, epochs(victims))) {
-            return stale(group.jobId(), "its nodes would draw more than their power budget");
+        Optional<PendingReason> refusal =
+                state.scheduling()
+                        .askLater(
+                                all,
+                                leaving,
+                                () ->
+                                        runs.entrySet().stream()
+                                                .flatMap(one ->
+                                                        rules
+                                                                .refusesTaken(
+                                                                        one.getKey(),
+                                                                        one.getValue())
+                                                                .stream())
+                                                .findFirst());
+        if (refusal.isPresent()) {
+            return stale(group.jobId(), refusal.get().message());
         }
         return Decision.done(events, group.jobId());
     }
@@ -286,9 +327,11 @@ public final class ClaimDecisions {
         if (state.queuePaused(job.spec().queue())) {
             return "queue %s is paused".formatted(job.spec().queue());
         }
-        Optional<String> kept = AttemptDecisions.keptOff(state, job, claim.workers());
-        if (kept.isPresent()) {
-            return "its nodes are kept by " + kept.get();
+        Optional<PendingReason> excluded =
+                state.rules()
+                        .excludes(Run.claimedStart(job.pending(), state.lastAt()), claim.workers());
+        if (excluded.isPresent()) {
+            return excluded.get().message();
         }
         for (Allocation worker : claim.workers()) {
             // The node may have come back smaller.

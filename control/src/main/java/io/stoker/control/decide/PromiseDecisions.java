@@ -5,6 +5,7 @@ import io.stoker.control.state.Job;
 import io.stoker.model.Admission;
 import io.stoker.model.Cause;
 import io.stoker.model.Event;
+import io.stoker.model.FeatureLevel;
 import io.stoker.model.JobSpec;
 import io.stoker.model.JobState;
 import io.stoker.model.Level;
@@ -20,6 +21,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /// Decisions about deadlines: which ones are impossible, which are promised, and which promises
 /// still hold.
@@ -64,9 +66,10 @@ final class PromiseDecisions {
                             events)
                     : Decision.done(events, id);
         }
-        PromiseSearch search = new PromiseSearch(state.scheduling(), now, state.policy().elastic());
+        PromiseSearch search =
+                new PromiseSearch(state.scheduling(), state.policy(), state.featureLevel(), now);
         PromisedPlaces slots = state.scheduling().promised();
-        Optional<Promise> found = search.earliest(slots, id, spec, true).promise();
+        Optional<Promise> found = search.earliest(slots, id, spec, 0, true).promise();
         if (found.isPresent()) {
             events.add(new Event.DeadlinePromised(id, found.get()));
             return Decision.done(events, id);
@@ -80,7 +83,7 @@ final class PromiseDecisions {
                 ? refuse(
                         state,
                         id,
-                        infeasible(state, id, spec, search.earliest(slots, id, spec, false)),
+                        infeasible(state, id, spec, search.earliest(slots, id, spec, 0, false)),
                         events)
                 : Decision.done(events, id);
     }
@@ -96,11 +99,13 @@ final class PromiseDecisions {
         String why =
                 found.expired()
                         ? "the search for a place gave up"
-                        : found.promise().isPresent()
-                                ? "until then running jobs and promises to others hold its place"
-                                : state.pools().anySuspended(spec.realm())
-                                        ? "the nodes that are up have no certain place for it, and suspended nodes guarantee none; raise the --min of their pool"
-                                        : "jobs without a time limit hold what it needs";
+                        : found.obstacle().isPresent()
+                                ? found.obstacle().get().message()
+                                : found.promise().isPresent()
+                                        ? "until then running jobs and promises to others hold its place"
+                                        : state.pools().anySuspended(spec.realm())
+                                                ? "the nodes that are up have no certain place for it, and suspended nodes guarantee none; raise the --min of their pool"
+                                                : "jobs without a time limit hold what it needs";
         return new Rejection.DeadlineInfeasible(
                 id, spec.time().deadlineAt(), found.promise().map(Promise::endAt).orElse(0L), why);
     }
@@ -228,7 +233,13 @@ final class PromiseDecisions {
         List<Event> events = new ArrayList<>();
         for (Wanted each : all) {
             Optional<Promise> promise =
-                    search.earliest(planned, each.id(), each.spec(), true).promise();
+                    search.earliest(
+                                    planned,
+                                    each.id(),
+                                    each.spec(),
+                                    notBefore(state, state.jobs().get(each.id())),
+                                    true)
+                            .promise();
             if (promise.isEmpty()) {
                 return List.of();
             }
@@ -241,7 +252,8 @@ final class PromiseDecisions {
     /// Looks at every promise again; those that do not hold move, or are at risk.
     static Decision review(ClusterState state, long at) {
         long now = Math.max(at, state.lastAt());
-        PromiseSearch search = new PromiseSearch(state.scheduling(), now, state.policy().elastic());
+        PromiseSearch search =
+                new PromiseSearch(state.scheduling(), state.policy(), state.featureLevel(), now);
         PromisedPlaces slots = state.scheduling().promised().copy();
         List<Job> broken = new ArrayList<>();
         for (PromisedPlace slot : state.scheduling().promised().all()) {
@@ -249,7 +261,10 @@ final class PromiseDecisions {
             boolean late = slot.startAt() + PromisedPlace.RUN_UP_MILLIS <= now;
             if (job != null
                     && job.promise() != null
-                    && (late || !job.promise().kept() || !search.holds(slots, slot))) {
+                    && (late
+                            || !job.promise().kept()
+                            || isStopped(state, job)
+                            || !search.holds(slots, slot, job.spec()))) {
                 broken.add(job);
             }
         }
@@ -260,9 +275,16 @@ final class PromiseDecisions {
         List<Event> events = new ArrayList<>();
         for (Job job : broken) {
             Promise promise =
-                    search.earliest(slots, job.id(), job.spec(), false)
-                            .promise()
-                            .orElseGet(Promise::lost);
+                    isStopped(state, job)
+                            ? Promise.lost()
+                            : search.earliest(
+                                            slots,
+                                            job.id(),
+                                            job.spec(),
+                                            notBefore(state, job),
+                                            false)
+                                    .promise()
+                                    .orElseGet(Promise::lost);
             slots.put(PromisedPlace.of(job.id(), job.spec(), promise));
             if (!promise.equals(job.promise())) {
                 events.add(
@@ -274,5 +296,17 @@ final class PromiseDecisions {
         return events.isEmpty()
                 ? Decision.nothing("every promise holds as it is")
                 : Decision.done(events, 0);
+    }
+
+    /// No place is kept for a job that only a person can let start.
+    private static boolean isStopped(ClusterState state, Job job) {
+        return state.featureLevel() >= FeatureLevel.RULES
+                && (!job.heldBy().isEmpty()
+                        || !job.spec().dependencies().isNone()
+                        || state.queuePaused(job.spec().queue()));
+    }
+
+    private static long notBefore(ClusterState state, @Nullable Job job) {
+        return job == null || state.featureLevel() < FeatureLevel.RULES ? 0 : job.pausedUntil();
     }
 }

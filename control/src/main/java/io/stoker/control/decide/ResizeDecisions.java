@@ -3,7 +3,6 @@ package io.stoker.control.decide;
 import io.stoker.control.state.Attempt;
 import io.stoker.control.state.ClusterState;
 import io.stoker.control.state.Job;
-import io.stoker.control.state.Node;
 import io.stoker.model.Allocation;
 import io.stoker.model.ElasticRules;
 import io.stoker.model.Event;
@@ -11,9 +10,12 @@ import io.stoker.model.Plan;
 import io.stoker.model.Rejection;
 import io.stoker.model.Resize;
 import io.stoker.scheduler.job.RunningGang;
+import io.stoker.scheduler.placement.PlaceShape;
+import io.stoker.scheduler.rule.Run;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 
 /// Decisions about the size of running gangs. The plan was made from an older state, so everything
 /// is checked again; the free index is used for trial and left as it was.
@@ -63,53 +65,24 @@ public final class ResizeDecisions {
         if (!ClaimDecisions.leavesRoom(state, job.id(), resize.joining())) {
             return stale(resize, "the place is kept for another job");
         }
-        if (state.scheduling()
-                .promised()
-                .meets(job.id(), job.spec(), state.lastAt(), resize.joining())) {
-            return stale(resize, "a job with a promised deadline needs the place");
-        }
-        if (keptOff(state, job, resize)) {
-            return stale(resize, "a reservation needs the place before its gang ends");
-        }
-        int mark = state.free().mark();
-        try {
-            int rank = attempt.nextRank();
-            for (Allocation joining : resize.joining()) {
-                Node node = state.node(joining.nodeId());
-                if (joining.rank() != rank++
-                        || !AttemptDecisions.answers(job.spec().worker(), joining)) {
-                    return stale(resize, "rank %d is not what was asked for".formatted(rank - 1));
-                }
-                if (node == null
-                        || node.spec().realm() != job.spec().realm()
-                        || !state.free().fits(joining)) {
-                    return stale(
-                            resize, "node %d has no room any more".formatted(joining.nodeId()));
-                }
-                state.free().allocate(joining);
+        int rank = attempt.nextRank();
+        for (Allocation joining : resize.joining()) {
+            if (joining.rank() != rank++ || !PlaceShape.answers(job.spec().worker(), joining)) {
+                return stale(resize, "rank %d is not what was asked for".formatted(rank - 1));
             }
-        } finally {
-            state.free().rollback(mark);
+        }
+        RunningGang gang = state.scheduling().running().find(resize.epoch()).orElseThrow();
+        Optional<String> refusal =
+                state.rules()
+                        .refusesPlace(
+                                Run.growth(gang, resize.joining().size(), state.lastAt()),
+                                resize.joining());
+        if (refusal.isPresent()) {
+            return stale(resize, refusal.get());
         }
         return Decision.done(
                 List.of(new Event.GangGrown(job.id(), attempt.epoch(), resize.joining())),
                 job.id());
-    }
-
-    private static boolean keptOff(ClusterState state, Job job, Resize resize) {
-        long now = state.lastAt();
-        long goneBy =
-                state.scheduling()
-                        .running()
-                        .find(resize.epoch())
-                        .map(gang -> gang.goneBy(now))
-                        .orElse(RunningGang.UNKNOWN_END);
-        // 0 stands for a run without an end.
-        long runs = goneBy == RunningGang.UNKNOWN_END ? 0 : goneBy - now;
-        return state.scheduling()
-                .windows()
-                .keepsOff(job.spec(), resize.joining(), now, runs)
-                .isPresent();
     }
 
     private static Decision shrink(Job job, Attempt attempt, Resize resize) {

@@ -12,9 +12,12 @@ import io.stoker.model.JobSpec;
 import io.stoker.model.RecoveryCommand.RecoverJob;
 import io.stoker.model.Rejection;
 import io.stoker.scheduler.reservation.Claims;
+import io.stoker.scheduler.rule.Exclusions;
+import io.stoker.scheduler.rule.Run;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// Decisions about spares: room that a gang keeps in its required domain, to replace its nodes that
@@ -151,13 +154,21 @@ final class SpareDecisions {
             int failedNode) {
         JobSpec spec = job.spec();
         int size = Math.min(members.size(), spec.workers());
+        Exclusions excluded =
+                state.featureLevel() < FeatureLevel.RULES
+                        ? new Exclusions()
+                        : state.rules().exclusions(Run.claim(job.pending(), state.lastAt(), 0));
+        Predicate<Allocation> usable =
+                place ->
+                        usable(state, job, place, failedNode)
+                                && excluded.reason(spec, List.of(place)).isEmpty();
         // An attempt begins with at most `workers`, so members beyond those count as spares.
         var spares = new ArrayList<>(held);
         spares.addAll(members.subList(size, members.size()));
-        spares.removeIf(place -> !usable(state, job, place, failedNode));
+        spares.removeIf(usable.negate());
         var next = new ArrayList<Allocation>(size + spares.size());
         for (Allocation place : members.subList(0, size)) {
-            if (usable(state, job, place, failedNode)) {
+            if (usable.test(place)) {
                 next.add(place.withRank(next.size()));
             } else if (spares.isEmpty()) {
                 return null;

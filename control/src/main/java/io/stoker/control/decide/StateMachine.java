@@ -13,7 +13,9 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 
 /// Turns the journal into cluster state, one command at a time. The same commands in the same order
 /// give equal states on every replica and in the simulator.
@@ -134,28 +136,45 @@ public final class StateMachine {
     // Gangs are admitted one by one against the state the earlier ones leave behind; a gang that no
     // longer holds costs itself, not its neighbours.
     private Decision place(long at, Command.CommitPlan plan) {
-        if (plan.plan().onlyStarts() && plan.plan().placements().size() == 1) {
+        Map<Long, Rejection> limited = PlanLimits.refusals(state, plan.plan());
+        if (limited.isEmpty() && plan.plan().onlyStarts() && plan.plan().placements().size() == 1) {
             return placeOne(at, plan.plan().placements().getFirst());
         }
         var events = new ArrayList<Event>(plan.plan().placements().size());
         var refused = new LinkedHashMap<Long, Rejection>();
         for (GangPlacement gang : plan.plan().placements()) {
-            Decision decision = AttemptDecisions.place(state, at, gang);
+            Decision decision =
+                    unless(limited, gang.jobId(), () -> AttemptDecisions.place(state, at, gang));
             add(at, decision.events(), events);
             decision.rejection().ifPresent(why -> refused.put(gang.jobId(), why));
         }
         // Places may be kept where workers stand that have been told to leave.
         for (Resize resize : ResizeDecisions.shrinksFirst(plan.plan())) {
-            Decision decision = ResizeDecisions.decide(state, at, resize);
+            Decision decision =
+                    unless(
+                            limited,
+                            resize.jobId(),
+                            () -> ResizeDecisions.decide(state, at, resize));
             add(at, decision.events(), events);
             decision.rejection().ifPresent(why -> refused.put(resize.jobId(), why));
         }
-        for (ClaimDecisions.Group group : ClaimDecisions.groups(plan.plan())) {
-            Decision decision = ClaimDecisions.admit(state, group);
+        List<ClaimDecisions.Group> groups = ClaimDecisions.groups(plan.plan());
+        List<Event> together =
+                limited.isEmpty() ? ClaimDecisions.admitTogether(state, groups) : List.of();
+        add(at, together, events);
+        for (int i = 0; together.isEmpty() && i < groups.size(); i++) {
+            ClaimDecisions.Group group = groups.get(i);
+            Decision decision =
+                    unless(limited, group.jobId(), () -> ClaimDecisions.admit(state, group));
             add(at, decision.events(), events);
             decision.rejection()
                     .ifPresent(why -> group.jobs().forEach(job -> refused.put(job, why)));
         }
         return new Decision(events, refused.values().stream().findFirst(), 0, false, refused);
+    }
+
+    private static Decision unless(
+            Map<Long, Rejection> refused, long jobId, Supplier<Decision> decide) {
+        return refused.get(jobId) instanceof Rejection why ? Decision.refused(why) : decide.get();
     }
 }

@@ -219,6 +219,6 @@ public final class ImageGate {
                 reasons.put(key, new PullingImage(wait.image(), wait.nodes().size()));
             }
         });
-        state.pending().setAside(reasons);
+        state.pending().setAside(PullingImage.class, reasons);
     }
 }

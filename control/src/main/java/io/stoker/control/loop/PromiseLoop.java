@@ -13,6 +13,9 @@ public final class PromiseLoop implements Loop {
     /// Time between two looks for the same lateness.
     private static final long REPEAT_MILLIS = 10_000;
 
+    private static final long MAX_REPEAT_MILLIS = 600_000;
+
+    private long repeatMillis = REPEAT_MILLIS;
     private boolean dirty;
     private long quietUntil;
 
@@ -35,6 +38,13 @@ public final class PromiseLoop implements Loop {
                         Event.NodeUndrained.class,
                         Event.FaultOpened.class,
                         Event.FaultClosed.class,
+                        Event.ReservationChanged.class,
+                        Event.ReservationEnded.class,
+                        Event.PowerBudgetChanged.class,
+                        Event.PowerBudgetDeleted.class,
+                        Event.QueueChanged.class,
+                        Event.JobHeld.class,
+                        Event.JobReleased.class,
                         Event.NodeSelectorChanged.class,
                         Event.JobRequeued.class)) {
             on.event(
@@ -61,8 +71,12 @@ public final class PromiseLoop implements Loop {
         }
         boolean late = now >= slots.overdueAt() && now >= quietUntil;
         if (dirty || late) {
+            // Lateness that comes back right after each review has a cause which reviews do not
+            // remove.
+            boolean again = !dirty && now - quietUntil < REPEAT_MILLIS;
+            repeatMillis = again ? Math.min(2 * repeatMillis, MAX_REPEAT_MILLIS) : REPEAT_MILLIS;
             dirty = false;
-            quietUntil = now + REPEAT_MILLIS;
+            quietUntil = now + repeatMillis;
             actions.propose(new Command.ReviewPromises(now));
         }
         askForNext(state, actions);

@@ -1,5 +1,6 @@
 package io.stoker.control.loop;
 
+import io.stoker.control.decide.Decision;
 import io.stoker.control.recovery.Interruptions;
 import io.stoker.control.state.ClusterState;
 import io.stoker.control.state.Job;
@@ -30,6 +31,7 @@ public final class SchedulingLoop implements Loop {
     private final Timings config;
     private final Interruptions interruptions = new Interruptions();
     private final ImageGate images = new ImageGate();
+    private final PlanBackoff backoff = new PlanBackoff();
     private boolean dirty;
     private int plansInFlight;
     private long pausedUntil;
@@ -65,6 +67,7 @@ public final class SchedulingLoop implements Loop {
         plansInFlight = 0;
         interruptions.clear();
         images.clear(state);
+        backoff.clear(state);
         markDirty(now, actions);
         firstTickAt = now + config.planTickMillis();
         lastTickAt = now;
@@ -145,11 +148,10 @@ public final class SchedulingLoop implements Loop {
     }
 
     /// A plan came back from the journal.
-    ///
-    /// @param refusedInPart whether the world had moved on for one of its gangs
-    public void planCommitted(long now, boolean refusedInPart, Actions actions) {
+    public void planCommitted(long now, Decision decision, ClusterState state, Actions actions) {
+        backoff.committed(now, decision, state);
         plansInFlight = Math.max(0, plansInFlight - 1);
-        if (refusedInPart) {
+        if (decision.rejection().isPresent()) {
             dirty = true;
             actions.wakeAt(now + REPLAN_MILLIS);
         } else if (dirty) {
@@ -168,6 +170,7 @@ public final class SchedulingLoop implements Loop {
     @Override
     public void wake(long now, ClusterState state, Actions actions) {
         dirty |= images.wake(now, state, actions);
+        dirty |= backoff.wake(now, state, actions);
         dirty |= now >= nextSlotAt;
         nextSlotAt = state.scheduling().promised().nextStartAfter(now);
         if (nextSlotAt != PromisedPlaces.NO_TIME) {
@@ -255,7 +258,9 @@ public final class SchedulingLoop implements Loop {
                     state.scheduling(),
                     state.policy(),
                     state::queuePaused,
-                    now,
+                    // The commit judges at this time: the clock of an earlier leader may have been
+                    // ahead.
+                    Math.max(now, state.lastAt()),
                     config.mostPlacementsPerPlan());
         } catch (RuntimeException bug) {
             throw new PlanningFailure(bug);

@@ -30,6 +30,7 @@ import io.stoker.scheduler.job.Endings;
 import io.stoker.scheduler.placement.EmptyCluster;
 import io.stoker.scheduler.queue.PendingQueue;
 import io.stoker.scheduler.reservation.Claims;
+import io.stoker.scheduler.rule.Rules;
 import io.stoker.scheduler.state.Policies;
 import io.stoker.scheduler.state.SchedulerState;
 import java.util.ArrayDeque;
@@ -232,6 +233,11 @@ public final class ClusterState {
                         || queues.values().stream()
                                 .map(QueueSpec::place)
                                 .anyMatch(Policies::looksAtConditions);
+    }
+
+    /// {@return the scheduling rules for the command that is being decided}
+    public Rules rules() {
+        return scheduling.rules(policy, featureLevel, lastAt);
     }
 
     /// {@return what all controllers understand, see [FeatureLevel]}

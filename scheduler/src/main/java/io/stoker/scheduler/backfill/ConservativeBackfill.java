@@ -7,6 +7,8 @@ import io.stoker.scheduler.queue.Promises.Promise;
 import io.stoker.scheduler.queue.QueuedJob;
 import io.stoker.scheduler.queue.Reasons;
 import io.stoker.scheduler.queue.Shape;
+import io.stoker.scheduler.rule.Rules;
+import io.stoker.scheduler.rule.Run;
 import java.util.List;
 import java.util.Optional;
 
@@ -58,7 +60,7 @@ final class ConservativeBackfill implements TimeGuard {
         this.promises = room.queue().promises();
         this.stamp =
                 new Promises.Stamp(
-                        room.free().version(room.realm()),
+                        room.free().version(room.realm()) + room.rulesVersion(),
                         room.queue().changes(),
                         room.running().tenants().version());
         this.quiet = room.view().isPlain() && promises.quiet(room.realm(), stamp, room.now());
@@ -89,7 +91,7 @@ final class ConservativeBackfill implements TimeGuard {
         boolean unforeseen =
                 promises.rebase(
                         room.realm(),
-                        room.running().earlyEnds(),
+                        room.running().earlyEnds() + room.rulesVersion(),
                         room.free().openNodes(room.realm()),
                         slots.isPresent());
         boolean leftRoom = dropThoseGone();
@@ -158,7 +160,7 @@ final class ConservativeBackfill implements TimeGuard {
             Optional<QueuedJob> waiting = room.queue().queued(promise.jobId());
             boolean started =
                     waiting.isEmpty() && room.running().ofJob(promise.jobId()).isPresent();
-            if (waiting.isEmpty() || !mayStart(waiting.get())) {
+            if (waiting.isEmpty() || !mayStart(waiting.get(), promise)) {
                 promises.drop(room.realm(), promise.jobId());
                 leftRoom |= !started;
             }
@@ -166,9 +168,15 @@ final class ConservativeBackfill implements TimeGuard {
         return leftRoom;
     }
 
-    private static boolean mayStart(QueuedJob job) {
+    private boolean mayStart(QueuedJob job, Promise promise) {
+        Rules rules = room.view().rules();
         return switch (job.shape().rest()) {
-            case READY, REFUSED -> true;
+            case READY, REFUSED ->
+                    rules.isPlain()
+                            || rules.excludes(
+                                            Run.start(job.job(), promise.startAt()),
+                                            promise.place())
+                                    .isEmpty();
             case PAUSED, LIMITED -> false;
         };
     }

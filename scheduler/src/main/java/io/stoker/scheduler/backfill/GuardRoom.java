@@ -4,7 +4,7 @@ import io.stoker.model.Realm;
 import io.stoker.scheduler.capacity.FreeIndex;
 import io.stoker.scheduler.placement.Placer;
 import io.stoker.scheduler.queue.PendingQueue;
-import io.stoker.scheduler.reservation.WindowView;
+import io.stoker.scheduler.rule.RuleView;
 import io.stoker.scheduler.running.RunningJobs;
 
 /// What a [TimeGuard] works with: one realm in one cycle.
@@ -15,6 +15,7 @@ import io.stoker.scheduler.running.RunningJobs;
 /// @param running who holds what
 /// @param placer the placement in use
 /// @param view which nodes a job may see when
+/// @param rulesVersion grows when reservations, claims, promised deadlines or nodes change
 /// @param now the time of the cycle
 public record GuardRoom(
         Realm realm,
@@ -22,5 +23,6 @@ public record GuardRoom(
         FreeIndex free,
         RunningJobs running,
         Placer placer,
-        WindowView view,
+        RuleView view,
+        long rulesVersion,
         long now) {}

@@ -10,7 +10,8 @@ import io.stoker.scheduler.queue.Memory;
 import io.stoker.scheduler.queue.Openings;
 import io.stoker.scheduler.queue.QueuedJob;
 import io.stoker.scheduler.queue.Shape;
-import io.stoker.scheduler.reservation.WindowView;
+import io.stoker.scheduler.rule.RuleView;
+import io.stoker.scheduler.rule.Run;
 import io.stoker.scheduler.score.IndexedPlacement;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -39,7 +40,7 @@ public final class KeptPlace implements Kept {
     private final FreeIndex free;
     private final ExpectedEnds ends;
     private final Placer placer;
-    private final WindowView view;
+    private final RuleView view;
     private final long now;
     private Optional<QueuedJob> head = Optional.empty();
     private List<Allocation> place = List.of();
@@ -224,7 +225,7 @@ public final class KeptPlace implements Kept {
         for (int i = 0; ends.has(i) && times.size() < MOST_TRIES; i++) {
             times.add(ends.at(i));
         }
-        for (long turn : view.turnsAfter(now)) {
+        for (long turn : view.rules().exclusionEndsAfter(now)) {
             times.add(turn);
         }
         Optional<List<Allocation>> found = Optional.empty();
@@ -232,19 +233,15 @@ public final class KeptPlace implements Kept {
         int next = 0;
         for (long at : times) {
             next = ends.vacateUntil(free, next, at);
-            if (view.refuses(job.job(), at).isEmpty()) {
-                int mark = free.mark();
-                view.show(job.job(), at);
-                Placer.Outcome outcome =
-                        placer.place(
-                                job.job().jobId(), job.shape().key().at(job.job(), at), target);
-                free.rollback(mark);
-                view.clear();
-                if (!outcome.workers().isEmpty()) {
-                    startAt = at;
-                    found = Optional.of(outcome.workers());
-                    break;
-                }
+            Shape.Key gang = job.shape().key().at(job.job(), at);
+            List<Allocation> workers =
+                    view.search(
+                            Run.start(job.job(), at),
+                            () -> placer.look(job.job().jobId(), gang, target));
+            if (!workers.isEmpty()) {
+                startAt = at;
+                found = Optional.of(workers);
+                break;
             }
         }
         free.rollback(start);

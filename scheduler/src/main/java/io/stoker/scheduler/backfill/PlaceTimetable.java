@@ -9,7 +9,8 @@ import io.stoker.scheduler.queue.Openings;
 import io.stoker.scheduler.queue.Promises.Promise;
 import io.stoker.scheduler.queue.QueuedJob;
 import io.stoker.scheduler.queue.Shape;
-import io.stoker.scheduler.reservation.WindowView;
+import io.stoker.scheduler.rule.RuleView;
+import io.stoker.scheduler.rule.Run;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -31,7 +32,7 @@ final class PlaceTimetable implements Timetable {
     private final FreeIndex free;
     private final ExpectedEnds ends;
     private final Placer placer;
-    private final WindowView view;
+    private final RuleView view;
     private final long now;
     private final Map<Long, Promise> promises = new LinkedHashMap<>();
     private final List<Allocation> holding = new ArrayList<>();
@@ -184,10 +185,10 @@ final class PlaceTimetable implements Timetable {
                             }
                         });
                 changed.forEach(line -> line.tryOut(at, end, own));
-                view.show(job.job(), at);
+
                 Optional<Promise> found = place(job, at);
                 free.rollback(mark);
-                view.clear();
+
                 if (found.isPresent()) {
                     return found;
                 }
@@ -202,14 +203,10 @@ final class PlaceTimetable implements Timetable {
         int next = 0;
         for (int i = 0; i < all.length && all[i] < until && found.isEmpty(); i++) {
             next = ends.vacateUntil(free, next, all[i]);
-            if (view.refuses(job.job(), all[i]).isEmpty()) {
-                int mark = free.mark();
-                view.show(job.job(), all[i]);
-                holdOverlapping(job, all[i], new ArrayList<>());
-                found = place(job, all[i]);
-                free.rollback(mark);
-                view.clear();
-            }
+            int mark = free.mark();
+            holdOverlapping(job, all[i], new ArrayList<>());
+            found = place(job, all[i]);
+            free.rollback(mark);
         }
         free.rollback(start);
         return found;
@@ -218,10 +215,13 @@ final class PlaceTimetable implements Timetable {
     private Optional<Promise> place(QueuedJob job, long at) {
         Shape shape = job.shape();
         List<Allocation> workers =
-                placer.look(
-                        job.job().jobId(),
-                        shape.key().at(job.job(), at),
-                        shape.demand().target(free));
+                view.search(
+                        Run.start(job.job(), at),
+                        () ->
+                                placer.look(
+                                        job.job().jobId(),
+                                        shape.key().at(job.job(), at),
+                                        shape.demand().target(free)));
         return workers.isEmpty()
                 ? Optional.empty()
                 : Optional.of(

@@ -26,7 +26,7 @@ final class Slots {
 
     /// {@return the realm's slots; empty where counting would not be exact}
     static Optional<Slots> of(GuardRoom room) {
-        if (!room.view().isPlain()) {
+        if (!room.view().isPlain() || room.free().power().active()) {
             return Optional.empty();
         }
         Optional<Shape> any = Optional.empty();

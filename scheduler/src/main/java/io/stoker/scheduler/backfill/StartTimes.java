@@ -49,7 +49,7 @@ final class StartTimes {
         this.realm = room.realm();
         this.ends = ends;
         this.now = room.now();
-        this.others = room.view().turnsAfter(now);
+        this.others = room.view().rules().exclusionEndsAfter(now);
         this.size = others.length;
     }
 

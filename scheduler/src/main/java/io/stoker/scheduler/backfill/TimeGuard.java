@@ -15,8 +15,7 @@ import java.util.Optional;
 /// ```
 /// enter -> the placer looks -> leave -> placed or refused
 /// ```
-public sealed interface TimeGuard
-        permits NoGuard, EasyBackfill, ConservativeBackfill, PromiseGuard {
+public sealed interface TimeGuard permits NoGuard, EasyBackfill, ConservativeBackfill {
 
     /// What a job finds.
     enum Room {

@@ -34,16 +34,18 @@ final class CertainFill {
     private final FreeIndex free;
     private final JobSpec spec;
     private final int workers;
+    private final boolean keepsPower;
 
     /// @param workers with how many it starts
-    CertainFill(FreeIndex free, JobSpec spec, int workers) {
+    CertainFill(FreeIndex free, JobSpec spec, int workers, boolean keepsPower) {
+        this.keepsPower = keepsPower;
         this.free = free;
         this.spec = spec;
         this.workers = workers;
     }
 
     /// What workers that are alike get.
-    private record Part(WorkerRequest worker, int count, int firstRank) {}
+    private record Part(WorkerRequest worker, int count, int firstRank, BitSet shut) {}
 
     private record Room(int node, int workers) {}
 
@@ -106,16 +108,22 @@ final class CertainFill {
 
     private List<Part> parts() {
         if (spec.roles().isEmpty()) {
-            return List.of(new Part(spec.worker(), workers, 0));
+            return List.of(new Part(spec.worker(), workers, 0, new BitSet()));
         }
         List<Part> parts = new ArrayList<>();
         int rank = 0;
         for (Role role : spec.roles()) {
-            parts.add(new Part(role.worker(), role.workers(), rank));
+            parts.add(
+                    new Part(
+                            role.worker(),
+                            role.workers(),
+                            rank,
+                            free.listing().shutFor(role.name())));
             rank += role.workers();
         }
         parts.sort(
-                Comparator.comparingInt((Part part) -> -part.worker().gpus().totalMilli())
+                Comparator.comparingInt((Part part) -> -part.shut().cardinality())
+                        .thenComparingInt(part -> -part.worker().gpus().totalMilli())
                         .thenComparingInt(Part::firstRank));
         return parts;
     }
@@ -126,7 +134,7 @@ final class CertainFill {
         List<Room> rooms = new ArrayList<>();
         for (int node : nodes) {
             int room = table.on(node);
-            if (room > 0) {
+            if (room > 0 && !part.shut().get(node)) {
                 rooms.add(new Room(node, room));
             }
         }
@@ -135,6 +143,9 @@ final class CertainFill {
         for (Room room : rooms) {
             for (int i = 0; i < room.workers() && placed < part.count(); i++) {
                 long mask = table.pick(room.node(), EVERY_GPU);
+                if (keepsPower && !free.fits(free.asTaken(0, room.node(), mask, part.worker()))) {
+                    break;
+                }
                 int rank = part.firstRank() + placed++;
                 place.add(free.take(rank, room.node(), mask, part.worker()));
             }

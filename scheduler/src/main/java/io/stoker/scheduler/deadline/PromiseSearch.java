@@ -1,7 +1,10 @@
 package io.stoker.scheduler.deadline;
 
 import io.stoker.model.Allocation;
+import io.stoker.model.FeatureLevel;
 import io.stoker.model.JobSpec;
+import io.stoker.model.PendingReason;
+import io.stoker.model.PolicySpec;
 import io.stoker.model.Promise;
 import io.stoker.model.Realm;
 import io.stoker.scheduler.capacity.FreeIndex;
@@ -9,6 +12,7 @@ import io.stoker.scheduler.job.RunningGang;
 import io.stoker.scheduler.reservation.Claims;
 import io.stoker.scheduler.reservation.PromisedPlace;
 import io.stoker.scheduler.reservation.PromisedPlaces;
+import io.stoker.scheduler.rule.Rules;
 import io.stoker.scheduler.state.SchedulerState;
 import java.util.List;
 import java.util.Map;
@@ -38,24 +42,29 @@ public final class PromiseSearch {
     ///
     /// @param promise the earliest place; kept says whether it ends by the wanted time
     /// @param expired whether the search gave up before it had seen all times
-    public record Found(Optional<Promise> promise, boolean expired) {}
+    /// @param obstacle the last rule that was in the way
+    public record Found(
+            Optional<Promise> promise, boolean expired, Optional<PendingReason> obstacle) {}
 
     private final SchedulerState state;
     private final FreeIndex free;
     private final long now;
     private final boolean elastic;
+    private final PolicySpec policy;
+    private final int featureLevel;
     private final Map<Realm, List<CertainEnds.End>> ends = new TreeMap<>();
 
     /// Searches from one moment on, for as many jobs as are asked for while the state stays as it
     /// is.
     ///
     /// @param now epoch ms
-    /// @param elastic whether elastic gangs may start with their least
-    public PromiseSearch(SchedulerState state, long now, boolean elastic) {
+    public PromiseSearch(SchedulerState state, PolicySpec policy, int featureLevel, long now) {
+        this.policy = policy;
+        this.featureLevel = featureLevel;
         this.state = state;
         this.free = state.free();
         this.now = now;
-        this.elastic = elastic;
+        this.elastic = policy.elastic();
     }
 
     private int workers(JobSpec spec) {
@@ -79,8 +88,10 @@ public final class PromiseSearch {
     /// @param slots what other jobs have coming
     /// @param spec a job with a time limit; [Promise#kept] is told by its deadline
     /// @param inTime whether only a place is wanted with which it ends by its deadline
-    public Found earliest(PromisedPlaces slots, long jobId, JobSpec spec, boolean inTime) {
-        long from = Math.max(now, spec.time().beginAt());
+    public Found earliest(
+            PromisedPlaces slots, long jobId, JobSpec spec, long notBefore, boolean inTime) {
+        long from = Math.max(Math.max(now, notBefore), spec.time().beginAt());
+        var rules = rules(jobId, spec);
         long latestStart =
                 inTime
                         ? spec.time().deadlineAt()
@@ -93,9 +104,10 @@ public final class PromiseSearch {
         int mark = free.mark();
         try {
             if (from == now && free.freeGpuMilli(spec.realm()) >= wanted) {
-                List<Allocation> place = look(all, jobId, spec, now);
+                List<Allocation> place = look(all, rules, jobId, spec, now);
                 if (!place.isEmpty()) {
-                    return new Found(Optional.of(promise(spec, now, place)), false);
+                    return new Found(
+                            Optional.of(promise(spec, now, place)), false, rules.obstacle());
                 }
             }
             List<CertainEnds.End> given = ends(spec.realm());
@@ -106,29 +118,52 @@ public final class PromiseSearch {
             int looks = 0;
             long at =
                     from == now
-                            ? count.nextAfter(now, holdMillis, wanted)
+                            ? nextAfter(count, rules, now, spec)
                             : count.next(from, holdMillis, wanted);
             while (at <= latestStart) {
                 while (next < given.size() && given.get(next).at() <= at) {
+                    rules.ended(given.get(next).gang());
                     given.get(next++).gang().held().forEach(free::vacate);
                 }
                 if (++looks > MOST_LOOKS) {
-                    return new Found(Optional.empty(), true);
+                    return new Found(Optional.empty(), true, rules.obstacle());
                 }
-                List<Allocation> place = look(all, jobId, spec, at);
+                List<Allocation> place = look(all, rules, jobId, spec, at);
                 if (!place.isEmpty()) {
-                    return new Found(Optional.of(promise(spec, at, place)), false);
+                    return new Found(
+                            Optional.of(promise(spec, at, place)), false, rules.obstacle());
                 }
-                at = count.nextAfter(at, holdMillis, wanted);
+                at = nextAfter(count, rules, at, spec);
             }
-            return new Found(Optional.empty(), false);
+            return new Found(Optional.empty(), false, rules.obstacle());
         } finally {
             free.rollback(mark);
         }
     }
 
+    private long nextAfter(FreeOverTime count, PromiseRules rules, long at, JobSpec spec) {
+        long holdMillis = PromisedPlace.holdMillis(spec);
+        long freed = count.nextAfter(at, holdMillis, gpuMilli(spec));
+        long eased = rules.nextChangeAfter(at);
+        return eased < freed
+                ? Math.min(freed, count.next(eased, holdMillis, gpuMilli(spec)))
+                : freed;
+    }
+
+    /// Other promises are held by the search itself, which may be moving them.
+    private PromiseRules rules(long jobId, JobSpec spec) {
+        Rules all =
+                state.rules(policy, featureLevel, new PromisedPlaces(), now)
+                        .counting(state.claims());
+        return new PromiseRules(
+                all, featureLevel >= FeatureLevel.RULES, jobId, spec, workers(spec));
+    }
+
     /// {@return whether a slot's place will be free when it begins}
-    public boolean holds(PromisedPlaces slots, PromisedPlace slot) {
+    public boolean holds(PromisedPlaces slots, PromisedPlace slot, JobSpec spec) {
+        if (!rules(slot.jobId(), spec).allows(slot)) {
+            return false;
+        }
         int mark = free.mark();
         try {
             for (CertainEnds.End end : ends(slot.realm())) {
@@ -177,13 +212,13 @@ public final class PromiseSearch {
         return new Promise(at, end, end <= spec.time().deadlineAt(), place);
     }
 
-    private List<Allocation> look(PromisedPlaces slots, long jobId, JobSpec spec, long at) {
+    private List<Allocation> look(
+            PromisedPlaces slots, PromiseRules rules, long jobId, JobSpec spec, long at) {
         int mark = free.mark();
         try {
             long until = at + PromisedPlace.holdMillis(spec);
             slots.holdBetween(jobId, spec.realm(), at, until, free);
-            return new CertainFill(free, spec, workers(spec))
-                    .place(state.windows().selections().excluded(spec));
+            return rules.place(free, at);
         } finally {
             free.rollback(mark);
         }

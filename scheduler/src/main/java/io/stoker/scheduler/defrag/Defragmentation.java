@@ -2,6 +2,7 @@ package io.stoker.scheduler.defrag;
 
 import io.stoker.model.Allocation;
 import io.stoker.model.Eviction;
+import io.stoker.model.GangPlacement;
 import io.stoker.model.GpuRequest;
 import io.stoker.model.PolicySpec;
 import io.stoker.model.Realm;
@@ -10,20 +11,21 @@ import io.stoker.scheduler.backfill.GuardRoom;
 import io.stoker.scheduler.backfill.KeptPlace;
 import io.stoker.scheduler.job.PendingJob;
 import io.stoker.scheduler.job.RunningGang;
+import io.stoker.scheduler.placement.ClaimedPlaces;
 import io.stoker.scheduler.placement.Placer;
 import io.stoker.scheduler.placement.StartSizes;
 import io.stoker.scheduler.queue.Demand;
 import io.stoker.scheduler.queue.FailedMove;
 import io.stoker.scheduler.queue.QueuedJob;
 import io.stoker.scheduler.queue.Shape;
-import io.stoker.scheduler.quota.QueueGate;
-import io.stoker.scheduler.reservation.PromisedPlaces;
-import io.stoker.scheduler.reservation.WindowView;
+import io.stoker.scheduler.rule.RuleView;
+import io.stoker.scheduler.rule.Run;
 import io.stoker.scheduler.running.RunningJobs;
 import io.stoker.scheduler.state.SchedulerState;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /// Moves running gangs so that a job finds a place for which enough GPUs are free, but not
 /// together. Comes last in a cycle: after everybody who fits has been placed, and only in a cycle
@@ -63,18 +65,13 @@ public final class Defragmentation {
     /// either.
     static final long UNKNOWN_MILLIS = 3_600_000;
 
-    /// Takes a place for a gang that starts once others have left.
-    public interface Claimer {
-        void claim(PendingJob job, List<Allocation> place);
-    }
-
     private final SchedulerState state;
     private final Placer placer;
-    private final QueueGate gate;
-    private final WindowView view;
+    private final RuleView view;
     private final StartSizes sizes;
     private final long now;
-    private final Claimer claimer;
+    private final ClaimedPlaces claimed;
+    private final List<GangPlacement> claims = new ArrayList<>();
     private final MovableGangs movable;
     private final List<Eviction> evictions = new ArrayList<>();
     private int steps;
@@ -83,17 +80,16 @@ public final class Defragmentation {
             SchedulerState state,
             PolicySpec policy,
             Placer placer,
-            QueueGate gate,
-            WindowView view,
-            long now,
-            Claimer claimer) {
+            RuleView view,
+            ClaimedPlaces claimed,
+            long now) {
         this.state = state;
         this.placer = placer;
-        this.gate = gate;
+
         this.view = view;
         this.now = now;
-        this.claimer = claimer;
-        this.sizes = new StartSizes(placer, gate, policy.elastic());
+        this.claimed = claimed;
+        this.sizes = new StartSizes(placer, view.rules(), policy.elastic(), now);
         this.movable = new MovableGangs(state.pending(), state.free(), policy, now);
     }
 
@@ -102,12 +98,16 @@ public final class Defragmentation {
         return evictions;
     }
 
+    public List<GangPlacement> claims() {
+        return claims;
+    }
+
     /// Makes a place for one of a realm's waiting jobs, if that is worth it.
     ///
     /// @param first the job that others may not pass: room is made for it or for nobody
-    public void run(Realm realm, Optional<QueuedJob> first, PromisedPlaces promised) {
+    public void run(Realm realm, Optional<QueuedJob> first, Predicate<QueuedJob> mayStart) {
         for (QueuedJob job : first.map(List::of).orElseGet(() -> waiting(realm))) {
-            if (steps > MOST_STEPS || makesPlace(job, promised)) {
+            if (steps > MOST_STEPS || mayStart.test(job) && makesPlace(job)) {
                 return;
             }
         }
@@ -145,18 +145,15 @@ public final class Defragmentation {
                 && state.free().freeGpuMilli(least.realm()) >= wanted;
     }
 
-    private boolean makesPlace(QueuedJob job, PromisedPlaces promised) {
-        if (!mayGain(job)
-                || sizes.refuses(job).isPresent()
-                || view.refuses(job.job(), now).isPresent()) {
+    private boolean makesPlace(QueuedJob job) {
+        if (!mayGain(job)) {
             return false;
         }
         job.shape().setSought(Optional.of(new FailedMove(job.job().jobId(), now)));
         Shape.Key gang = sizes.leastOf(job.shape().key().at(job.job(), now));
-        MoveSearch search =
-                new MoveSearch(state, placer, promised, movable, view, now, MOST_STEPS - steps);
+        MoveSearch search = new MoveSearch(state, placer, movable, view, now, MOST_STEPS - steps);
         Optional<MoveSearch.Moves> moves = search.find(job.job(), gang);
-        view.clear();
+
         steps += search.steps();
         if (moves.isEmpty() || gainGpuMillis(job, moves.get()) <= moves.get().lostGpuMillis()) {
             return false;
@@ -187,7 +184,15 @@ public final class Defragmentation {
         Realm realm = job.shape().key().realm();
         RunningJobs running = state.running();
         GuardRoom room =
-                new GuardRoom(realm, state.pending(), state.free(), running, placer, view, now);
+                new GuardRoom(
+                        realm,
+                        state.pending(),
+                        state.free(),
+                        running,
+                        placer,
+                        view,
+                        state.rulesVersion(),
+                        now);
         KeptPlace later = new KeptPlace(room, new ExpectedEnds(running, realm, now));
         long until = job.shape().key().waitsUntil(job.job(), now);
         long wait = later.keep(job) ? later.startAt() - now : Long.MAX_VALUE;
@@ -196,12 +201,19 @@ public final class Defragmentation {
 
     private void take(QueuedJob job, MoveSearch.Moves moves) {
         long wanted = job.job().jobId();
-        claimer.claim(job.job(), moves.place());
-        gate.placed(job.job(), sizes.gpuMilli(job.job().spec(), moves.place().size()));
+        claim(job.job(), moves.place());
+        view.rules().count(Run.claim(job.job(), now, 0).withPlaces(moves.place().size()));
         for (MoveSearch.Moved each : moves.moved()) {
             RunningGang gang = each.gang();
             evictions.add(new Eviction(gang.jobId(), gang.epoch(), Eviction.Why.MIGRATION, wanted));
-            claimer.claim(gang.job(), each.place());
+            claimed.stops(gang);
+            claim(gang.job(), each.place());
         }
+        claimed.reservePower();
+    }
+
+    private void claim(PendingJob job, List<Allocation> place) {
+        claims.add(new GangPlacement(job.jobId(), place));
+        claimed.keep(place, job.spec().topology());
     }
 }

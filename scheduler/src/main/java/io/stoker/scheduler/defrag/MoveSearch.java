@@ -8,8 +8,8 @@ import io.stoker.scheduler.job.PendingJob;
 import io.stoker.scheduler.job.RunningGang;
 import io.stoker.scheduler.placement.Placer;
 import io.stoker.scheduler.queue.Shape;
-import io.stoker.scheduler.reservation.PromisedPlaces;
-import io.stoker.scheduler.reservation.WindowView;
+import io.stoker.scheduler.rule.RuleView;
+import io.stoker.scheduler.rule.Run;
 import io.stoker.scheduler.running.RunningJobs;
 import io.stoker.scheduler.state.SchedulerState;
 import java.util.ArrayList;
@@ -47,26 +47,25 @@ final class MoveSearch {
     private final RunningJobs running;
     private final Placer placer;
     private final MovableGangs movable;
-    private final PromisedPlaces promised;
-    private final WindowView view;
+
+    private final RuleView view;
     private final long now;
     private final int mostSteps;
     private int steps;
 
-    /// @param view which nodes a job may see; the caller clears it in the end
+    /// @param view which nodes a job may see
     /// @param mostSteps nodes and workers looked at, and places tried, at most
     MoveSearch(
             SchedulerState state,
             Placer placer,
-            PromisedPlaces promised,
             MovableGangs movable,
-            WindowView view,
+            RuleView view,
             long now,
             int mostSteps) {
         this.free = state.free();
         this.running = state.running();
         this.placer = placer;
-        this.promised = promised;
+
         this.now = now;
         this.movable = movable;
         this.view = view;
@@ -81,9 +80,10 @@ final class MoveSearch {
     /// {@return a plan that makes room for a job that has none; empty when none was found}
     ///
     /// @param gang what the job wants now
-    Optional<Moves> find(PendingJob wanted, Shape.Key gang) {
-        view.show(wanted, now);
-        MoveOffers offers = new MoveOffers(free, running, movable, gang, now);
+    Optional<Moves> find(PendingJob job, Shape.Key gang) {
+        Run wanted = Run.claim(job, now, running.longestGraceMillis());
+        MoveOffers offers =
+                view.search(wanted, () -> new MoveOffers(free, running, movable, gang, now));
         for (int tries = 0; tries < MOST_TRIES; tries++) {
             steps += offers.takeSteps();
             Optional<MoveOffers.Choice> choice = offers.cheapest();
@@ -102,7 +102,7 @@ final class MoveSearch {
 
     /// Leaves the index changed.
     private Optional<Moves> attempt(
-            PendingJob wanted, Shape.Key gang, MoveOffers.Choice choice, MoveOffers offers) {
+            Run wanted, Shape.Key gang, MoveOffers.Choice choice, MoveOffers offers) {
         choice.leaving().forEach(free::vacate);
         steps += choice.leaving().size();
         if (!lands(wanted, gang)) {
@@ -118,11 +118,15 @@ final class MoveSearch {
         List<Moved> moved = new ArrayList<>();
         long lost = 0;
         for (RunningGang each : leaving) {
-            PendingJob stopped = each.job().afterStop(each.runsSince(now), now);
+            Run stopped = Run.move(each, now, wanted.delayMillis());
             List<Allocation> next = land(stopped, movable.wants(each));
             if (next.isEmpty()) {
-                view.show(wanted, now);
-                offers.stays(each);
+                view.search(
+                        wanted,
+                        () -> {
+                            offers.stays(each);
+                            return offers;
+                        });
                 return Optional.empty();
             }
             moved.add(new Moved(each, next));
@@ -136,7 +140,7 @@ final class MoveSearch {
     }
 
     /// Puts back, the dearest first, each gang without whose place the wanted one still fits.
-    private List<RunningGang> needed(PendingJob wanted, Shape.Key gang, List<RunningGang> all) {
+    private List<RunningGang> needed(Run wanted, Shape.Key gang, List<RunningGang> all) {
         List<RunningGang> dearestFirst = new ArrayList<>(all);
         dearestFirst.sort(
                 Comparator.comparingLong((RunningGang each) -> -LostWork.gpuMillis(each, now))
@@ -156,25 +160,19 @@ final class MoveSearch {
         return needed;
     }
 
-    private boolean lands(PendingJob job, Shape.Key gang) {
+    private boolean lands(Run job, Shape.Key gang) {
         int mark = free.mark();
         boolean lands = !land(job, gang).isEmpty();
         free.rollback(mark);
         return lands;
     }
 
-    /// Takes a place for a job where reservations and promises to others let it; empty without one.
-    private List<Allocation> land(PendingJob job, Shape.Key gang) {
+    /// Takes a place for a job where the rules let it; empty without one.
+    private List<Allocation> land(Run job, Shape.Key gang) {
         steps += 1 + gang.workers();
-        if (view.refuses(job, now).isPresent()) {
-            return List.of();
-        }
-        view.show(job, now);
-        List<Allocation> holding = new ArrayList<>();
-        promised.hold(job.jobId(), job.spec(), now, free, holding);
         Target target = free.target(gang.realm(), gang.worker().gpus());
-        List<Allocation> place = placer.place(job.jobId(), gang, target).workers();
-        holding.forEach(free::vacate);
+        List<Allocation> place =
+                view.search(job, () -> placer.place(job.jobId(), gang, target).workers());
         free.settle(job.spec().topology(), place);
         return place;
     }

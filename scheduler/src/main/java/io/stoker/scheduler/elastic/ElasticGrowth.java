@@ -9,15 +9,18 @@ import io.stoker.scheduler.capacity.FreeIndex;
 import io.stoker.scheduler.capacity.Target;
 import io.stoker.scheduler.job.RunningGang;
 import io.stoker.scheduler.placement.Placer;
+import io.stoker.scheduler.queue.PendingQueue;
 import io.stoker.scheduler.queue.Shape;
-import io.stoker.scheduler.quota.QueueGate;
-import io.stoker.scheduler.reservation.WindowView;
+import io.stoker.scheduler.rule.RuleView;
+import io.stoker.scheduler.rule.Run;
 import io.stoker.scheduler.running.ElasticGangs;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 
 /// Lets running elastic gangs grow into what a cycle left idle.
 ///
@@ -25,7 +28,7 @@ import java.util.Set;
 /// who        gangs below their most workers whose pause is over, the longest unchanged first
 /// not while  any job waits that could use nodes the gang could use
 /// how        one step each in turn, until nothing fits, inside the gang's required domain
-/// never      onto nodes that a reservation needs before the gang is expected to end
+/// never      against a rule, such as onto a reserved or promised place
 /// ```
 ///
 /// It looks at [#MOST_GANGS] gangs and tries [#MOST_TRIES] steps a cycle at most, so its cost has a
@@ -41,21 +44,21 @@ public final class ElasticGrowth {
     private final FreeIndex free;
     private final ElasticGangs gangs;
     private final Placer placer;
-    private final QueueGate gate;
-    private final WindowView view;
+    private final RuleView view;
+    private final PendingQueue queue;
     private final long now;
 
     public ElasticGrowth(
             FreeIndex free,
             ElasticGangs gangs,
             Placer placer,
-            QueueGate gate,
-            WindowView view,
+            RuleView view,
+            PendingQueue queue,
             long now) {
         this.free = free;
         this.gangs = gangs;
         this.placer = placer;
-        this.gate = gate;
+        this.queue = queue;
         this.view = view;
         this.now = now;
     }
@@ -94,10 +97,10 @@ public final class ElasticGrowth {
     /// {@return how the realm's gangs grow; what they take stays taken}
     ///
     /// @param all whether all may grow, or only those that a person wants larger
-    /// @param waiting what waiting jobs may use
-    /// @param resized gangs that the cycle has resized already
+    /// @param waiting the nodes that waiting jobs could use
+    /// @param resized gangs that the cycle resizes or stops already
     public List<Resize> grow(
-            Realm realm, boolean all, List<Target> waiting, Set<RunningGang> resized) {
+            Realm realm, boolean all, Supplier<BitSet> waiting, Set<RunningGang> resized) {
         ArrayDeque<Growing> line = new ArrayDeque<>();
         int looked = 0;
         for (RunningGang gang : all ? gangs.growable(realm) : gangs.asked(realm)) {
@@ -105,38 +108,47 @@ public final class ElasticGrowth {
                 break;
             }
             Target target = free.target(realm, gang.job().spec().worker().gpus());
-            if (!resized.contains(gang)
-                    && waiting.stream().noneMatch(target::meets)
-                    && view.refuses(gang.job(), now).isEmpty()) {
+            if (!resized.contains(gang) && !queue.isSetAside(gang.job()) && target.fitting() > 0) {
                 line.add(new Growing(gang, target));
             }
+        }
+        BitSet wanted = line.isEmpty() ? new BitSet() : waiting.get();
+        if (!wanted.isEmpty()) {
+            line.removeIf(one -> couldUse(one, wanted));
         }
         List<Growing> grown = new ArrayList<>(line);
         for (int tries = 0; tries < MOST_TRIES && !line.isEmpty(); tries++) {
             Growing next = line.removeFirst();
-            view.show(next.spec, now, next.gang.goneBy(now));
+
             if (takesStep(next)) {
                 line.addLast(next);
             }
         }
-        view.clear();
+
         return grown.stream()
                 .filter(one -> !one.joining.isEmpty())
                 .map(one -> new Resize(one.gang.jobId(), one.gang.epoch(), one.joining, List.of()))
                 .toList();
     }
 
+    private boolean couldUse(Growing one, BitSet nodes) {
+        BitSet own = free.idle().nodesFor(one.spec.realm(), one.spec.worker());
+        own.andNot(view.rules().exclusions(Run.growth(one.gang, 1, now)).nodesOf(""));
+        return own.intersects(nodes);
+    }
+
     private boolean takesStep(Growing one) {
         int step = one.step();
-        if (step == 0 || one.target.fitting() < step || !gate.mayGrow(one.spec, step)) {
+        Run run = Run.growth(one.gang, step, now);
+        if (step == 0 || one.target.fitting() < step || view.rules().refuses(run).isPresent()) {
             return false;
         }
-        List<Allocation> places = place(one, step);
+        List<Allocation> places = view.search(run, () -> place(one, step));
         for (Allocation place : places) {
             one.joining.add(place.withRank(one.gang.nextRank() + one.joining.size()));
         }
         if (!places.isEmpty()) {
-            gate.grown(one.spec, step);
+            view.rules().count(run);
         }
         return !places.isEmpty();
     }

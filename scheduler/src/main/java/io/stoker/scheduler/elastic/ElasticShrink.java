@@ -6,6 +6,7 @@ import io.stoker.model.Resize;
 import io.stoker.scheduler.capacity.FreeIndex;
 import io.stoker.scheduler.capacity.Target;
 import io.stoker.scheduler.job.RunningGang;
+import io.stoker.scheduler.placement.ClaimedPlaces;
 import io.stoker.scheduler.placement.Placer;
 import io.stoker.scheduler.placement.StartSizes;
 import io.stoker.scheduler.queue.QueuedJob;
@@ -41,12 +42,19 @@ public final class ElasticShrink {
     private final ElasticGangs gangs;
     private final Placer placer;
     private final StartSizes sizes;
+    private final ClaimedPlaces claimed;
     private final long now;
     private final Map<RunningGang, Giving> giving = new LinkedHashMap<>();
     private int tries;
 
     public ElasticShrink(
-            FreeIndex free, ElasticGangs gangs, Placer placer, StartSizes sizes, long now) {
+            FreeIndex free,
+            ElasticGangs gangs,
+            Placer placer,
+            StartSizes sizes,
+            ClaimedPlaces claimed,
+            long now) {
+        this.claimed = claimed;
         this.free = free;
         this.gangs = gangs;
         this.placer = placer;
@@ -102,7 +110,7 @@ public final class ElasticShrink {
     public List<Allocation> makesRoomFor(QueuedJob head, Target target) {
         Shape.Key gang = sizes.leastOf(head.shape().key().at(head.job(), now));
         Realm realm = gang.realm();
-        if (gangs.shrinkable(realm).isEmpty() || !target.fitsWhenEmpty(gang.workers())) {
+        if (gangs.shrinkable(realm).isEmpty()) {
             return List.of();
         }
         int mark = free.mark();
@@ -111,6 +119,7 @@ public final class ElasticShrink {
         free.rollback(mark);
         if (!place.isEmpty()) {
             given.stream().filter(Giving::gives).forEach(one -> giving.put(one.gang, one));
+            given.forEach(one -> claimed.leave(one.members.subList(one.size, one.members.size())));
         }
         return place;
     }

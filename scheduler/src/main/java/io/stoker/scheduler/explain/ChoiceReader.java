@@ -10,7 +10,8 @@ import io.stoker.scheduler.capacity.NodePool;
 import io.stoker.scheduler.capacity.Target;
 import io.stoker.scheduler.job.PendingJob;
 import io.stoker.scheduler.queue.Shape;
-import io.stoker.scheduler.reservation.WindowView;
+import io.stoker.scheduler.rule.RuleView;
+import io.stoker.scheduler.rule.Run;
 import io.stoker.scheduler.score.Board;
 import io.stoker.scheduler.score.Placement;
 import io.stoker.scheduler.score.ScoredPlacement;
@@ -27,14 +28,14 @@ final class ChoiceReader {
     private final SchedulerState state;
     private final FreeIndex free;
     private final PolicySpec policy;
-    private final WindowView view;
+    private final RuleView view;
     private final long now;
 
     ChoiceReader(SchedulerState state, PolicySpec policy, long now) {
         this.state = state;
         this.free = state.free();
         this.policy = policy;
-        this.view = new WindowView(state.windows(), free);
+        this.view = new RuleView(state.rules(policy, now), free);
         this.now = now;
     }
 
@@ -57,10 +58,7 @@ final class ChoiceReader {
         if (Shape.Key.of(job.spec(), List.of(), false).together()) {
             return Choice.by(Choice.By.DOMAINS);
         }
-        view.show(job, now);
-        Choice choice = byPlacement(job, gang.workers().getFirst());
-        view.clear();
-        return choice;
+        return view.search(Run.start(job, now), () -> byPlacement(job, gang.workers().getFirst()));
     }
 
     private Choice byPlacement(PendingJob job, Allocation worker) {

@@ -1,5 +1,6 @@
 package io.stoker.scheduler.explain;
 
+import io.stoker.model.Allocation;
 import io.stoker.model.GpuRequest;
 import io.stoker.model.PendingReason;
 import io.stoker.model.PolicySpec;
@@ -9,19 +10,25 @@ import io.stoker.scheduler.capacity.RoomTable;
 import io.stoker.scheduler.capacity.Target;
 import io.stoker.scheduler.job.PendingJob;
 import io.stoker.scheduler.job.RunningGang;
+import io.stoker.scheduler.placement.ClaimedPlaces;
 import io.stoker.scheduler.placement.Placer;
 import io.stoker.scheduler.placement.StartSizes;
 import io.stoker.scheduler.queue.Shape;
-import io.stoker.scheduler.quota.QueueGate;
 import io.stoker.scheduler.reservation.Claims;
-import io.stoker.scheduler.reservation.WindowView;
+import io.stoker.scheduler.rule.Exclusions;
+import io.stoker.scheduler.rule.RuleView;
+import io.stoker.scheduler.rule.Rules;
+import io.stoker.scheduler.rule.Run;
 import io.stoker.scheduler.state.SchedulerState;
-import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
 
 /// Everything that keeps a job from starting now: each of its obstacles would do so alone, as the
 /// cluster stands, whoever else waits. A cycle stops at the first one; this is for people.
@@ -34,7 +41,6 @@ public final class Obstacles {
     private final FreeIndex free;
     private final PolicySpec policy;
     private final long now;
-    private final WindowView view;
 
     /// @param state is left as it was
     public Obstacles(SchedulerState state, PolicySpec policy, long now) {
@@ -42,38 +48,53 @@ public final class Obstacles {
         this.free = state.free();
         this.policy = policy;
         this.now = now;
-        this.view = new WindowView(state.windows(), free);
     }
 
     /// {@return what keeps the job from starting, limits first; empty when nothing but its turn
     /// does}
     public List<PendingReason> of(PendingJob job) {
-        QueueGate gate = new QueueGate(state.running(), state.free(), now, false);
+        Rules rules = state.rules(policy, now);
         Placer placer = Placer.of(state, policy);
-        StartSizes sizes = new StartSizes(placer, gate, policy.elastic());
+        StartSizes sizes = new StartSizes(placer, rules, policy.elastic(), now);
         Shape.Key least = sizes.leastOf(Shape.Key.of(job.spec(), job.avoidNodes(), false));
-        List<PendingReason> found = new ArrayList<>();
-        view.refuses(job, now).ifPresent(found::add);
-        found.addAll(gate.allRefusals(job, sizes.gpuMilli(job.spec(), least.workers())));
+        Run run = sizes.smallest(job, least);
         int mark = free.mark();
+        var claimed = new ClaimedPlaces(state);
         for (Claims.Claim claim : state.claims().all()) {
             if (claim.job().jobId() != job.jobId()) {
-                claim.workers().forEach(worker -> free.occupy(free.freePart(worker)));
+                claimed.keep(claim.workers(), claim.job().spec().topology());
+                rules.count(Run.claimedStart(claim.job(), now).withPlaces(claim.workers().size()));
             }
         }
-        room(placer, job, least).ifPresent(found::add);
+        Set<PendingReason> found = new LinkedHashSet<>(rules.refusals(run));
+        Exclusions excluded = rules.exclusions(run);
+        var view = new RuleView(rules, free);
+        if (view.search(excluded, () -> room(placer, job.jobId(), least)).isPresent()) {
+            room(placer, job.jobId(), least)
+                    .or(() -> excluded.reason(job.spec(), look(placer, run, least)))
+                    .or(excluded::reason)
+                    .ifPresent(found::add);
+            rules.refusesTaken(
+                            run,
+                            withoutQuarantines(
+                                    () -> view.search(excluded, () -> look(placer, run, least))))
+                    .ifPresent(found::add);
+        }
         free.rollback(mark);
-        return found;
+        return List.copyOf(found);
     }
 
-    private Optional<PendingReason> room(Placer placer, PendingJob job, Shape.Key gang) {
-        Optional<PendingReason> everywhere = room(placer, job.jobId(), gang);
-        if (everywhere.isPresent() || !view.show(job, now)) {
-            return everywhere;
-        }
-        boolean shut = room(placer, job.jobId(), gang).isPresent();
-        view.clear();
-        return shut ? view.reason(job, now) : Optional.empty();
+    private List<Allocation> look(Placer placer, Run run, Shape.Key gang) {
+        return placer.look(run.jobId(), gang, free.target(gang.realm(), gang.worker().gpus()));
+    }
+
+    private List<Allocation> withoutQuarantines(Supplier<List<Allocation>> search) {
+        long[] faulty = free.table().faulty().clone();
+        int[] nodes = IntStream.range(0, faulty.length).filter(node -> faulty[node] != 0).toArray();
+        IntStream.of(nodes).forEach(node -> free.listing().exclude(node, 0));
+        List<Allocation> place = search.get();
+        IntStream.of(nodes).forEach(node -> free.listing().exclude(node, faulty[node]));
+        return place;
     }
 
     private Optional<PendingReason> room(Placer placer, long jobId, Shape.Key gang) {
@@ -110,8 +131,7 @@ public final class Obstacles {
     public Tally tally(PendingJob job) {
         Map<String, Integer> rejected = new LinkedHashMap<>();
         int[] nodes = free.nodesOf(job.spec().realm());
-        long until = job.remainingMillis() == 0 ? Long.MAX_VALUE : now + job.remainingMillis();
-        BitSet kept = state.windows().shut(job.spec(), now, until);
+        BitSet kept = state.rules(policy, now).exclusions(Run.start(job, now)).nodesOf("");
         Target target = free.target(job.spec().realm(), job.spec().worker().gpus());
         RoomTable rooms = free.rooms(job.spec().realm(), job.spec().worker());
         int fitting = 0;

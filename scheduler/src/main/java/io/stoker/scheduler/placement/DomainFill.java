@@ -11,6 +11,7 @@ import io.stoker.scheduler.capacity.RoomTable;
 import io.stoker.scheduler.queue.Shape;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -65,7 +66,7 @@ final class DomainFill {
                             role.name(),
                             rank,
                             role.workers(),
-                            rooms(free, gang, role.worker(), barred)));
+                            rooms(free, gang, role.worker(), barredFor(free, role, barred))));
             rank += role.workers();
         }
         parts.sort(
@@ -73,7 +74,17 @@ final class DomainFill {
                         .thenComparingInt(part -> part.rooms().request().cpuMilli())
                         .thenComparingLong(part -> part.rooms().request().memoryMib())
                         .reversed());
+        // A role with few allowed nodes chooses first; the sort is stable.
+        parts.sort(
+                Comparator.comparingInt(
+                        part -> -free.listing().shutFor(part.name()).cardinality()));
         return parts;
+    }
+
+    private static long[] barredFor(FreeIndex free, Role role, long[] barred) {
+        BitSet all = BitSet.valueOf(barred);
+        all.or(free.listing().shutFor(role.name()));
+        return all.toLongArray();
     }
 
     private static RoomTable rooms(
@@ -228,7 +239,7 @@ final class DomainFill {
     }
 
     private boolean fillPart(Domains.Domain domain, Part part, int firstRank, int wanted) {
-        int placed = 0;
+        int placed = fillUncontested(domain, part, firstRank, wanted);
         if (preferred.isPresent()
                 && preferred.get() != Level.ISLAND
                 && preferred.get().compareTo(domain.level()) < 0) {
@@ -251,6 +262,30 @@ final class DomainFill {
         }
         placed += fillNodes(domain.nodes(), part, firstRank + placed, wanted - placed);
         return placed == wanted;
+    }
+
+    /// Takes first the nodes that the most later roles may not use, so that those roles keep
+    /// theirs.
+    private int fillUncontested(Domains.Domain domain, Part part, int firstRank, int wanted) {
+        if (parts.size() == 1) {
+            return 0;
+        }
+        List<BitSet> later =
+                parts.subList(parts.indexOf(part) + 1, parts.size()).stream()
+                        .map(other -> free.listing().shutFor(other.name()))
+                        .filter(shut -> !shut.isEmpty())
+                        .toList();
+        int placed = 0;
+        for (int roles = later.size(); roles > 0 && placed < wanted; roles--) {
+            int count = roles;
+            int[] nodes =
+                    Arrays.stream(domain.nodes())
+                            .filter(node ->
+                                    later.stream().filter(shut -> shut.get(node)).count() == count)
+                            .toArray();
+            placed += fillNodes(nodes, part, firstRank + placed, wanted - placed);
+        }
+        return placed;
     }
 
     /// {@return the domain where a node of the gang failed, if it has room for all that are left}

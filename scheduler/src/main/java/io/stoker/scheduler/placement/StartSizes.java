@@ -3,9 +3,11 @@ package io.stoker.scheduler.placement;
 import io.stoker.model.JobSpec;
 import io.stoker.model.PendingReason;
 import io.stoker.scheduler.capacity.Target;
+import io.stoker.scheduler.job.PendingJob;
 import io.stoker.scheduler.queue.QueuedJob;
 import io.stoker.scheduler.queue.Shape;
-import io.stoker.scheduler.quota.QueueGate;
+import io.stoker.scheduler.rule.Rules;
+import io.stoker.scheduler.rule.Run;
 import java.util.Optional;
 
 /// With how many workers a gang starts.
@@ -24,12 +26,14 @@ import java.util.Optional;
 public final class StartSizes {
 
     private final Placer placer;
-    private final QueueGate gate;
+    private final Rules rules;
+    private final long now;
     private final boolean elastic;
 
-    public StartSizes(Placer placer, QueueGate gate, boolean elastic) {
+    public StartSizes(Placer placer, Rules rules, boolean elastic, long now) {
         this.placer = placer;
-        this.gate = gate;
+        this.rules = rules;
+        this.now = now;
         this.elastic = elastic;
     }
 
@@ -52,12 +56,15 @@ public final class StartSizes {
         return gang.elastic().active() && (elastic || gang.elastic().wantedWorkers() > 0);
     }
 
-    /// {@return why the limits of its queue or user keep the job from starting even with its least}
+    /// {@return the smallest start that a job of this shape accepts}
+    public Run smallest(PendingJob job, Shape.Key gang) {
+        Run whole = Run.start(job, now);
+        return flexible(gang) ? whole.withPlaces(least(gang)) : whole;
+    }
+
+    /// {@return why the rules keep the job from starting even with its least}
     public Optional<PendingReason> refuses(QueuedJob job) {
-        Shape.Key gang = job.shape().key();
-        return flexible(gang)
-                ? gate.refuses(job.job(), job.job().spec().gpuMilliOf(least(gang)))
-                : gate.refuses(job.job());
+        return rules.refuses(smallest(job.job(), job.shape().key()));
     }
 
     /// Tries to place a gang, the largest size first. What it takes stays taken when all workers of
@@ -70,10 +77,11 @@ public final class StartSizes {
         if (!flexible(gang)) {
             return placer.place(job.job().jobId(), gang, target);
         }
-        int size = most(spec, target);
+        Run run = Run.start(job.job(), now);
+        int size = most(run, target);
         if (spec.topology().spares() > 0
                 && size == spec.workers()
-                && spec.totalGpuMilli() <= gate.room(spec)) {
+                && rules.refuses(run).isEmpty()) {
             Placer.Outcome whole = placer.place(job.job().jobId(), gang, target);
             if (!whole.workers().isEmpty()) {
                 return whole;
@@ -95,9 +103,16 @@ public final class StartSizes {
     }
 
     /// What is free and what the limits leave bound the size from above.
-    private int most(JobSpec spec, Target target) {
-        long most = Math.min(spec.workers(), target.fitting());
-        long each = spec.worker().gpus().totalMilli();
-        return spec.largestSize((int) (each == 0 ? most : Math.min(most, gate.room(spec) / each)));
+    private int most(Run run, Target target) {
+        int allowed = 0;
+        int max = (int) Math.min(run.spec().workers(), target.fitting());
+        for (int size = max; allowed < max; size = (allowed + max + 1) / 2) {
+            if (rules.refuses(run.withPlaces(size)).isEmpty()) {
+                allowed = size;
+            } else {
+                max = size - 1;
+            }
+        }
+        return run.spec().largestSize(allowed);
     }
 }

@@ -271,7 +271,7 @@ final class EvictionSearch {
     }
 
     /// {@return where the gang would land without the victims; empty when it does not fit}
-    private List<Allocation> place(List<RunningGang> victims) {
+    List<Allocation> place(List<RunningGang> victims) {
         steps += 1 + gang.workers() + victims.size();
         int mark = free.mark();
         victims.forEach(free::vacate);

@@ -5,17 +5,22 @@ import io.stoker.model.Eviction;
 import io.stoker.model.GangPlacement;
 import io.stoker.model.PendingReason;
 import io.stoker.model.PolicySpec;
-import io.stoker.model.Realm;
 import io.stoker.model.WorkerRequest;
 import io.stoker.scheduler.capacity.FreeIndex;
 import io.stoker.scheduler.job.PendingJob;
 import io.stoker.scheduler.job.RunningGang;
 import io.stoker.scheduler.order.Order;
+import io.stoker.scheduler.placement.ClaimedPlaces;
 import io.stoker.scheduler.placement.Placer;
 import io.stoker.scheduler.queue.FailedEviction;
+import io.stoker.scheduler.queue.PendingQueue;
 import io.stoker.scheduler.queue.Shape;
-import io.stoker.scheduler.quota.QueueGate;
 import io.stoker.scheduler.reservation.Claims;
+import io.stoker.scheduler.rule.Exclusions;
+import io.stoker.scheduler.rule.QuotaRule;
+import io.stoker.scheduler.rule.RuleView;
+import io.stoker.scheduler.rule.Rules;
+import io.stoker.scheduler.rule.Run;
 import io.stoker.scheduler.running.RunningJobs;
 import io.stoker.scheduler.state.SchedulerState;
 import java.util.ArrayList;
@@ -34,7 +39,7 @@ import java.util.TreeMap;
 ///
 /// Whoever is stopped is looked for again in its turn, and moves on to another place in the same
 /// plan if there is one. So planning again stops nobody, except for a job that needed the quota of
-/// another who is stopped ([QueueGate]).
+/// another who is stopped ([QuotaRule]).
 ///
 /// A job for which nothing was found is not searched for again before something that runs, or the
 /// job, has changed, or a gang has run for its minimum time. One cycle takes [#MOST_STEPS] steps at
@@ -47,9 +52,12 @@ public final class Preemption {
     /// Pause before a cycle goes on that had no steps left for some jobs.
     private static final long GO_ON_MILLIS = 50;
 
+    private static final long QUOTA_RETRY_MILLIS = 10_000;
+
     private final FreeIndex free;
     private final RunningJobs running;
     private final Claims kept;
+    private final PendingQueue pending;
     private final PolicySpec policy;
     private final Placer placer;
     private final Rivalry rivalry;
@@ -58,10 +66,12 @@ public final class Preemption {
     private final List<Eviction> evictions = new ArrayList<>();
     private final Map<Long, Long> leadOf = new TreeMap<>();
     private final PriorityQueue<RunningGang> displaced;
-    private final List<RunningGang> leaving = new ArrayList<>();
-    private final List<Allocation> awaited = new ArrayList<>();
+    private final RuleView view;
+    private final Rules rules;
+    private final ClaimedPlaces claimed;
+    private final QuotaVictims quotaVictims;
     private final VainSearches vain;
-    private final boolean allSeeAll;
+
     private Optional<SpareOffers> spare = Optional.empty();
     private int steps;
     private long againAt = Long.MAX_VALUE;
@@ -71,19 +81,27 @@ public final class Preemption {
     /// higher priority and at least this CPU and memory, until somebody gets a place.
     public record Miss(int priority, int cpuMilli, long memoryMib) {}
 
-    /// @param gate what this cycle has placed counts for quotas, too
     public Preemption(
-            SchedulerState state, PolicySpec policy, Placer placer, QueueGate gate, long now) {
+            SchedulerState state,
+            PolicySpec policy,
+            Placer placer,
+            RuleView view,
+            ClaimedPlaces claimed,
+            long now) {
+        this.view = view;
+        this.rules = view.rules();
+        this.claimed = claimed;
         this.free = state.free();
         this.running = state.running();
         this.kept = state.claims();
+        this.pending = state.pending();
         this.policy = policy;
         this.placer = placer;
         this.now = now;
         Order order = state.pending().orderInQueues();
-        this.rivalry = Rivalry.of(policy, state, gate.reclaims(), now);
+        this.rivalry = Rivalry.of(policy, state, rules.quota().map(QuotaRule::reclaims), now);
         this.vain = new VainSearches(rivalry);
-        this.allSeeAll = state.windows().isEmpty();
+        this.quotaVictims = new QuotaVictims(running, rules, rivalry);
         this.displaced =
                 new PriorityQueue<>((a, b) -> order.before(stopped(a), stopped(b)) ? -1 : 1);
     }
@@ -106,15 +124,19 @@ public final class Preemption {
 
     /// Finds the first of those who were stopped another place, where there is one or others behind
     /// it make room: the next cycle would do the same, and so has nothing left to stop anybody for.
-    public void placeDisplaced(QueueGate gate) {
+    public void placeDisplaced() {
         RunningGang gang = displaced.remove();
         PendingJob job = stopped(gang);
-        if (gate.refusesAgain(gang)) {
-            return;
-        }
-        if (search(job, 0) instanceof EvictionSearch.Result.Found found) {
+        Run run = Run.move(gang, now, rules.isPlain() ? 0 : running.longestGraceMillis());
+        // It alone may count on its share: its new place stands and falls with its stop.
+        if (rules.refusesWithout(List.of(gang), run).isEmpty()
+                && !pending.isSetAside(job)
+                && !running.tenants().spec(job.spec().queue()).paused()
+                && search(job, rules.exclusions(run), 0)
+                        instanceof EvictionSearch.Result.Found found) {
             take(job, leadOf.getOrDefault(job.jobId(), job.jobId()), found);
-            gate.placedAgain(gang, job);
+            rules.count(run);
+            rules.quota().ifPresent(quota -> quota.moved(gang));
         }
     }
 
@@ -138,51 +160,25 @@ public final class Preemption {
         return againAt == Long.MAX_VALUE ? 0 : againAt;
     }
 
-    /// Keeps as much of a place as is free now; the rest is awaited.
-    public void keep(List<Allocation> place) {
-        for (Allocation worker : place) {
-            Allocation part = free.freePart(worker);
-            free.occupy(part);
-            long mask = worker.gpuMask() & ~part.gpuMask();
-            Allocation rest =
-                    new Allocation(
-                            worker.rank(),
-                            worker.nodeId(),
-                            mask,
-                            worker.milliEach(),
-                            worker.cpuMilli() - part.cpuMilli(),
-                            worker.memoryMib() - part.memoryMib(),
-                            worker.networkMbps() - part.networkMbps(),
-                            worker.scratchMib() - part.scratchMib(),
-                            mask == 0 ? 0 : worker.migSlices(),
-                            worker.powerWatts());
-            if (mask != 0
-                    || rest.cpuMilli() > 0
-                    || rest.memoryMib() > 0
-                    || rest.networkMbps() > 0
-                    || rest.scratchMib() > 0) {
-                awaited.add(rest);
-            }
-        }
-    }
-
     /// {@return whether nobody has searched for this shape's head as things are now; what this
     /// cycle did makes everything new}
-    private boolean isNews(Shape shape) {
+    private boolean isNews(Shape shape, Exclusions excluded) {
         return !claims.isEmpty()
                 || shape.searched()
-                        .filter(memory -> memory.equals(memory(shape, memory.untilAt())))
+                        .filter(memory -> memory.equals(memory(shape, excluded, memory.untilAt())))
                         .filter(memory -> now < memory.untilAt() && !rivalry.movesWithTime())
                         .isEmpty();
     }
 
     /// What was found after this cycle took something holds only if it is carried out.
-    private void remember(Shape shape, long untilAt) {
+    private void remember(Shape shape, Exclusions excluded, long untilAt) {
         shape.setSearched(
-                claims.isEmpty() ? Optional.of(memory(shape, untilAt)) : Optional.empty());
+                claims.isEmpty()
+                        ? Optional.of(memory(shape, excluded, untilAt))
+                        : Optional.empty());
     }
 
-    private FailedEviction memory(Shape shape, long untilAt) {
+    private FailedEviction memory(Shape shape, Exclusions excluded, long untilAt) {
         return new FailedEviction(
                 shape.head().job(),
                 policy,
@@ -190,34 +186,39 @@ public final class Preemption {
                 free.version(shape.key().realm()),
                 kept.version(),
                 running.tenants().version(),
+                List.of(excluded, view.kept()),
                 untilAt);
     }
 
     /// Looks for room for the head of a shape that was refused.
     ///
     /// @return the place that is kept for it from now on
-    public Optional<List<Allocation>> makeRoom(Shape shape) {
+    public Optional<List<Allocation>> makeRoom(Shape shape, Run run) {
         PendingJob wanted = shape.head().job();
-        boolean roomToCome = !leaving.isEmpty() || !running.stopping().isEmpty();
+        if (rules.refuses(run).isPresent()) {
+            return makeRoomInQuota(wanted, run);
+        }
+        boolean roomToCome = !evictions.isEmpty() || !running.stopping().isEmpty();
         if (!roomToCome && !rivalry.mayYield(running, wanted)) {
             if (!rivalry.lapsed(wanted)) {
                 miss = Optional.of(new Miss(wanted.priority(), 0, 0));
             }
             return Optional.empty();
         }
-        if (!isNews(shape)) {
+        Exclusions excluded = rules.exclusions(run);
+        if (!isNews(shape, excluded)) {
             shape.searched().ifPresent(memory -> againAt = Math.min(againAt, memory.untilAt()));
             missed(shape);
             return Optional.empty();
         }
         boolean first = steps == 0;
-        return switch (search(wanted, shape.waiting() - 1)) {
+        return switch (search(wanted, excluded, shape.waiting() - 1)) {
             case EvictionSearch.Result.Found found -> {
                 take(wanted, wanted.jobId(), found);
                 yield Optional.of(found.place());
             }
             case EvictionSearch.Result.Nothing nothing -> {
-                remember(shape, nothing.againAt());
+                remember(shape, excluded, nothing.againAt());
                 againAt = Math.min(againAt, nothing.againAt());
                 shape.notExpired();
                 missed(shape);
@@ -225,7 +226,7 @@ public final class Preemption {
             }
             case EvictionSearch.Result.Expired _ -> {
                 if (first) {
-                    remember(shape, Long.MAX_VALUE);
+                    remember(shape, excluded, Long.MAX_VALUE);
                 } else {
                     // Others had taken their steps: it gets all of them another time.
                     againAt = Math.min(againAt, now + GO_ON_MILLIS);
@@ -236,6 +237,44 @@ public final class Preemption {
         };
     }
 
+    /// Stops gangs of the job's own queue until its quota admits the job, and others as far as its
+    /// place needs.
+    private Optional<List<Allocation>> makeRoomInQuota(PendingJob wanted, Run run) {
+        List<RunningGang> own = quotaVictims.find(wanted, run);
+        // What this cycle has stopped gives quota back only in the next one, and may then be
+        // enough.
+        if (own.isEmpty() || !evictions.isEmpty() || steps >= MOST_STEPS) {
+            againAt = own.isEmpty() ? againAt : Math.min(againAt, now + GO_ON_MILLIS);
+            return Optional.empty();
+        }
+        Optional<EvictionSearch.Result.Found> found =
+                claimed.later(() ->
+                        view.search(
+                                run,
+                                () -> {
+                                    own.forEach(gang -> rules.release(gang, 1));
+                                    EvictionSearch search = newSearch(wanted);
+                                    own.forEach(gang -> rules.release(gang, -1));
+                                    var both = quotaVictims.withPlace(wanted, run, own, search);
+                                    steps += search.steps() + claimed.steps();
+                                    return both;
+                                }));
+        found.ifPresent(result -> {
+            take(wanted, wanted.jobId(), result);
+            // Their share now belongs to the job, so they cannot move with it.
+            displaced.removeIf(gang -> gang.job().spec().queue().equals(wanted.spec().queue()));
+        });
+        return found.map(EvictionSearch.Result.Found::place);
+    }
+
+    /// {@return when a job that a quota refuses should look for victims again} Gangs pass their
+    /// minimum run time and change their rank without any event.
+    public Optional<Long> retryInQuotaAt(PendingJob job) {
+        return quotaVictims.mayExist(job)
+                ? Optional.of((now / QUOTA_RETRY_MILLIS + 1) * QUOTA_RETRY_MILLIS)
+                : Optional.empty();
+    }
+
     private void missed(Shape shape) {
         WorkerRequest worker = shape.key().worker();
         boolean leastOtherwise =
@@ -243,7 +282,7 @@ public final class Preemption {
                         && worker.networkMbps() == 0
                         && worker.scratchMib() == 0
                         && !free.power().active();
-        if (leastOtherwise && allSeeAll && !shape.isExpired()) {
+        if (leastOtherwise && view.isPlain() && !shape.isExpired()) {
             miss =
                     Optional.of(
                             new Miss(
@@ -267,11 +306,9 @@ public final class Preemption {
     /// Looks at the cluster as it will be, and leaves it as it is.
     ///
     /// @param alike how many more jobs like this one wait
-    private EvictionSearch.Result search(PendingJob wanted, int alike) {
-        Shape.Key gang = Shape.Key.of(wanted.spec(), wanted.avoidNodes(), false).at(wanted, now);
-        // Reservations show different nodes to different jobs.
-        Optional<VainSearches.Vain> before =
-                allSeeAll ? vain.covering(wanted, gang) : Optional.empty();
+    private EvictionSearch.Result search(PendingJob wanted, Exclusions excluded, int alike) {
+        Shape.Key gang = gangOf(wanted);
+        Optional<VainSearches.Vain> before = vain.covering(wanted, gang, excluded);
         if (before.isPresent()) {
             return new EvictionSearch.Result.Nothing(before.get().againAt());
         }
@@ -279,33 +316,32 @@ public final class Preemption {
             return new EvictionSearch.Result.Expired(steps);
         }
         Optional<SpareOffers> known =
-                spare.filter(offers -> offers.serve(wanted, gang, rivalry, free));
-        int mark = free.mark();
-        Realm realm = wanted.spec().realm();
-        for (RunningGang goes : running.stopping()) {
-            if (goes.job().spec().realm() == realm) {
-                free.vacate(goes);
-                steps += goes.held().size();
-            }
-        }
-        for (Allocation leaver : running.elastic().leavers()) {
-            free.vacate(leaver);
-            steps++;
-        }
-        leaving.forEach(free::vacate);
-        awaited.forEach(free::occupy);
-        steps += awaited.size();
-        EvictionSearch search =
-                new EvictionSearch(
-                        free, running, placer, rivalry, wanted, gang, now, MOST_STEPS - steps);
-        EvictionSearch.Result result = search.find(allSeeAll ? alike : 0, known);
-        steps += search.steps();
-        spare = search.left().or(() -> spare);
-        free.rollback(mark);
+                spare.filter(offers -> view.isPlain() && offers.serve(wanted, gang, rivalry, free));
+        steps += claimed.steps();
+        EvictionSearch.Result result =
+                claimed.later(() ->
+                        view.search(
+                                excluded,
+                                () -> {
+                                    EvictionSearch search = newSearch(wanted);
+                                    var found = search.find(view.isPlain() ? alike : 0, known);
+                                    steps += search.steps();
+                                    spare = search.left().or(() -> spare);
+                                    return found;
+                                }));
         if (result instanceof EvictionSearch.Result.Nothing nothing) {
-            vain.add(wanted, gang, nothing.againAt());
+            vain.add(wanted, gang, excluded, nothing.againAt());
         }
         return result;
+    }
+
+    private Shape.Key gangOf(PendingJob job) {
+        return Shape.Key.of(job.spec(), job.avoidNodes(), false).at(job, now);
+    }
+
+    private EvictionSearch newSearch(PendingJob job) {
+        return new EvictionSearch(
+                free, running, placer, rivalry, job, gangOf(job), now, MOST_STEPS - steps);
     }
 
     private void take(PendingJob wanted, long lead, EvictionSearch.Result.Found found) {
@@ -315,12 +351,12 @@ public final class Preemption {
             leadOf.put(victim.jobId(), lead);
             rivalry.stopped(victim);
             displaced.add(victim);
-            leaving.add(victim);
+            claimed.stops(victim);
             steps += victim.held().size();
         }
         claims.add(new GangPlacement(wanted.jobId(), found.place()));
-        keep(found.place());
-        free.settle(wanted.spec().topology(), found.place());
+        claimed.keep(found.place(), wanted.spec().topology());
+        claimed.reservePower();
         spare.ifPresent(offers -> offers.taken(found.place(), found.victims(), free));
     }
 }

@@ -58,6 +58,7 @@ final class Rivalry {
     private final Optional<ReclaimRule> quotas;
     private Set<Long> reclaimable = Collections.emptySet();
     private boolean read;
+    private final Set<Long> inQueueRefused = new TreeSet<>();
 
     /// Whoever may be stopped at all, for quotas; listed once a cycle, when somebody may reclaim.
     private final List<RunningGang> lowestFirst = new ArrayList<>();
@@ -125,7 +126,11 @@ final class Rivalry {
                 holders,
                 wanted,
                 new Challenger.Rule(
-                        ranks, mostPriority(wanted), queues(wanted), mayReclaim, reclaimable),
+                        ranks,
+                        mostPriority(wanted),
+                        queues(running, wanted),
+                        mayReclaim,
+                        reclaimable),
                 now);
     }
 
@@ -143,21 +148,22 @@ final class Rivalry {
                 .orElseGet(Collections::emptySet);
     }
 
-    private boolean[] queues(PendingJob wanted) {
+    private boolean[] queues(RunningJobs running, PendingJob wanted) {
         boolean[] yielding = new boolean[holders.queueCount()];
         int number = 0;
         for (String queue : holders.queues()) {
             boolean same = queue.equals(wanted.spec().queue());
             yielding[number++] =
                     same
-                            || !insideQueue
+                            ? preemptsInQueue(running, wanted)
+                            : !insideQueue
                                     && quotas.filter(rule -> !rule.permits(queue, wanted.spec()))
                                             .isEmpty();
         }
         return yielding;
     }
 
-    private boolean mayReclaim(PendingJob wanted) {
+    boolean mayReclaim(PendingJob wanted) {
         return quotas.filter(rule -> rule.mayReclaim(wanted.spec())).isPresent();
     }
 
@@ -194,6 +200,7 @@ final class Rivalry {
     boolean stopsAll(PendingJob one, PendingJob other) {
         boolean sameQueue = one.spec().queue().equals(other.spec().queue());
         return (sameQueue || !insideQueue && quotas.isEmpty())
+                && !inQueueRefused.contains(one.jobId())
                 && mostPriority(one) >= mostPriority(other)
                 && !isAhead(other, one);
     }
@@ -201,6 +208,33 @@ final class Rivalry {
     private boolean isAhead(PendingJob one, PendingJob other) {
         int majors = Long.compare(order.major(one), order.major(other));
         return majors != 0 ? majors < 0 : order.minor(one) < order.minor(other);
+    }
+
+    /// {@return whether the job may stop gangs of its own queue} One that has run before may only
+    /// if it fits the quota without them. Otherwise it could be reclaimed, its victims could
+    /// reclaim in turn, and so on without end.
+    boolean preemptsInQueue(RunningJobs running, PendingJob wanted) {
+        if (quotas.isEmpty() || wanted.progress().endedAt() == 0) {
+            return true;
+        }
+        long borrowed = quotas.get().borrowedWith(wanted.spec());
+        for (RunningGang gang : running.ofQueue(wanted.spec().queue())) {
+            if (borrowed <= 0 || gang.job().priority() > mostPriority(wanted)) {
+                break;
+            }
+            borrowed -= yieldsInQueue(gang, wanted) ? gang.heldGpuMilli() : 0;
+        }
+        if (borrowed > 0) {
+            inQueueRefused.add(wanted.jobId());
+        }
+        return borrowed <= 0;
+    }
+
+    /// {@return whether a gang of the job's own queue may be stopped for it now}
+    boolean yieldsInQueue(RunningGang gang, PendingJob wanted) {
+        return mayStop(gang)
+                && gang.job().priority() <= mostPriority(wanted)
+                && isAhead(wanted, order.moves() ? gang.asWaiting(now) : gang.job());
     }
 
     /// A gang is stopped by the cycle at work.
@@ -211,7 +245,7 @@ final class Rivalry {
     }
 
     /// {@return the highest priority of gangs that may be stopped for that job}
-    private long mostPriority(PendingJob wanted) {
+    long mostPriority(PendingJob wanted) {
         if (!byOrder) {
             return wanted.priority() - 1L;
         }

@@ -4,6 +4,7 @@ import io.stoker.model.GpuRequest;
 import io.stoker.model.WorkerRequest;
 import io.stoker.scheduler.job.PendingJob;
 import io.stoker.scheduler.queue.Shape;
+import io.stoker.scheduler.rule.Exclusions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -20,7 +21,7 @@ final class VainSearches {
     /// One of them.
     ///
     /// @param againAt when it could end otherwise, epoch ms
-    record Vain(PendingJob wanted, Shape.Key gang, long againAt) {}
+    record Vain(PendingJob wanted, Shape.Key gang, Exclusions excluded, long againAt) {}
 
     private final List<Vain> all = new ArrayList<>();
     private final Rivalry rivalry;
@@ -34,16 +35,18 @@ final class VainSearches {
         all.clear();
     }
 
-    void add(PendingJob wanted, Shape.Key gang, long againAt) {
+    void add(PendingJob wanted, Shape.Key gang, Exclusions excluded, long againAt) {
         if (all.size() < MOST) {
-            all.add(new Vain(wanted, gang, againAt));
+            all.add(new Vain(wanted, gang, excluded, againAt));
         }
     }
 
     /// {@return a search that says that one for this job would be in vain}
-    Optional<Vain> covering(PendingJob wanted, Shape.Key gang) {
+    Optional<Vain> covering(PendingJob wanted, Shape.Key gang, Exclusions excluded) {
         for (Vain each : all) {
-            if (wantsNoMore(each.gang(), gang) && rivalry.stopsAll(each.wanted(), wanted)) {
+            if (wantsNoMore(each.gang(), gang)
+                    && rivalry.stopsAll(each.wanted(), wanted)
+                    && (each.excluded().isEmpty() || each.excluded().equals(excluded))) {
                 return Optional.of(each);
             }
         }

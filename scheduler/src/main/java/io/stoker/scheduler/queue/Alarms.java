@@ -1,22 +1,19 @@
 package io.stoker.scheduler.queue;
 
-import java.util.ArrayList;
-import java.util.List;
+import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.TreeMap;
 
 /// Shapes that rest, and times from which on they may fit although nothing has changed. Soft state.
 public final class Alarms {
 
-    private final TreeMap<Long, List<Shape>> byTime = new TreeMap<>();
+    private final TreeMap<Long, Set<Shape>> byTime = new TreeMap<>();
 
     /// Lets a shape that rests be tried again from a time on.
     public void set(Shape shape, long at) {
-        List<Shape> shapes = byTime.computeIfAbsent(at, _ -> new ArrayList<>(1));
-        if (!shapes.contains(shape)) {
-            shapes.add(shape);
-        }
+        byTime.computeIfAbsent(at, _ -> new LinkedHashSet<>()).add(shape);
     }
 
     /// {@return when the next one is due, epoch ms}
@@ -31,8 +28,8 @@ public final class Alarms {
         if (byTime.isEmpty() || byTime.firstKey() > now) {
             return false;
         }
-        Map<Long, List<Shape>> due = byTime.headMap(now, true);
-        for (List<Shape> shapes : due.values()) {
+        Map<Long, Set<Shape>> due = byTime.headMap(now, true);
+        for (Set<Shape> shapes : due.values()) {
             for (Shape shape : shapes) {
                 if (rests(shape) && !shape.jobs.isEmpty()) {
                     shape.demand.move(shape, Shape.Rest.READY);

@@ -2,6 +2,8 @@ package io.stoker.scheduler.queue;
 
 import io.stoker.model.PolicySpec;
 import io.stoker.scheduler.job.PendingJob;
+import io.stoker.scheduler.rule.Exclusions;
+import java.util.List;
 
 /// The state in which a search for victims found none; the result holds until it changes.
 ///
@@ -17,4 +19,5 @@ public record FailedEviction(
         long free,
         long kept,
         long queues,
+        List<Exclusions> excluded,
         long untilAt) {}

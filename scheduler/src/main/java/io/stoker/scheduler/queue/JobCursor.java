@@ -3,6 +3,7 @@ package io.stoker.scheduler.queue;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -150,5 +151,11 @@ public final class JobCursor {
             begun.clear();
             unfinished.clear();
         }
+    }
+
+    /// {@return the first job that was not passed and runs shorter than this}
+    public Optional<QueuedJob> firstShorter(long runMillis) {
+        int found = jobs.find(position, Openings.within(runMillis - 1));
+        return found == jobs.end() ? Optional.empty() : Optional.of(jobs.at(found).current());
     }
 }

@@ -16,7 +16,7 @@ public final class Lane {
             boolean plain =
                     key.array() == 0
                             && key.roles().isEmpty()
-                            && key.reservation().isEmpty()
+                            && shape.last().job.spec().reservation().isEmpty()
                             && !key.elastic().active();
             return new Key(shape.demand.key, key.queue(), key.workers(), plain);
         }

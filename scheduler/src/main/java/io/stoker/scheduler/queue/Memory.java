@@ -33,6 +33,7 @@ public final class Memory {
     private Optional<FreeIndex> index = Optional.empty();
     private boolean placed;
     private long sumAfterPlan;
+    private long rulesVersion;
 
     /// {@return whether everything remembered must go}
     boolean begin(FreeIndex free) {
@@ -42,6 +43,18 @@ public final class Memory {
         placed = false;
         reservation = other ? Optional.empty() : reservation;
         return other || notCarriedOut;
+    }
+
+    /// Makes the next cycle try every job again.
+    public void forget() {
+        index = Optional.empty();
+    }
+
+    /// {@return whether the rules have changed since the last cycle}
+    boolean rulesChanged(long version) {
+        boolean changed = version != rulesVersion;
+        rulesVersion = version;
+        return changed;
     }
 
     public void end(boolean anyPlaced, long allocatedSumWithPlan) {

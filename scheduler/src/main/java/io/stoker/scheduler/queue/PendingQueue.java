@@ -458,11 +458,14 @@ public final class PendingQueue {
         return reasons;
     }
 
-    /// Has cycles pass over these jobs, for reasons that the scheduler cannot see.
+    /// Has cycles pass over these jobs, for a reason that the scheduler cannot see.
     ///
-    /// @param jobs by [#asideKey]
-    public void setAside(SortedMap<Long, PendingReason> jobs) {
-        setAside = new TreeMap<>(jobs);
+    /// @param jobs by [#asideKey]; they replace those with this kind of reason
+    public void setAside(Class<?> kind, Map<Long, ? extends PendingReason> jobs) {
+        var next = new TreeMap<>(setAside);
+        changes += next.values().removeIf(kind::isInstance) ? 1 : 0;
+        next.putAll(jobs);
+        setAside = next;
     }
 
     public boolean isSetAside(PendingJob job) {
@@ -501,11 +504,12 @@ public final class PendingQueue {
         } else if (shape.jobs.first() == queued) {
             shape.demand.headChanged(shape);
         }
+        shape.retryIfLimited();
     }
 
     /// Prepares a cycle: what the last one remembered is forgotten where it no longer holds.
-    public void begin(FreeIndex free, Tenants tenants, Predicate<String> queuePaused) {
-        boolean changed = memory.begin(free);
+    public void begin(FreeIndex free, Tenants tenants, long rules, Predicate<String> queuePaused) {
+        boolean changed = memory.begin(free) | memory.rulesChanged(rules);
         for (var queue : queues.entrySet()) {
             boolean paused = queuePaused.test(queue.getKey());
             if (paused != queue.getValue().paused) {

@@ -4,7 +4,6 @@ import io.stoker.model.JobSpec;
 import io.stoker.model.PendingReason;
 import io.stoker.model.Realm;
 import io.stoker.scheduler.capacity.Shortage;
-import io.stoker.scheduler.cost.LimitReached;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -32,13 +31,12 @@ public final class Reasons {
     /// @param key the demand
     /// @param own reasons of shapes that have one of their own
     /// @param shortage the reason of all others, if they were refused together
-    record OfDemand(
-            Demand.Key key, Map<Shape.Key, PendingReason> own, Optional<Shortage> shortage) {
+    record OfDemand(Demand.Key key, Map<Shape.Key, Own> own, Optional<Shortage> shortage) {
 
         static OfDemand of(Demand.Key key, List<Shape> shapes, Optional<Shortage> shortage) {
-            Map<Shape.Key, PendingReason> own = new LinkedHashMap<>();
+            Map<Shape.Key, Own> own = new LinkedHashMap<>();
             for (Shape shape : shapes) {
-                own.put(shape.key, shape.reason);
+                own.put(shape.key, new Own(shape.reason, shape.rest != Shape.Rest.REFUSED));
             }
             return new OfDemand(key, own, shortage);
         }
@@ -53,15 +51,18 @@ public final class Reasons {
         }
 
         private PendingReason reason(Shape.Key shape) {
-            PendingReason found = own.get(shape);
+            Own found = own.get(shape);
             if (found != null) {
-                return found;
+                return found.reason();
             }
             return shortage.isPresent()
                     ? shortage.get().reason(shape.workers(), shape.worker(), 0)
                     : new PendingReason.NotEvaluated();
         }
     }
+
+    /// @param byRule whether the shape would wait even with room, and first in line
+    record Own(PendingReason reason, boolean byRule) {}
 
     /// A job that others may not pass.
     ///
@@ -121,26 +122,13 @@ public final class Reasons {
         for (OfDemand demand : demands) {
             if (demand.key().equals(wanted)) {
                 PendingReason own = demand.reason(shape);
-                PendingReason window = barred.get(shape);
-                if (window != null && !keptByItsQueue(own)) {
-                    return Optional.of(window);
+                if (demand.own().get(shape) instanceof Own found && found.byRule()) {
+                    return Optional.of(own);
                 }
-                return Optional.of(keptByItsQueue(own) ? own : behind(wanted, shape, jobId, own));
+                return Optional.of(barred.getOrDefault(shape, behind(wanted, shape, jobId, own)));
             }
         }
         return Optional.empty();
-    }
-
-    private static boolean keptByItsQueue(PendingReason reason) {
-        return reason instanceof PendingReason.QueuePaused
-                || reason instanceof PendingReason.QueueLimit
-                || reason instanceof PendingReason.QueueQuota
-                || reason instanceof PendingReason.BudgetExhausted
-                || reason instanceof LimitReached
-                || reason instanceof PendingReason.ReservationNotOpen
-                || reason instanceof PendingReason.ReservationGone
-                || reason instanceof PendingReason.UserLimit
-                || reason instanceof PendingReason.ArrayLimit;
     }
 
     private PendingReason behind(

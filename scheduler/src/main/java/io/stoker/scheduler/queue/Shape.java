@@ -3,13 +3,15 @@ package io.stoker.scheduler.queue;
 import io.stoker.model.ArrayTask;
 import io.stoker.model.ElasticRules;
 import io.stoker.model.JobSpec;
-import io.stoker.model.NodeSelector;
 import io.stoker.model.PendingReason;
 import io.stoker.model.Realm;
 import io.stoker.model.Role;
 import io.stoker.model.TopologyRules;
 import io.stoker.model.WorkerRequest;
 import io.stoker.scheduler.job.PendingJob;
+import io.stoker.scheduler.rule.Exclusions;
+import io.stoker.scheduler.rule.Rules;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -22,6 +24,7 @@ public final class Shape extends IndexedHeap.Item<Shape> {
     ///
     /// @param worker what each worker needs; of a gang with roles what the largest of them needs
     /// @param array the array whose throttle its jobs are under, 0 for none
+    /// @param scope what else the rules read of its jobs
     public record Key(
             Realm realm,
             int workers,
@@ -33,7 +36,7 @@ public final class Shape extends IndexedHeap.Item<Shape> {
             List<Role> roles,
             long array,
             ElasticRules elastic,
-            Optional<String> reservation) {
+            String scope) {
 
         /// @param perUser whether the queue tells its users apart; where it does not, `user` is ""
         public static Key of(JobSpec spec, List<Integer> avoidNodes, boolean perUser) {
@@ -48,15 +51,10 @@ public final class Shape extends IndexedHeap.Item<Shape> {
                     spec.roles(),
                     throttled(spec),
                     spec.elastic(),
-                    scope(spec));
-        }
-
-        /// {@return its reservation and its selector: jobs that differ in them see other nodes}
-        private static Optional<String> scope(JobSpec spec) {
-            String selector = NodeSelector.of(spec);
-            return selector.isEmpty()
-                    ? spec.reservation()
-                    : Optional.of(spec.reservation().orElse("") + "\n" + selector);
+                    // A budget admits a job without a run time while anything is left.
+                    perUser && spec.time().estimateMillis() == 0
+                            ? Rules.scope(spec) + "untimed"
+                            : Rules.scope(spec));
         }
 
         /// {@return the array whose throttle may keep the job, 0 for none}
@@ -75,7 +73,7 @@ public final class Shape extends IndexedHeap.Item<Shape> {
             return 31 * (31 * hash + user.hashCode())
                     + avoidNodes.hashCode()
                     + places
-                    + reservation.hashCode();
+                    + scope.hashCode();
         }
 
         /// A kind of job that may run anywhere.
@@ -97,7 +95,7 @@ public final class Shape extends IndexedHeap.Item<Shape> {
                     List.of(),
                     0,
                     ElasticRules.NONE,
-                    Optional.empty());
+                    "");
         }
 
         /// {@return so many workers of the same kind, which may stand anywhere}
@@ -127,7 +125,7 @@ public final class Shape extends IndexedHeap.Item<Shape> {
                     roles,
                     array,
                     elastic,
-                    reservation);
+                    scope);
         }
 
         /// {@return until when the job waits for its preferred domain and takes no larger one,
@@ -175,7 +173,7 @@ public final class Shape extends IndexedHeap.Item<Shape> {
                     roles,
                     array,
                     elastic,
-                    reservation);
+                    scope);
         }
 
         public Key withWorkers(int size) {
@@ -200,7 +198,7 @@ public final class Shape extends IndexedHeap.Item<Shape> {
                     roles,
                     array,
                     elastic,
-                    reservation);
+                    scope);
         }
 
         /// {@return whether where its workers stand depends on more than room for each: on each
@@ -218,7 +216,7 @@ public final class Shape extends IndexedHeap.Item<Shape> {
         REFUSED,
         /// Its queue is paused.
         PAUSED,
-        /// A limit keeps it and has not become easier since. It never makes others wait.
+        /// A rule keeps it and has not become easier since. It never makes others wait.
         LIMITED
     }
 
@@ -254,6 +252,12 @@ public final class Shape extends IndexedHeap.Item<Shape> {
     Optional<FailedMove> sought = Optional.empty();
 
     private Optional<PendingReason> refusal = Optional.empty();
+
+    private Optional<IdleNodes> idleNodes = Optional.empty();
+
+    /// The nodes of the idle cluster on which such a gang could start, with all that they depend
+    /// on.
+    public record IdleNodes(long version, Key gang, Exclusions excluded, BitSet nodes) {}
 
     Shape(Key key, Demand demand) {
         this.key = key;
@@ -367,5 +371,20 @@ public final class Shape extends IndexedHeap.Item<Shape> {
 
     public Optional<FailedEviction> searched() {
         return searched;
+    }
+
+    public Optional<IdleNodes> idleNodes() {
+        return idleNodes;
+    }
+
+    public void setIdleNodes(IdleNodes found) {
+        idleNodes = Optional.of(found);
+    }
+
+    /// A new job may be short enough for a budget, or urgent enough to preempt inside a quota.
+    void retryIfLimited() {
+        if (rest == Rest.LIMITED) {
+            demand.move(this, Rest.READY);
+        }
     }
 }

@@ -38,7 +38,7 @@ public final class QuotaTree {
     static final long ANY = Long.MAX_VALUE >> 2;
 
     /// A queue with those below it, or the leaf of its own jobs.
-    static final class Node {
+    public static final class Node {
         final String path;
         final List<Node> line;
         private boolean takesPart;
@@ -55,12 +55,12 @@ public final class QuotaTree {
         }
 
         /// {@return what it may count on, in thousandths of GPUs}
-        long quota() {
+        public long quota() {
             return quota;
         }
 
         /// {@return what those of it that take part hold}
-        long used() {
+        public long used() {
             return used;
         }
 
@@ -82,7 +82,7 @@ public final class QuotaTree {
     private final Map<String, Node> leaves = new TreeMap<>();
 
     /// A tree of these queues, with what they hold.
-    static QuotaTree of(Tenants tenants) {
+    public static QuotaTree of(Tenants tenants) {
         QuotaTree tree = new QuotaTree();
         for (String queue : tenants.queues()) {
             tree.define(tenants.spec(queue));
@@ -146,6 +146,17 @@ public final class QuotaTree {
         return false;
     }
 
+    /// {@return what is left of the quota of a queue, or of the nearest queue above it that has
+    /// one; below 0 while it borrows}
+    long unused(String queue) {
+        List<Node> line = node(queue).line;
+        return line.subList(1, line.size()).reversed().stream()
+                .filter(node -> node.quota > 0)
+                .mapToLong(node -> node.quota - node.used)
+                .findFirst()
+                .orElse(ANY);
+    }
+
     /// {@return how much its jobs may take now, in thousandths of GPUs; 0 or less for nothing}
     public long mayTake(String queue) {
         if (!takesPart(queue)) {
@@ -164,7 +175,7 @@ public final class QuotaTree {
     }
 
     /// {@return the queue and all below it}
-    Node node(String path) {
+    public Node node(String path) {
         Node known = byPath.get(path);
         if (known != null) {
             return known;

@@ -33,7 +33,7 @@ public final class ReclaimRule {
 
     private final QuotaTree tree;
 
-    ReclaimRule(QuotaTree tree) {
+    public ReclaimRule(QuotaTree tree) {
         this.tree = tree;
     }
 
@@ -50,6 +50,12 @@ public final class ReclaimRule {
     /// {@return whether quotas allow that another rule stops a job of that queue for this one}
     public boolean permits(String holdersQueue, JobSpec wanted) {
         return holdersQueue.equals(wanted.queue()) || !tree.takesPart(holdersQueue);
+    }
+
+    /// {@return the GPUs, in thousandths, that its queue would borrow with this job; 0 or less for
+    /// none}
+    public long borrowedWith(JobSpec job) {
+        return job.totalGpuMilli() - tree.unused(job.queue());
     }
 
     /// {@return whether the job could reclaim from anybody at all}

@@ -13,6 +13,8 @@ import io.stoker.scheduler.capacity.RoomTable;
 import io.stoker.scheduler.job.PendingJob;
 import io.stoker.scheduler.placement.Placer;
 import io.stoker.scheduler.queue.Shape;
+import io.stoker.scheduler.rule.Exclusions;
+import io.stoker.scheduler.rule.RuleView;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -37,6 +39,7 @@ final class Candidates {
 
     private final FreeIndex free;
     private final Placer placer;
+    private final RuleView view;
     private final PolicySpec policy;
     private final Set<Integer> risky;
     private final Map<Kind, Room> rooms = new LinkedHashMap<>();
@@ -50,7 +53,7 @@ final class Candidates {
             List<Integer> all, Map<Integer, List<Integer>> byRack, List<Integer> atRisk) {}
 
     /// @param survivors for each member, whether its place is kept for it
-    record Gang(Interrupted from, List<Boolean> survivors) {
+    record Gang(Interrupted from, List<Boolean> survivors, Exclusions excluded) {
         JobSpec spec() {
             return from.job().spec();
         }
@@ -79,7 +82,8 @@ final class Candidates {
         }
     }
 
-    Candidates(FreeIndex free, Placer placer, PolicySpec policy) {
+    Candidates(FreeIndex free, Placer placer, RuleView view, PolicySpec policy) {
+        this.view = view;
         this.free = free;
         this.placer = placer;
         this.policy = policy;
@@ -90,6 +94,14 @@ final class Candidates {
     ///
     /// @param offsets where in the lists of free nodes each candidate with spares begins to look
     List<Candidate> of(Gang gang, int... offsets) {
+        if (!gang.excluded().isEmpty()) {
+            // The list serves other gangs too, so it is made while all nodes are shown.
+            rooms.computeIfAbsent(new Kind(gang.spec().realm(), gang.spec().worker()), this::room);
+        }
+        return view.search(gang.excluded(), () -> allowed(gang, offsets));
+    }
+
+    private List<Candidate> allowed(Gang gang, int... offsets) {
         var all = new ArrayList<Candidate>();
         all.add(waiting(gang));
         int survivors = gang.kept().size();

@@ -3,7 +3,6 @@ package io.stoker.scheduler.recovery;
 import io.stoker.model.Allocation;
 import io.stoker.model.JobSpec;
 import io.stoker.model.Level;
-import io.stoker.model.NodeSelector;
 import io.stoker.model.TopologyRules;
 import io.stoker.scheduler.job.PendingJob;
 import java.util.List;
@@ -29,8 +28,6 @@ public record Interrupted(
         TopologyRules rules = spec.topology();
         return spec.roles().isEmpty()
                 && spec.task().isEmpty()
-                && spec.reservation().isEmpty()
-                && NodeSelector.of(spec).isEmpty()
                 && rules.segmentWorkers() == 0
                 && rules.exclusive().isEmpty()
                 && rules.apartKey().isEmpty()

@@ -1,15 +1,18 @@
 package io.stoker.scheduler.recovery;
 
 import io.stoker.model.Allocation;
-import io.stoker.model.JobSpec;
 import io.stoker.model.PolicySpec;
 import io.stoker.model.recovery.Recovery;
 import io.stoker.model.recovery.Recovery.Strategy;
 import io.stoker.scheduler.capacity.FreeIndex;
+import io.stoker.scheduler.job.RunningGang;
+import io.stoker.scheduler.placement.ClaimedPlaces;
 import io.stoker.scheduler.placement.Placer;
-import io.stoker.scheduler.quota.QueueGate;
 import io.stoker.scheduler.recovery.Candidates.Gang;
 import io.stoker.scheduler.reservation.Claims;
+import io.stoker.scheduler.rule.RuleView;
+import io.stoker.scheduler.rule.Rules;
+import io.stoker.scheduler.rule.Run;
 import io.stoker.scheduler.state.SchedulerState;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -50,37 +53,39 @@ public final class Reassignment {
             boolean reorder) {
         FreeIndex free = state.free();
         int mark = free.mark();
-        var gate = new QueueGate(state.running(), state.free(), now, false);
-        for (Claims.Claim claim : state.claims().all()) {
-            JobSpec spec = claim.job().spec();
-            gate.placed(
-                    claim.job(),
-                    spec.roles().isEmpty()
-                            ? spec.gpuMilliOf(claim.workers().size())
-                            : spec.totalGpuMilli());
-            claim.workers().forEach(worker -> free.occupy(free.freePart(worker)));
-        }
-        var candidates = new Candidates(free, Placer.of(state, policy), policy);
+        Rules rules = state.rules(policy, now).counting(state.claims());
+        var claimed = new ClaimedPlaces(state);
+        state.claims()
+                .all()
+                .forEach(claim -> claimed.keep(claim.workers(), claim.job().spec().topology()));
+        claimed.reservePower();
+        var candidates =
+                new Candidates(free, Placer.of(state, policy), new RuleView(rules, free), policy);
+        var stopping = new TreeMap<Long, List<RunningGang>>();
+        state.running().stopping().forEach(gang -> stopping.put(gang.jobId(), List.of(gang)));
         var choices = new ArrayList<Choice>();
         var gangs = new ArrayList<Gang>();
         for (Interrupted one : interrupted) {
             Optional<Claims.Claim> claim = state.claims().of(one.job().jobId());
-            var gang = new Gang(one, Collections.nCopies(one.members().size(), false));
+            Run run = Run.claim(one.job(), now, one.job().spec().stop().graceMillis());
+            var gang =
+                    new Gang(
+                            one,
+                            Collections.nCopies(one.members().size(), false),
+                            rules.exclusions(run));
             if (claim.isPresent()) {
                 choices.add(
                         choice(
                                 gang,
                                 candidates.claimed(gang, claim.get().workers(), reorder),
                                 candidates.of(gang)));
-            } else if (!admits(gate, gang, state.running().tenants().anyQuota())) {
+            } else if (!admits(
+                    rules,
+                    run.withPlaces(gang.size()),
+                    stopping.getOrDefault(run.jobId(), List.of()))) {
                 choices.add(choice(gang, Candidates.waiting(gang), List.of()));
             } else {
-                gangs.add(
-                        new Gang(
-                                one,
-                                one.members().stream()
-                                        .map(member -> keeps(free, member))
-                                        .toList()));
+                gangs.add(withSurvivors(free, gang));
             }
         }
         List<Entry> entries = ranked(candidates, gangs);
@@ -93,41 +98,37 @@ public final class Reassignment {
             own.addAll(allowed(policy, entry.gang(), entry.alone()));
             allowed.add(List.copyOf(own));
         }
+        claimed.releasePower();
         free.rollback(mark);
         int[] chosen =
                 Contest.choose(allowed, entries.stream().mapToDouble(Entry::weight).toArray());
         for (int i = 0; i < chosen.length; i++) {
-            choices.add(
-                    choice(
-                            entries.get(i).gang(),
-                            allowed.get(i).get(chosen[i]),
-                            entries.get(i).alone()));
+            Entry entry = entries.get(i);
+            choices.add(choice(entry.gang(), allowed.get(i).get(chosen[i]), entry.alone()));
         }
         return choices;
     }
 
-    /// Counts the whole gang against the limits of its queue and user, if they let it pass. Limits
-    /// count its stopping workers already; quotas do not.
-    private static boolean admits(QueueGate gate, Gang gang, boolean quotas) {
-        long stopping =
-                quotas
-                        ? 0
-                        : gang.from().members().stream()
-                                .filter(Interrupted.Member::held)
-                                .mapToLong(member -> member.place().gpuMilli())
-                                .sum();
-        long whole = gang.spec().gpuMilliOf(gang.size());
-        long more = Math.max(Math.min(1, whole), whole - stopping);
-        if (gate.refuses(gang.from().job(), more).isPresent()) {
+    /// Counts the gang in place of its stopping workers, if the rules let it start.
+    private static boolean admits(Rules rules, Run run, List<RunningGang> stopping) {
+        if (rules.refusesWithout(stopping, run).isPresent()) {
             return false;
         }
-        gate.placed(gang.from().job(), more);
+        stopping.forEach(gang -> rules.release(gang, 1));
+        rules.count(run);
         return true;
     }
 
+    private static Gang withSurvivors(FreeIndex free, Gang gang) {
+        List<Boolean> kept =
+                gang.from().members().stream().map(member -> keeps(free, gang, member)).toList();
+        return new Gang(gang.from(), kept, gang.excluded());
+    }
+
     /// Takes a survivor's place, unless its worker still holds it.
-    private static boolean keeps(FreeIndex free, Interrupted.Member member) {
+    private static boolean keeps(FreeIndex free, Gang gang, Interrupted.Member member) {
         if (member.failed()
+                || gang.excluded().reason(gang.spec(), List.of(member.place())).isPresent()
                 || !free.takesWork(member.place())
                 || !member.held() && !free.fits(member.place())) {
             return false;

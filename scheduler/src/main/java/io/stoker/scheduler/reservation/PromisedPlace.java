@@ -49,7 +49,7 @@ public record PromisedPlace(
     }
 
     /// {@return whether it has its place at some time from `fromAt` to before `toAt`}
-    boolean overlaps(long fromAt, long toAt) {
+    public boolean overlaps(long fromAt, long toAt) {
         return !place.isEmpty() && startAt < toAt && untilAt > fromAt;
     }
 

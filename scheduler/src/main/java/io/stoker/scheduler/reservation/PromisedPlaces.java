@@ -1,7 +1,6 @@
 package io.stoker.scheduler.reservation;
 
 import io.stoker.model.Allocation;
-import io.stoker.model.JobSpec;
 import io.stoker.model.Realm;
 import io.stoker.scheduler.capacity.FreeIndex;
 import java.util.ArrayList;
@@ -18,6 +17,7 @@ public final class PromisedPlaces {
     public static final long NO_TIME = Long.MAX_VALUE;
 
     private final TreeMap<Long, PromisedPlace> byJob = new TreeMap<>();
+    private long version;
 
     /// {@return a copy that may be changed apart from this one}
     public PromisedPlaces copy() {
@@ -29,11 +29,12 @@ public final class PromisedPlaces {
     /// Keeps a place, instead of the one that was kept for the job before.
     public void put(PromisedPlace slot) {
         byJob.put(slot.jobId(), slot);
+        version++;
     }
 
     /// Ends a job's slot.
     public void remove(long jobId) {
-        byJob.remove(jobId);
+        version += byJob.remove(jobId) == null ? 0 : 1;
     }
 
     /// {@return all slots by job number; read only}
@@ -75,44 +76,6 @@ public final class PromisedPlaces {
         return next;
     }
 
-    /// Takes out of the index what others' slots need while a run of this job may last that starts
-    /// now.
-    ///
-    /// @param taken is told what was taken
-    /// @return whether there are such slots, with anything free in them or not
-    public boolean hold(
-            long jobId, JobSpec spec, long now, FreeIndex free, List<Allocation> taken) {
-        boolean any = false;
-        for (PromisedPlace slot : byJob.values()) {
-            if (concerns(slot, jobId, spec, now)) {
-                slot.hold(free, taken);
-                any = true;
-            }
-        }
-        return any;
-    }
-
-    /// {@return whether a place meets GPUs of others' slots while a run of this job may last that
-    /// starts now}
-    public boolean meets(long jobId, JobSpec spec, long now, List<Allocation> workers) {
-        return byJob.values().stream()
-                .filter(slot -> concerns(slot, jobId, spec, now))
-                .flatMap(slot -> slot.place().stream())
-                .anyMatch(kept -> workers.stream().anyMatch(worker -> meet(kept, worker)));
-    }
-
-    private static boolean meet(Allocation one, Allocation other) {
-        return one.nodeId() == other.nodeId() && (one.gpuMask() & other.gpuMask()) != 0;
-    }
-
-    /// A slot that is due and not taken yet stays kept until it is moved.
-    private static boolean concerns(PromisedPlace slot, long jobId, JobSpec spec, long now) {
-        return slot.jobId() != jobId
-                && slot.realm() == spec.realm()
-                && slot.overlaps(
-                        Math.min(now, slot.untilAt() - 1), now + PromisedPlace.holdMillis(spec));
-    }
-
     /// Takes out of the index what others' slots need in a span of time, for a caller that rolls
     /// back.
     public void holdBetween(long exceptJobId, Realm realm, long fromAt, long toAt, FreeIndex free) {
@@ -124,5 +87,10 @@ public final class PromisedPlaces {
                 slot.hold(free, taken);
             }
         }
+    }
+
+    /// {@return a number that grows with each change}
+    public long version() {
+        return version;
     }
 }

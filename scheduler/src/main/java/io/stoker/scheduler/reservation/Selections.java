@@ -27,9 +27,15 @@ public final class Selections {
 
     /// A job came, or with -1 has ended.
     public void count(JobSpec job, int change) {
-        String text = NodeSelector.of(job);
         // An array stands for its tasks.
-        if (!text.isEmpty() && job.task().isEmpty()) {
+        if (!job.labels().isEmpty() && job.task().isEmpty()) {
+            count(NodeSelector.of(job), change);
+            job.roles().forEach(role -> count(NodeSelector.of(job, role.name()), change));
+        }
+    }
+
+    private void count(String text, int change) {
+        if (!text.isEmpty()) {
             Selection selection = used.computeIfAbsent(text, _ -> new Selection());
             selection.jobs += change;
             if (selection.jobs <= 0) {
@@ -38,13 +44,12 @@ public final class Selections {
         }
     }
 
-    boolean isEmpty() {
+    public boolean isEmpty() {
         return used.isEmpty();
     }
 
-    /// {@return the nodes that a job may not use; read only}
-    public BitSet excluded(JobSpec job) {
-        String text = NodeSelector.of(job);
+    /// {@return the nodes that do not match a selector; read only}
+    public BitSet excluded(String text) {
         Selection selection = used.getOrDefault(text, new Selection());
         if (!text.isEmpty() && selection.roster != free.roster()) {
             Predicate<NodeSpec> matches = matcher(text);
@@ -58,8 +63,7 @@ public final class Selections {
     }
 
     /// {@return how many workers of a job the nodes that it may use would hold if they were empty}
-    public long capacity(JobSpec job) {
-        BitSet excluded = excluded(job);
+    public long capacity(JobSpec job, BitSet excluded) {
         // A gang with roles has workers of several sizes, so only its nodes are counted.
         return Arrays.stream(free.nodesOf(job.realm()))
                 .filter(node -> !excluded.get(node))

@@ -74,6 +74,9 @@ public final class RunningJobs {
 
     private boolean keepsKinds;
 
+    /// Kept once [#ofQueue] or [#longestGraceMillis] was asked.
+    private @Nullable GangGroups groups;
+
     /// A gang got its place.
     public void placed(PendingJob job, long epoch, long at, List<Allocation> workers) {
         RunningGang gang = new RunningGang(job, epoch, at, List.copyOf(workers), ++entered);
@@ -441,13 +444,21 @@ public final class RunningJobs {
         return stopping;
     }
 
-    /// {@return how long the slowest gang may take to stop; looks at each gang}
+    /// {@return how long the slowest gang may take to stop}
     public long longestGraceMillis() {
-        long longest = 0;
-        for (RunningGang gang : byEpoch.all()) {
-            longest = Math.max(longest, gang.job().spec().stop().graceMillis());
+        return groups().longestGraceMillis();
+    }
+
+    /// {@return a queue's gangs, the lowest priority first and then the newest; read only}
+    public Collection<RunningGang> ofQueue(String queue) {
+        return groups().ofQueue(queue);
+    }
+
+    private GangGroups groups() {
+        if (groups == null) {
+            groups = new GangGroups(byEpoch.all());
         }
-        return longest;
+        return groups;
     }
 
     /// {@return the lowest priority of a live gang; the highest number there is when none lives}
@@ -467,6 +478,7 @@ public final class RunningJobs {
     public boolean allWant(Realm realm, WorkerRequest worker) {
         if (!keepsKinds) {
             keepsKinds = true;
+            groups = null; // Would count each gang twice.
             for (RunningGang gang : byEpoch.all()) {
                 countKind(gang, 1);
             }
@@ -476,6 +488,9 @@ public final class RunningJobs {
     }
 
     private void countKind(RunningGang gang, int change) {
+        if (groups != null) {
+            groups.count(gang, change);
+        }
         if (keepsKinds) {
             JobSpec spec = gang.job().spec();
             kinds.merge(

@@ -30,9 +30,13 @@ public final class Tenants {
 
     private static final int RESOURCES = 3;
 
+    /// The owner of a quota is not made to wait this long for a borrower.
+    private static final long PROTECTED_MIN_RUN_MILLIS = 3_600_000;
+
     /// What somebody holds.
     public static final class Held {
         private int jobs;
+        private long protectedGpuMilli;
         private long networkMbps;
         private long scratchMib;
 
@@ -42,6 +46,11 @@ public final class Tenants {
         /// {@return jobs that hold something}
         public int jobs() {
             return jobs;
+        }
+
+        /// {@return GPUs, in thousandths, that a queue holds for jobs which cannot be preempted}
+        public long protectedGpuMilli() {
+            return protectedGpuMilli;
         }
 
         /// {@return GPUs held in all realms, in thousandths}
@@ -101,6 +110,7 @@ public final class Tenants {
     private final TreeMap<Long, Integer> tasksOf = new TreeMap<>();
     private long version;
     private int withQuota;
+    private int withLimit;
     private long now;
     private Prices prices = Prices.NONE;
     private long halfLifeMillis = PolicySpec.DEFAULT_HALF_LIFE_MILLIS;
@@ -169,6 +179,7 @@ public final class Tenants {
         if (!tenant.usage.isNone()) {
             settle(tenant);
         }
+        withLimit += (hasLimit(spec) ? 1 : 0) - (hasLimit(tenant.spec) ? 1 : 0);
         withQuota += (spec.hasQuota() ? 1 : 0) - (tenant.spec.hasQuota() ? 1 : 0);
         if (spec.budgetWindowMillis() != tenant.spec.budgetWindowMillis()) {
             tenant.usage.unspend();
@@ -185,9 +196,39 @@ public final class Tenants {
         Tenant tenant = queues.remove(queue);
         latest = Optional.empty();
         if (tenant != null) {
+            withLimit -= hasLimit(tenant.spec) ? 1 : 0;
             withQuota -= tenant.spec.hasQuota() ? 1 : 0;
             version++;
         }
+    }
+
+    /// {@return whether preemption cannot take the job's GPUs back in time}
+    public static boolean isProtected(JobSpec job) {
+        return !job.preemption().preemptible()
+                || job.preemption().minRunMillis() >= PROTECTED_MIN_RUN_MILLIS;
+    }
+
+    private static boolean hasLimit(QueueSpec queue) {
+        return queue.limitsUsers()
+                || queue.hasBudget()
+                || queue.limits().any()
+                || queue.maxGpuMilli() > 0
+                || queue.maxJobsRunning() > 0;
+    }
+
+    /// {@return whether any queue has a limit or a budget}
+    public boolean anyLimit() {
+        return withLimit > 0;
+    }
+
+    /// {@return whether no limit, budget or quota concerns the queue}
+    public boolean isUnlimited(String queue) {
+        return !anyQuota() && !hasLimit(spec(queue));
+    }
+
+    /// {@return whether a job's run time decides if the queue admits it}
+    public boolean hasBudget(String queue) {
+        return anyLimit() && (spec(queue).hasBudget() || spec(queue).limits().hasBudget());
     }
 
     /// {@return whether any queue has a quota or a limit on borrowing}
@@ -304,6 +345,7 @@ public final class Tenants {
         Tenant tenant = tenant(job.queue());
         settle(tenant);
         tenant.held.add(job.realm(), worker, 1);
+        tenant.held.protectedGpuMilli += isProtected(job) ? worker.gpuMilli() : 0;
         ofUser(tenant, job.user()).add(job.realm(), worker, 1);
     }
 
@@ -312,6 +354,7 @@ public final class Tenants {
         Tenant tenant = tenant(job.queue());
         settle(tenant);
         tenant.held.add(job.realm(), worker, -1);
+        tenant.held.protectedGpuMilli -= isProtected(job) ? worker.gpuMilli() : 0;
         ofUser(tenant, job.user()).add(job.realm(), worker, -1);
         eased(tenant);
     }

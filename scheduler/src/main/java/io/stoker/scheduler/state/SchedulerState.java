@@ -1,6 +1,7 @@
 package io.stoker.scheduler.state;
 
 import io.stoker.model.Allocation;
+import io.stoker.model.FeatureLevel;
 import io.stoker.model.PolicySpec;
 import io.stoker.model.QueueSpec;
 import io.stoker.model.Realm;
@@ -20,6 +21,8 @@ import io.stoker.scheduler.quota.SharePoints;
 import io.stoker.scheduler.reservation.Claims;
 import io.stoker.scheduler.reservation.PromisedPlaces;
 import io.stoker.scheduler.reservation.Windows;
+import io.stoker.scheduler.rule.RuleContext;
+import io.stoker.scheduler.rule.Rules;
 import io.stoker.scheduler.running.QueueUse;
 import io.stoker.scheduler.running.RunningJobs;
 import io.stoker.scheduler.running.Tenants;
@@ -27,6 +30,7 @@ import io.stoker.scheduler.score.Boards;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 
 /// The scheduler's indexes over the cluster's state, kept by the state's one writer and read by the
 /// planner. Each follows every change; none is ever rebuilt for a cycle.
@@ -52,10 +56,34 @@ public record SchedulerState(
         return of(new PendingQueue(order), new FreeIndex());
     }
 
+    /// {@return the rules for planning}
+    public Rules rules(PolicySpec policy, long now) {
+        return rules(policy, FeatureLevel.NEWEST, now);
+    }
+
+    /// {@return the rules for deciding a command of the journal}
+    public Rules rules(PolicySpec policy, int featureLevel, long now) {
+        return rules(policy, featureLevel, promised, now);
+    }
+
+    /// @param slots the promises that hold in place of the present ones
+    public Rules rules(PolicySpec policy, int featureLevel, PromisedPlaces slots, long now) {
+        boolean preempts = !policy.preemption().equals("off");
+        return new Rules(
+                new RuleContext(free, running, windows, slots, preempts, featureLevel, now));
+    }
+
+    /// {@return a number that grows when a rule may answer otherwise for another cause than time or
+    /// a queue's use}
+    public long rulesVersion() {
+        return windows.version() + promised.version() + claims.version() + free.idle().version();
+    }
+
     /// A queue was made or changed: its limits and weight hold from the next cycle on.
     public void define(QueueSpec queue) {
         running.tenants().define(queue);
-        pending.tellUsersApart(queue.name(), queue.limitsUsers());
+        pending.tellUsersApart(
+                queue.name(), queue.limitsUsers() || running.tenants().hasBudget(queue.name()));
         pending.ownOrder(queue.name(), queue.order());
     }
 
@@ -63,6 +91,7 @@ public record SchedulerState(
     public void setPolicy(PolicySpec policy) {
         running.tenants().halfLife(policy.usageHalfLifeMillis());
         pending.setPolicy(policy);
+        pending.memory().forget();
     }
 
     /// Time has come to be `at`, epoch ms: what follows happens then.
@@ -124,21 +153,20 @@ public record SchedulerState(
         return permits;
     }
 
-    /// {@return whether all power budgets of these nodes hold once everybody who was told to stop
-    /// is gone and every kept place is taken, and these with them; there must be room for all}
+    /// {@return the answer to a question once everybody who was told to stop is gone and every kept
+    /// place is taken, and these with them; there must be room for all}
     ///
     /// @param leaving attempts that are told to stop now, by their epochs
-    public boolean hasPowerLater(List<Allocation> workers, Set<Long> leaving) {
-        if (!free.power().active()) {
-            return true;
-        }
+    public <T> T askLater(List<Allocation> workers, Set<Long> leaving, Supplier<T> question) {
         int mark = free.mark();
-        goOn(leaving);
-        workers.forEach(free::occupy);
-        boolean holds =
-                workers.stream().allMatch(worker -> free.power().broken(worker.nodeId()).isEmpty());
+        // Only power budgets look beyond one node.
+        if (free.power().active()) {
+            goOn(leaving);
+            workers.forEach(free::occupy);
+        }
+        T answer = question.get();
         free.rollback(mark);
-        return holds;
+        return answer;
     }
 
     /// Tries out what will be when all that was decided has happened; for transactions.

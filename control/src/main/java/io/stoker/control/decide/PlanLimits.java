@@ -1,0 +1,85 @@
+package io.stoker.control.decide;
+
+import io.stoker.control.state.ClusterState;
+import io.stoker.model.FeatureLevel;
+import io.stoker.model.GangPlacement;
+import io.stoker.model.PendingReason;
+import io.stoker.model.Plan;
+import io.stoker.model.Rejection;
+import io.stoker.model.Resize;
+import io.stoker.scheduler.job.RunningGang;
+import io.stoker.scheduler.rule.Rules;
+import io.stoker.scheduler.rule.Run;
+import io.stoker.scheduler.running.RunningJobs;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/// Asks the rules which jobs of a plan may not start at all. It asks before any part is applied, so
+/// that quotas and budgets are read once.
+final class PlanLimits {
+    private PlanLimits() {}
+
+    /// {@return the refused starts, claims and growths, by job}
+    static Map<Long, Rejection> refusals(ClusterState state, Plan plan) {
+        var refused = new TreeMap<Long, Rejection>();
+        if (state.featureLevel() < FeatureLevel.RULES) {
+            return refused;
+        }
+        long at = state.lastAt();
+        RunningJobs running = state.scheduling().running();
+        Rules rules = state.rules().counting(state.scheduling().claims());
+        // A plan does not say how these were ordered among its starts, and borrowing depends on
+        // order. So each is judged alone.
+        for (Resize resize : plan.resizes()) {
+            running.find(resize.epoch())
+                    .filter(_ -> !resize.joining().isEmpty())
+                    .flatMap(gang -> rules.refuses(Run.growth(gang, resize.joining().size(), at)))
+                    .ifPresent(why -> refuse(resize.jobId(), why, refused));
+        }
+        for (ClaimDecisions.Group group :
+                plan.onlyStarts() ? List.<ClaimDecisions.Group>of() : ClaimDecisions.groups(plan)) {
+            List<RunningGang> victims =
+                    group.evictions().stream()
+                            .flatMap(one -> running.find(one.epoch()).stream())
+                            .toList();
+            group.claims().stream()
+                    .filter(claim -> claim.jobId() == group.jobId())
+                    .findFirst()
+                    .flatMap(claim -> start(state, claim))
+                    .flatMap(run -> rules.refusesWithout(victims, run))
+                    .ifPresent(why -> refuse(group.jobId(), why, refused));
+        }
+        for (GangPlacement gang : plan.placements()) {
+            start(state, gang)
+                    .ifPresent(run ->
+                            rules.refuses(run)
+                                    .ifPresentOrElse(
+                                            why -> refuse(gang.jobId(), why, refused),
+                                            () -> rules.count(run)));
+        }
+        return refused;
+    }
+
+    /// A job with a claim is not in its queue: it was judged when the claim was made.
+    private static Optional<Run> start(ClusterState state, GangPlacement gang) {
+        return state.pending()
+                .job(gang.jobId())
+                .map(job -> Run.start(job, state.lastAt()).withPlaces(gang.workers().size()));
+    }
+
+    private static void refuse(long jobId, PendingReason why, Map<Long, Rejection> refused) {
+        refused.put(jobId, new Rejection.PlacementStale(jobId, why.message()));
+    }
+
+    /// Older levels asked only for an array's throttle, gang by gang.
+    static Optional<String> throttled(ClusterState state, Rules rules, Run run) {
+        return state.featureLevel() >= FeatureLevel.RULES
+                ? Optional.empty()
+                : rules.refusals(run).stream()
+                        .filter(PendingReason.ArrayLimit.class::isInstance)
+                        .findFirst()
+                        .map(PendingReason::message);
+    }
+}

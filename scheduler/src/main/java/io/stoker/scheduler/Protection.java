@@ -1,0 +1,163 @@
+package io.stoker.scheduler;
+
+import io.stoker.model.GpuRequest;
+import io.stoker.model.PendingReason;
+import io.stoker.model.PolicySpec;
+import io.stoker.model.Realm;
+import io.stoker.model.WorkerRequest;
+import io.stoker.scheduler.capacity.Target;
+import io.stoker.scheduler.queue.Demand;
+import io.stoker.scheduler.queue.QueuedJob;
+import io.stoker.scheduler.queue.Reasons;
+import io.stoker.scheduler.rule.Exclusions;
+import io.stoker.scheduler.rule.Run;
+import java.util.BitSet;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+
+/// Protects one job of a realm from starvation: the first refused job that would start if no other
+/// job ran. Under `strict` nothing passes it. Otherwise, once it has waited `reserveAfter`, later
+/// jobs stay off the nodes that it could use. One instance serves one realm in one cycle.
+final class Protection {
+    /// How the protection affects later jobs of one demand.
+    private enum Effect {
+        NONE,
+        SOME_NODES,
+        ALL_NODES
+    }
+
+    private final Cycle cycle;
+    private final Realm realm;
+    private final Map<Demand, Effect> effects = new LinkedHashMap<>();
+    private final Set<Demand> applied = new LinkedHashSet<>();
+    private final Map<Integer, Long> keptGpus = new TreeMap<>();
+    private BitSet keptNodes = new BitSet(0);
+    private Optional<QueuedJob> head = Optional.empty();
+    private boolean decided;
+
+    Protection(Cycle cycle, Realm realm) {
+        this.cycle = cycle;
+        this.realm = realm;
+    }
+
+    /// {@return whether it is known who is protected, if anybody}
+    boolean isDecided() {
+        return decided;
+    }
+
+    Optional<QueuedJob> head() {
+        return head;
+    }
+
+    /// A job that the rules let start has found no room. Jobs come in the order of the queue.
+    void refused(QueuedJob job) {
+        PolicySpec policy = cycle.policy;
+        boolean protects = policy.strict() || policy.reserveAfterMillis() > 0;
+        if (decided || protects && !qualifies(job)) {
+            return;
+        }
+        decided = true;
+        if (policy.strict()
+                || protects && cycle.now - job.job().queuedAt() >= policy.reserveAfterMillis()) {
+            protect(job);
+        }
+    }
+
+    /// Strict order also waits for nodes to return, but not for a reservation or maintenance to
+    /// end.
+    private boolean qualifies(QueuedJob job) {
+        return cycle.policy.strict()
+                        && cycle.rules.exclusions(Run.start(job.job(), cycle.now)).isEmpty()
+                || !cycle.idleNodes(job).isEmpty();
+    }
+
+    private void protect(QueuedJob job) {
+        head = Optional.of(job);
+        BitSet usable = cycle.policy.strict() ? keptNodes : cycle.idleNodes(job);
+        keptNodes = (BitSet) usable.clone();
+        cycle.rules
+                .exclusions(Run.start(job.job(), cycle.now))
+                .gpus()
+                .forEach((node, mask) -> {
+                    if (usable.get(node)) {
+                        keptNodes.clear(node);
+                        keptGpus.put(node, ~mask);
+                    }
+                });
+        boolean all = keptNodes.cardinality() == cycle.free.openNodes(realm);
+        Target target = job.shape().demand().target(cycle.free);
+        Set<Demand.Key> behind = new LinkedHashSet<>();
+        for (Demand demand : cycle.queue.demands(realm)) {
+            boolean stopped =
+                    cycle.policy.strict() || all && demand.target(cycle.free).meets(target);
+            Effect effect = stopped ? Effect.ALL_NODES : effectOn(demand, usable);
+            if (effect != Effect.NONE) {
+                effects.put(demand, effect);
+                behind.add(demand.key());
+            }
+        }
+        cycle.blocked.add(new Reasons.Blocked(realm, job.job().jobId(), job.shape().key(), behind));
+    }
+
+    private Effect effectOn(Demand demand, BitSet usable) {
+        GpuRequest gpus = demand.key().gpus();
+        BitSet own = cycle.free.idle().nodesFor(realm, new WorkerRequest(gpus, 0, 0));
+        if (!own.intersects(usable)) {
+            return Effect.NONE;
+        }
+        own.andNot(keptNodes);
+        return own.isEmpty() ? Effect.ALL_NODES : Effect.SOME_NODES;
+    }
+
+    /// {@return whether nodes are kept from jobs of this demand}
+    boolean affects(Demand demand) {
+        return head.isPresent() && effects.containsKey(demand);
+    }
+
+    /// {@return whether a job with these exclusions could use something that is kept}
+    boolean affects(Exclusions excluded) {
+        BitSet left = (BitSet) keptNodes.clone();
+        keptGpus.keySet().forEach(left::set);
+        left.andNot(excluded.nodesOf(""));
+        return !left.isEmpty();
+    }
+
+    /// {@return whether no job of this demand can start} Where one might, the kept nodes are hidden
+    /// from its searches.
+    boolean stops(Demand demand) {
+        if (!affects(demand)) {
+            return false;
+        }
+        if (effects.get(demand) == Effect.ALL_NODES) {
+            return true;
+        }
+        Target target = demand.target(cycle.free);
+        boolean takesHeld = cycle.preemption.isPresent() || cycle.policy.elastic();
+        if (applied.add(demand)) {
+            BitSet hidden = cycle.view.kept().nodesOf("");
+            if (takesHeld || !target.wholeGpus()) {
+                hidden.or(keptNodes);
+            } else {
+                // Full nodes need not be hidden, and they are nearly all.
+                target.forEachNode(node -> hidden.set(node, keptNodes.get(node)));
+            }
+            var reason = new PendingReason.Priority(head.orElseThrow().job().jobId());
+            var kept = new Exclusions();
+            kept.nodes(hidden, reason);
+            keptGpus.forEach((node, mask) -> kept.gpus(node, mask, reason));
+            cycle.view.keep(kept);
+        }
+        return !takesHeld && target.fitting() == 0;
+    }
+
+    /// Shows the kept nodes again, after the last job had its turn.
+    void end() {
+        if (!applied.isEmpty()) {
+            cycle.view.keep(new Exclusions());
+        }
+    }
+}

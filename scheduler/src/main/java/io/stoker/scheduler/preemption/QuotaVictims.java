@@ -1,0 +1,91 @@
+package io.stoker.scheduler.preemption;
+
+import io.stoker.model.Allocation;
+import io.stoker.model.Eviction;
+import io.stoker.scheduler.job.GangOrder;
+import io.stoker.scheduler.job.PendingJob;
+import io.stoker.scheduler.job.RunningGang;
+import io.stoker.scheduler.rule.Rules;
+import io.stoker.scheduler.rule.Run;
+import io.stoker.scheduler.running.RunningJobs;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/// Finds the gangs of a job's own queue that must stop so that a full quota admits it: the lowest
+/// priority first, then the newest, and no more than needed.
+record QuotaVictims(RunningJobs running, Rules rules, Rivalry rivalry) {
+    /// {@return whether the job's queue runs a gang whose priority does not protect it}
+    boolean mayExist(PendingJob job) {
+        if (rules.quota().isEmpty() || rivalry.lapsed(job)) {
+            return false;
+        }
+        Iterator<RunningGang> gangs = running.ofQueue(job.spec().queue()).iterator();
+        return gangs.hasNext() && gangs.next().job().priority() <= rivalry.mostPriority(job);
+    }
+
+    /// {@return gangs without which all rules admit the run; empty when there are none, or the
+    /// quota is not full}
+    List<RunningGang> find(PendingJob job, Run run) {
+        if (!mayExist(job)
+                || rules.quota().flatMap(quota -> quota.refuses(run)).isEmpty()
+                || !rivalry.preemptsInQueue(running, job)) {
+            return List.of();
+        }
+        var victims = new ArrayList<RunningGang>();
+        boolean admitted = false;
+        for (RunningGang gang : running.ofQueue(job.spec().queue())) {
+            if (admitted || gang.job().priority() > rivalry.mostPriority(job)) {
+                break;
+            }
+            if (rivalry.yieldsInQueue(gang, job)) {
+                victims.add(gang);
+                rules.release(gang, 1);
+                admitted = rules.refuses(run).isEmpty();
+            }
+        }
+        victims.forEach(gang -> rules.release(gang, -1));
+        return admitted ? victims : List.of();
+    }
+
+    /// {@return a minimal set of victims that gives the job both its quota and a place}
+    Optional<EvictionSearch.Result.Found> withPlace(
+            PendingJob job, Run run, List<RunningGang> own, EvictionSearch search) {
+        Set<RunningGang> victims = new LinkedHashSet<>(own);
+        if (search.place(own).isEmpty()
+                && search.find() instanceof EvictionSearch.Result.Found found) {
+            victims.addAll(found.victims());
+        }
+        List<Allocation> place = search.place(List.copyOf(victims));
+        if (place.isEmpty()) {
+            return Optional.empty();
+        }
+        for (RunningGang gang :
+                victims.stream().sorted(GangOrder.FIRST_TO_GIVE.reversed()).toList()) {
+            List<RunningGang> others = victims.stream().filter(other -> other != gang).toList();
+            List<Allocation> without = admits(job, run, others) ? search.place(others) : List.of();
+            if (!without.isEmpty()) {
+                victims.remove(gang);
+                place = without;
+            }
+        }
+        return Optional.of(new EvictionSearch.Result.Found(List.copyOf(victims), place));
+    }
+
+    /// Only a job that ends up within its quota may reclaim.
+    private boolean admits(PendingJob job, Run run, List<RunningGang> victims) {
+        List<RunningGang> own =
+                victims.stream()
+                        .filter(gang -> gang.job().spec().queue().equals(job.spec().queue()))
+                        .toList();
+        boolean reclaims =
+                victims.stream().anyMatch(gang -> rivalry.why(gang) == Eviction.Why.RECLAIM);
+        own.forEach(gang -> rules.release(gang, 1));
+        boolean admitted = rules.refuses(run).isEmpty() && (!reclaims || rivalry.mayReclaim(job));
+        own.forEach(gang -> rules.release(gang, -1));
+        return admitted;
+    }
+}

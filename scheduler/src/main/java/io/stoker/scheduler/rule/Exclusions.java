@@ -1,0 +1,129 @@
+package io.stoker.scheduler.rule;
+
+import io.stoker.model.Allocation;
+import io.stoker.model.JobSpec;
+import io.stoker.model.PendingReason;
+import io.stoker.model.Role;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/// The nodes and GPUs that one run may not use, each with its reason.
+public final class Exclusions {
+    /// @param role empty for all workers
+    private record Entry(String role, BitSet nodes, long gpuMask, PendingReason reason) {}
+
+    private static final long WHOLE_NODE = -1;
+
+    final BitSet nodes = new BitSet(0);
+    final TreeMap<Integer, Long> gpus = new TreeMap<>();
+    final TreeMap<String, BitSet> byRole = new TreeMap<>();
+    final List<Allocation> held = new ArrayList<>();
+    private final List<Entry> entries = new ArrayList<>();
+    private Optional<PendingReason> first = Optional.empty();
+
+    public void nodes(BitSet excluded, PendingReason reason) {
+        nodes.or(excluded);
+        add(new Entry("", excluded, WHOLE_NODE, reason));
+    }
+
+    void nodesOfRole(String role, BitSet excluded, PendingReason reason) {
+        byRole.computeIfAbsent(role, _ -> new BitSet()).or(excluded);
+        add(new Entry(role, excluded, WHOLE_NODE, reason));
+    }
+
+    public void gpus(int node, long mask, PendingReason reason) {
+        gpus.merge(node, mask, (one, other) -> one | other);
+        var only = new BitSet();
+        only.set(node);
+        add(new Entry("", only, mask, reason));
+    }
+
+    /// Keeps whatever is free of a place, while the rest of its node and of its shared GPUs stays
+    /// usable.
+    void hold(List<Allocation> place, PendingReason reason) {
+        held.addAll(place);
+        first = first.or(() -> Optional.of(reason));
+    }
+
+    private void add(Entry entry) {
+        if (!entry.nodes().isEmpty()) {
+            entries.add(entry);
+            first = first.or(() -> Optional.of(entry.reason()));
+        }
+    }
+
+    public boolean onlyWholeNodes() {
+        return gpus.isEmpty() && held.isEmpty();
+    }
+
+    public boolean isEmpty() {
+        return first.isEmpty();
+    }
+
+    /// {@return the reason of the first rule that excludes anything}
+    public Optional<PendingReason> reason() {
+        return first;
+    }
+
+    /// {@return the reason of the first rule that excludes one of these places}
+    public Optional<PendingReason> reason(JobSpec job, List<Allocation> workers) {
+        for (Entry entry : entries) {
+            for (Allocation worker : workers) {
+                if (entry.nodes().get(worker.nodeId())
+                        && (entry.gpuMask() == WHOLE_NODE
+                                || (entry.gpuMask() & worker.gpuMask()) != 0)
+                        && (entry.role().isEmpty()
+                                || entry.role().equals(roleOf(job, worker.rank())))) {
+                    return Optional.of(entry.reason());
+                }
+            }
+        }
+        return Optional.empty();
+    }
+
+    private static String roleOf(JobSpec job, int rank) {
+        int end = 0;
+        for (Role role : job.roles()) {
+            end += role.workers();
+            if (rank < end) {
+                return role.name();
+            }
+        }
+        return "";
+    }
+
+    /// {@return the nodes that are excluded whole for a role; the empty name stands for a gang
+    /// without roles}
+    public BitSet nodesOf(String role) {
+        BitSet all = (BitSet) nodes.clone();
+        all.or(byRole.getOrDefault(role, nodes));
+        return all;
+    }
+
+    /// {@return the excluded GPUs of nodes that are not excluded whole; read only}
+    public SortedMap<Integer, Long> gpus() {
+        return gpus;
+    }
+
+    /// Equal exclusions leave the same places, whatever their reasons.
+    @Override
+    public boolean equals(@Nullable Object object) {
+        return this == object
+                || object instanceof Exclusions other
+                        && nodes.equals(other.nodes)
+                        && gpus.equals(other.gpus)
+                        && byRole.equals(other.byRole)
+                        && held.equals(other.held);
+    }
+
+    @Override
+    public int hashCode() {
+        return Objects.hash(nodes, gpus, byRole, held);
+    }
+}

@@ -1,0 +1,90 @@
+package io.stoker.scheduler.rule;
+
+import io.stoker.model.JobSpec;
+import io.stoker.model.PendingReason;
+import io.stoker.model.QueueSpec;
+import io.stoker.scheduler.job.RunningGang;
+import io.stoker.scheduler.running.Tenants;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+
+/// A queue, or each user in it, holds at most so many jobs and GPUs. A gang counts until its last
+/// worker is gone.
+///
+/// Example: a queue may hold 8 GPUs and holds 5. Jobs of 4 GPUs wait; a job of 2 starts, and then
+/// jobs of 2 wait too.
+final class JobLimitRule implements Rule {
+    private record Owner(String queue, String user) {}
+
+    private static final class Planned {
+        private int jobs;
+        private long gpuMilli;
+    }
+
+    private final RuleContext context;
+    private final boolean perUser;
+    private final Map<Owner, Planned> planned = new LinkedHashMap<>();
+
+    private JobLimitRule(RuleContext context, boolean perUser) {
+        this.context = context;
+        this.perUser = perUser;
+    }
+
+    static Rule ofQueue(RuleContext context) {
+        return new JobLimitRule(context, false);
+    }
+
+    static Rule ofUser(RuleContext context) {
+        return new JobLimitRule(context, true);
+    }
+
+    @Override
+    public Optional<PendingReason> refuses(Run run) {
+        QueueSpec queue = context.queue(run);
+        long maxGpus = perUser ? queue.maxGpuMilliPerUser() : queue.maxGpuMilli();
+        int maxJobs = perUser ? queue.maxJobsPerUser() : queue.maxJobsRunning();
+        if (maxGpus == 0 && maxJobs == 0) {
+            return Optional.empty();
+        }
+        String name = queue.name();
+        String user = run.spec().user();
+        Tenants.Held held =
+                perUser ? context.tenants().held(name, user) : context.tenants().held(name);
+        Planned more = planned(run.spec());
+        long gpus = held.gpuMilli() + more.gpuMilli;
+        int jobs = held.jobs() + more.jobs;
+        long wanted = run.gpuMilli();
+        if (!over(gpus, wanted, maxGpus) && !over(jobs, run.jobs(), maxJobs)) {
+            return Optional.empty();
+        }
+        return Optional.of(
+                perUser
+                        ? new PendingReason.UserLimit(
+                                name, user, jobs, maxJobs, gpus, wanted, maxGpus)
+                        : new PendingReason.QueueLimit(name, jobs, maxJobs, gpus, wanted, maxGpus));
+    }
+
+    private static boolean over(long held, long wanted, long max) {
+        return max > 0 && wanted > 0 && held + wanted > max;
+    }
+
+    @Override
+    public void count(Run run) {
+        Planned more = planned(run.spec());
+        more.jobs += run.jobs();
+        more.gpuMilli += run.gpuMilli();
+    }
+
+    @Override
+    public void release(RunningGang gang, int sign) {
+        Planned more = planned(gang.job().spec());
+        more.jobs -= sign;
+        more.gpuMilli -= sign * gang.heldGpuMilli();
+    }
+
+    private Planned planned(JobSpec job) {
+        return planned.computeIfAbsent(
+                new Owner(job.queue(), perUser ? job.user() : ""), _ -> new Planned());
+    }
+}

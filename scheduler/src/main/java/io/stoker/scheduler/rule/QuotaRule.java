@@ -1,0 +1,89 @@
+package io.stoker.scheduler.rule;
+
+import io.stoker.model.JobSpec;
+import io.stoker.model.PendingReason;
+import io.stoker.scheduler.job.RunningGang;
+import io.stoker.scheduler.quota.QuotaTree;
+import io.stoker.scheduler.quota.ReclaimRule;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/// A queue takes no more than its quota and what it may borrow ([QuotaTree]).
+///
+/// A gang that an earlier plan stopped has given its share back. One that this plan stops gives it
+/// only to the claim that is committed together with its stop, because each other part of the plan
+/// may be committed alone.
+public final class QuotaRule implements Rule {
+    private final RuleContext context;
+
+    /// The maximum use after the plan, whichever of its parts are refused.
+    private @Nullable QuotaTree worstCase;
+
+    /// The use if no part is refused. It says who may be stopped, never who may start.
+    private Optional<QuotaTree> asPlanned = Optional.empty();
+
+    QuotaRule(RuleContext context) {
+        this.context = context;
+    }
+
+    private QuotaTree worstCase() {
+        if (worstCase == null) {
+            worstCase = read();
+        }
+        return worstCase;
+    }
+
+    private QuotaTree read() {
+        QuotaTree tree = QuotaTree.of(context.tenants());
+        context.running().stopping().forEach(new ReclaimRule(tree)::stopped);
+        return tree;
+    }
+
+    /// {@return who gives back what; call it before anything is counted}
+    public ReclaimRule reclaims() {
+        asPlanned = Optional.of(read());
+        return new ReclaimRule(asPlanned.get());
+    }
+
+    @Override
+    public Optional<PendingReason> refuses(Run run) {
+        String queue = run.spec().queue();
+        long room = worstCase().mayTake(queue);
+        if (run.gpuMilli() == 0 || run.gpuMilli() <= room) {
+            return Optional.empty();
+        }
+        QuotaTree.Node node = worstCase().node(queue);
+        return Optional.of(
+                new PendingReason.QueueQuota(
+                        queue,
+                        node.used(),
+                        node.quota(),
+                        context.queue(run).borrowGpuMilli(),
+                        Math.max(0, room),
+                        run.gpuMilli()));
+    }
+
+    @Override
+    public void count(Run run) {
+        take(run.spec(), run.gpuMilli());
+    }
+
+    @Override
+    public void release(RunningGang gang, int sign) {
+        if (gang.live()) {
+            take(gang.job().spec(), -sign * gang.heldGpuMilli());
+        }
+    }
+
+    /// A victim's new place was counted. It ends up on one of its two places, so only the larger
+    /// counts.
+    public void moved(RunningGang gang) {
+        JobSpec job = gang.job().spec();
+        worstCase().take(job.queue(), -Math.min(gang.heldGpuMilli(), job.totalGpuMilli()));
+    }
+
+    private void take(JobSpec job, long gpuMilli) {
+        worstCase().take(job.queue(), gpuMilli);
+        asPlanned.ifPresent(tree -> tree.take(job.queue(), gpuMilli));
+    }
+}

@@ -1,0 +1,226 @@
+package io.stoker.scheduler.rule;
+
+import io.stoker.model.Allocation;
+import io.stoker.model.JobSpec;
+import io.stoker.model.PendingReason;
+import io.stoker.scheduler.capacity.FreeIndex;
+import io.stoker.scheduler.capacity.SetAside;
+import io.stoker.scheduler.job.RunningGang;
+import io.stoker.scheduler.reservation.Claims;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.LongStream;
+import org.jspecify.annotations.Nullable;
+
+/// The one list of rules. An instance serves one cycle or one decision, and counts what that has
+/// planned so far.
+public final class Rules {
+    /// @param applies whether the cluster uses the rule at all, so that an unused one costs nothing
+    /// @param scope what the rule reads of a job beyond its size, queue, user and run time. Jobs
+    ///   that are equal in all of this get the same answers, so the queue tries only the first.
+    private record Entry(
+            Function<RuleContext, Rule> make,
+            Predicate<RuleContext> applies,
+            @Nullable Function<JobSpec, String> scope) {}
+
+    /// A waiting job shows the reason of the first rule that refuses it.
+    private static final List<Entry> ALL =
+            List.of(
+                    new Entry(ReservationRule::new, _ -> true, ReservationRule::scope),
+                    new Entry(MaintenanceRule::new, c -> c.windows().anyReserved(), null),
+                    new Entry(SelectorRule::new, _ -> true, SelectorRule::scope),
+                    new Entry(CapabilityRule::new, CapabilityRule::applies, CapabilityRule::scope),
+                    new Entry(PromiseRule::new, c -> !c.promised().isEmpty(), null),
+                    new Entry(QuarantineRule::new, _ -> true, null),
+                    new Entry(PowerRule::new, c -> c.free().power().active(), null),
+                    new Entry(ArrayThrottleRule::new, _ -> true, null),
+                    new Entry(JobLimitRule::ofQueue, RuleContext::hasLimits, null),
+                    new Entry(JobLimitRule::ofUser, RuleContext::hasLimits, null),
+                    new Entry(ResourceLimitRule::new, RuleContext::hasLimits, null),
+                    new Entry(CostBudgetRule::new, RuleContext::hasLimits, null),
+                    new Entry(GpuBudgetRule::new, RuleContext::hasLimits, null),
+                    new Entry(QuotaRule::new, RuleContext::hasQuotas, null),
+                    new Entry(
+                            BorrowRule::new,
+                            c -> c.hasQuotas() && c.preempts(),
+                            BorrowRule::scope));
+
+    private final RuleContext context;
+    private final List<Rule> rules = new ArrayList<>();
+    private final Exclusions none = new Exclusions();
+    private Optional<QuotaRule> quota = Optional.empty();
+    private boolean plain = true;
+
+    public Rules(RuleContext context) {
+        this.context = context;
+        for (Entry entry : ALL) {
+            if (entry.applies().test(context)) {
+                Rule rule = entry.make().apply(context);
+                rules.add(rule);
+                plain &= !rule.restrictsPlaces();
+                if (rule instanceof QuotaRule found) {
+                    quota = Optional.of(found);
+                }
+            }
+        }
+    }
+
+    /// {@return a text that is equal for jobs which no rule tells apart}
+    public static String scope(JobSpec job) {
+        String scope = "";
+        for (int i = 0; i < ALL.size(); i++) {
+            Function<JobSpec, String> of = ALL.get(i).scope();
+            String part = of == null ? "" : of.apply(job);
+            if (!part.isEmpty()) {
+                scope += i + ":" + part + "\n";
+            }
+        }
+        return scope;
+    }
+
+    /// {@return whether all waiting jobs may use the same places at all times}
+    public boolean isPlain() {
+        return plain;
+    }
+
+    /// {@return the quota rule, whose refusal preemption can lift; empty when no queue has a quota}
+    public Optional<QuotaRule> quota() {
+        return quota;
+    }
+
+    /// {@return why the run may not start anywhere}
+    public Optional<PendingReason> refuses(Run run) {
+        for (Rule rule : rules) {
+            Optional<PendingReason> reason = rule.refuses(run);
+            if (reason.isPresent()) {
+                return reason;
+            }
+        }
+        return Optional.empty();
+    }
+
+    /// {@return the reason of every rule that refuses the run}
+    public List<PendingReason> refusals(Run run) {
+        return rules.stream().flatMap(rule -> rule.refusals(run).stream()).toList();
+    }
+
+    /// {@return when a refusal may end although nothing happens; 0 for never}
+    public long retryAt(PendingReason reason) {
+        long at = 0;
+        for (Rule rule : rules) {
+            at = Math.max(at, rule.retryAt(reason));
+        }
+        return at;
+    }
+
+    /// Counts a run that is planned and not yet part of the state.
+    public void count(Run run) {
+        for (Rule rule : rules) {
+            rule.count(run);
+        }
+    }
+
+    /// Counts the places that earlier plans have claimed.
+    public Rules counting(Claims claims) {
+        for (Claims.Claim claim : claims.all()) {
+            count(Run.claimedStart(claim.job(), context.now()).withPlaces(claim.workers().size()));
+        }
+        return this;
+    }
+
+    /// Assumes that a gang has ended (`sign` 1), or withdraws that assumption (-1).
+    public void release(RunningGang gang, int sign) {
+        rules.forEach(rule -> rule.release(gang, sign));
+    }
+
+    /// {@return why the run may not start even after these gangs have ended}
+    public Optional<PendingReason> refusesWithout(List<RunningGang> gangs, Run run) {
+        gangs.forEach(gang -> release(gang, 1));
+        Optional<PendingReason> reason = refuses(run);
+        gangs.forEach(gang -> release(gang, -1));
+        return reason;
+    }
+
+    /// {@return the nodes and GPUs that the run may not use; read only}
+    public Exclusions exclusions(Run run) {
+        // A job that is not submitted yet may bring the first restriction.
+        if (plain && run.spec().labels().isEmpty() && run.spec().reservation().isEmpty()) {
+            return none;
+        }
+        var out = new Exclusions();
+        rules.forEach(rule -> rule.exclude(run, out));
+        return out;
+    }
+
+    /// {@return the nodes that a job may not use however long it waits}
+    public BitSet lastingExclusions(JobSpec job) {
+        var run = new Run(Run.Kind.START, 0, job, job.places(), context.now(), 0, 0);
+        var out = new Exclusions();
+        for (Rule rule : rules) {
+            if (rule.isLasting()) {
+                rule.exclude(run, out);
+            }
+        }
+        return out.nodes;
+    }
+
+    /// {@return the times after `at` at which an exclusion ends, in order}
+    public long[] exclusionEndsAfter(long at) {
+        LongStream.Builder times = LongStream.builder();
+        rules.forEach(rule -> rule.exclusionEnds(times));
+        return times.build().filter(end -> end > at && end != Long.MAX_VALUE).sorted().toArray();
+    }
+
+    /// {@return why the run may not use these places, whoever holds them now}
+    public Optional<PendingReason> excludes(Run run, List<Allocation> workers) {
+        return exclusions(run).reason(run.spec(), workers);
+    }
+
+    /// {@return why these places, which the free index holds for the run, may not be taken}
+    public Optional<PendingReason> refusesTaken(Run run, List<Allocation> workers) {
+        for (Rule rule : rules) {
+            Optional<PendingReason> reason = rule.refusesTaken(run, workers);
+            if (reason.isPresent()) {
+                return reason;
+            }
+        }
+        return Optional.empty();
+    }
+
+    /// {@return why the run cannot take these places now, in words} The free index is left as it
+    /// was.
+    public Optional<String> refusesPlace(Run run, List<Allocation> workers) {
+        Exclusions exclusions = exclusions(run);
+        Optional<PendingReason> excluded = exclusions.reason(run.spec(), workers);
+        if (excluded.isPresent()) {
+            return excluded.map(PendingReason::message);
+        }
+        FreeIndex free = context.free();
+        if (run.kind() != Run.Kind.GROWTH && !free.permits(run.spec().topology(), workers)) {
+            return Optional.of("another job keeps a domain there to itself, or must not be met");
+        }
+        int mark = free.mark();
+        try {
+            exclusions.held.forEach(place -> SetAside.of(free, place, new ArrayList<>()));
+            for (int i = 0; i < workers.size(); i++) {
+                Allocation worker = workers.get(i);
+                if (!free.hasRoomOnNode(worker)
+                        || free.spec(worker.nodeId()).orElseThrow().realm() != run.spec().realm()) {
+                    return Optional.of(
+                            "node %d has no room for it any more".formatted(worker.nodeId()));
+                }
+                // Only a power budget reads what the last worker adds.
+                if (i < workers.size() - 1 || free.power().active()) {
+                    free.occupy(worker);
+                }
+            }
+            return refusesTaken(run, workers).map(PendingReason::message);
+        } finally {
+            free.rollback(mark);
+        }
+    }
+}

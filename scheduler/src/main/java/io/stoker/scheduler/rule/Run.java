@@ -1,0 +1,112 @@
+package io.stoker.scheduler.rule;
+
+import io.stoker.model.JobSpec;
+import io.stoker.model.WorkerRequest;
+import io.stoker.scheduler.job.PendingJob;
+import io.stoker.scheduler.job.RunningGang;
+import java.util.function.ToLongFunction;
+
+/// A use of the cluster that the rules judge.
+///
+/// @param places how many workers and spares it adds
+/// @param fromAt the earliest start, epoch ms
+/// @param delayMillis how much later it may start, because others must stop first
+/// @param runMillis how long it is expected to run; 0 when that is unknown
+public record Run(
+        Kind kind,
+        long jobId,
+        JobSpec spec,
+        int places,
+        long fromAt,
+        long delayMillis,
+        long runMillis) {
+    public enum Kind {
+        /// A gang takes free room.
+        START,
+        /// A place is kept for a gang until its holders have stopped.
+        CLAIM,
+        /// A gang takes the place that was kept for it.
+        CLAIMED_START,
+        /// Workers join a running gang.
+        GROWTH
+    }
+
+    /// {@return the start of the whole gang}
+    public static Run start(PendingJob job, long at) {
+        return of(Kind.START, job, at, 0);
+    }
+
+    public static Run claim(PendingJob job, long at, long delayMillis) {
+        return of(Kind.CLAIM, job, at, delayMillis);
+    }
+
+    public static Run claimedStart(PendingJob job, long at) {
+        return of(Kind.CLAIMED_START, job, at, 0);
+    }
+
+    private static Run of(Kind kind, PendingJob job, long at, long delayMillis) {
+        return new Run(
+                kind,
+                job.jobId(),
+                job.spec(),
+                job.spec().places(),
+                at,
+                delayMillis,
+                job.remainingMillis());
+    }
+
+    /// {@return the claim of a gang that is stopped now} Its last checkpoint may fail, so the
+    /// longer run counts.
+    public static Run move(RunningGang gang, long at, long delayMillis) {
+        PendingJob saved = gang.job().afterStop(gang.runsSince(at), at);
+        return claim(
+                saved.remainingMillis() > gang.job().remainingMillis() ? saved : gang.job(),
+                at,
+                delayMillis);
+    }
+
+    public static Run growth(RunningGang gang, int workers, long at) {
+        long end = gang.goneBy(at);
+        return new Run(
+                Kind.GROWTH,
+                gang.jobId(),
+                gang.job().spec(),
+                workers,
+                at,
+                0,
+                end == RunningGang.UNKNOWN_END ? 0 : end - at);
+    }
+
+    public Run withPlaces(int count) {
+        return count == places
+                ? this
+                : new Run(kind, jobId, spec, count, fromAt, delayMillis, runMillis);
+    }
+
+    public Run withRunMillis(long millis) {
+        return new Run(kind, jobId, spec, places, fromAt, delayMillis, millis);
+    }
+
+    /// {@return when it is expected to be gone; `Long.MAX_VALUE` when that is unknown}
+    long untilAt() {
+        return runMillis == 0 ? Long.MAX_VALUE : fromAt + delayMillis + runMillis;
+    }
+
+    /// {@return how many running jobs it adds}
+    int jobs() {
+        return kind == Kind.GROWTH ? 0 : 1;
+    }
+
+    /// {@return the sum of an amount over its places}
+    long total(ToLongFunction<WorkerRequest> amount) {
+        return spec.roles().isEmpty()
+                ? places * amount.applyAsLong(spec.worker())
+                : spec.roles().stream()
+                        .mapToLong(role -> role.workers() * amount.applyAsLong(role.worker()))
+                        .sum();
+    }
+
+    long gpuMilli() {
+        return spec.roles().isEmpty() ? spec.gpuMilliOf(places) : spec.totalGpuMilli();
+    }
+}
