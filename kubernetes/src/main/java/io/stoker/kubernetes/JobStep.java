@@ -23,6 +23,7 @@ import io.stoker.model.WorkerExit;
 import io.stoker.model.WorkerRequest;
 import io.stoker.model.WorkerState;
 import io.stoker.model.feature.Capability;
+import io.stoker.model.feature.JobFeature;
 import java.util.ArrayDeque;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -298,6 +299,13 @@ final class JobStep {
         for (var place : unplaced.entrySet()) {
             Worker worker = place.getKey();
             Placement as = Placement.of(worker);
+            if (JobFeature.standsForPods(job.spec())) {
+                exit(
+                        as,
+                        new WorkerExit(
+                                126, Cause.USER_ERROR, "workload: pods is reserved; use run"));
+                return;
+            }
             // Only during an upgrade, before the node is registered with its capabilities.
             if (missing != 0) {
                 exit(

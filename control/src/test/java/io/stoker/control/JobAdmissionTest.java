@@ -1,0 +1,71 @@
+package io.stoker.control;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.stoker.model.Command;
+import io.stoker.model.FeatureLevel;
+import io.stoker.model.JobSpec;
+import io.stoker.model.JobState;
+import io.stoker.model.NodeSelector;
+import io.stoker.model.NodeSpec;
+import io.stoker.model.Order;
+import io.stoker.model.Realm;
+import io.stoker.model.ServiceCommand;
+import io.stoker.model.ServiceSpec;
+import io.stoker.model.feature.Capability;
+import io.stoker.model.interactive.Notification;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/// What the feature level changes about a submission, and what a node is told of a job.
+class JobAdmissionTest {
+    private final Theatre t = new Theatre();
+
+    @ParameterizedTest
+    @CsvSource({"7, !stoker/kubernetes", "8, ''"})
+    void onlyOlderLevelsAddToTheSelector(int level, String selector) {
+        t.ask(new Command.RaiseFeatureLevel(t.now, level));
+        t.ask(new Command.ReportForeignUse(t.now, t.joinReal("n", 1, 0), 0, 0, 0));
+
+        assertThat(NodeSelector.of(t.job(t.submit(JobSpec.named("a"))).spec())).isEqualTo(selector);
+    }
+
+    @Test
+    void aJobThatWasQueuedEarlierStaysOffANewKubernetesNode() {
+        t.ask(new Command.RaiseFeatureLevel(t.now, FeatureLevel.RULES));
+        long id = t.submit(JobSpec.named("no-image"));
+
+        t.join(Capability.withPods(NodeSpec.simulated("k", 1, "H100").withRealm(Realm.REAL)));
+        t.pass(1_000);
+        assertThat(t.stateOf(id)).isEqualTo(JobState.PENDING);
+
+        t.joinReal("agent", 1, 0);
+        t.pass(1_000);
+        assertThat(t.stateOf(id)).isEqualTo(JobState.SCHEDULED);
+    }
+
+    @Test
+    void aNodeIsNotToldTheWebhook() {
+        var variables = new TreeMap<>(Map.of("A", "b"));
+        new Notification(List.of("ended"), "https://example.org/secret", "").addTo(variables);
+        t.joinReal("n", 1, 0);
+        t.submit(JobSpec.named("a").withEnvironment(variables));
+        t.pass(1_000);
+
+        assertThat(t.ordersOf(Order.StartWorker.class).getFirst().spec().environment())
+                .containsOnlyKeys("A");
+    }
+
+    @Test
+    void theJobOfAServiceCountsForTheFeatureLevel() {
+        JobSpec job = NodeSelector.with(JobSpec.named("chat"), "", "nvme");
+        var put = new ServiceCommand.PutService(0, ServiceSpec.of(job), "ada", Optional.empty());
+
+        assertThat(FeatureLevel.of(List.of(put))).isEqualTo(FeatureLevel.SIXTH);
+    }
+}

@@ -1,0 +1,232 @@
+package io.stoker.server.http;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.stoker.api.job.JobSubmission;
+import io.stoker.model.Command;
+import io.stoker.model.FeatureLevel;
+import io.stoker.model.NodeSelector;
+import io.stoker.model.NodeSpec;
+import io.stoker.model.Realm;
+import io.stoker.model.feature.Capability;
+import io.stoker.server.http.TestServer.Got;
+import io.stoker.server.port.ScriptCommands;
+import io.stoker.server.slurm.SlurmCommands;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/// Every key of the job file against every way to submit and every kind of node, as `job-keys.txt`
+/// lists them.
+class JobKeysTest {
+    private static final List<String> WAYS =
+            List.of("job", "workflow", "schedule", "service", "sbatch");
+    private static final List<String> NODES = List.of("current", "old", "pod");
+    private static final String JOBS = "/api/v1/jobs";
+
+    private static TestServer server;
+    private static int serial;
+
+    record Row(String key, String value, String shown, String ways, String nodes) {}
+
+    static List<Row> rows() throws IOException {
+        return Files.readAllLines(Path.of("src/test/resources/job-keys.txt")).stream()
+                .filter(line -> !line.startsWith("#"))
+                .map(line -> line.split("; "))
+                .map(cells -> new Row(cells[0], cells[1], cells[2], cells[3], cells[4]))
+                .toList();
+    }
+
+    @BeforeAll
+    static void open() {
+        server = new TestServer();
+        server.cluster.ask(at -> new Command.RaiseFeatureLevel(at, FeatureLevel.NEWEST));
+        server.cluster.join(Capability.withAgent(node("old"), 0));
+        var labels = new TreeMap<>(Map.of(NodeSelector.KUBERNETES, "true"));
+        int pod =
+                server.cluster.join(
+                        Capability.withPods(node("pod").toBuilder().labels(labels).build()));
+        server.cluster.ask(at -> new Command.ReportForeignUse(at, pod, 0, 0, 0));
+        server.cluster.join(Capability.withAgent(node("current"), FeatureLevel.NEWEST));
+        server.submit("{\"run\":\"true\",\"held\":true}");
+    }
+
+    private static NodeSpec node(String name) {
+        return NodeSpec.simulated(name, 8, "H100")
+                .withRealm(Realm.REAL)
+                .in("b1", "r1")
+                .withIo(1_000, 10_000);
+    }
+
+    @AfterAll
+    static void close() {
+        server.close();
+    }
+
+    @Test
+    void everyKeyHasARow() throws IOException {
+        List<String> keys =
+                Stream.of(JobSubmission.class.getRecordComponents())
+                        .map(one -> one.getName().replaceFirst("_$", ""))
+                        .filter(key -> !List.of("apiVersion", "metadata", "spec").contains(key))
+                        .toList();
+
+        assertThat(rows()).extracting(Row::key).hasSameElementsAs(keys);
+    }
+
+    @ParameterizedTest
+    @MethodSource("rows")
+    void eachWayToSubmit(Row row) {
+        var found = new StringBuilder();
+        var replies = new ArrayList<String>();
+        for (String way : WAYS) {
+            if (row.ways().charAt(found.length()) == '.') {
+                found.append('.');
+            } else {
+                found.append(
+                        way.equals("sbatch") ? sbatch(row, replies) : submit(row, way, replies));
+            }
+        }
+        assertThat(found.toString()).as("%s: %s", row, replies).isEqualTo(row.ways());
+    }
+
+    @ParameterizedTest
+    @MethodSource("rows")
+    void eachKindOfNode(Row row) {
+        var found = new StringBuilder();
+        for (String node : NODES) {
+            found.append(row.nodes().charAt(found.length()) == '.' ? '.' : runOn(row, node));
+        }
+        assertThat(found.toString()).as("%s", row).isEqualTo(row.nodes());
+    }
+
+    private static char submit(Row row, String way, List<String> replies) {
+        String name = "j" + ++serial;
+        Got got =
+                post(
+                        switch (way) {
+                            case "workflow" ->
+                                    "{name: flow, jobs: {step: %s}}".formatted(file(row, Map.of()));
+                            case "schedule" ->
+                                    file(row, Map.of("name", name, "schedule", "'@yearly'"));
+                            case "service" ->
+                                    file(
+                                            row,
+                                            Map.of(
+                                                    "name",
+                                                    name,
+                                                    "kind",
+                                                    "Service",
+                                                    "replicas",
+                                                    "0"));
+                            default -> file(row, Map.of());
+                        });
+        JsonNode reply = got.json();
+        replies.add(reply.path("detail").asText() + reply.path("warnings"));
+        if (got.status() != 201) {
+            assertThat(got.status()).as(got.body()).isBetween(400, 422);
+            return '-';
+        }
+        assertShown(
+                row,
+                way,
+                switch (way) {
+                    case "job" -> cancel(reply.at("/metadata/id").asText());
+                    case "workflow" -> cancel(reply.at("/jobs/0/id").asText());
+                    default -> reply.at("/spec/job");
+                });
+        return reply.has("warnings") ? 'w' : '+';
+    }
+
+    private static char sbatch(Row row, List<String> replies) {
+        String script = "#!/bin/sh\n#STOKER %s='%s'\ntrue\n".formatted(row.key(), value(row));
+        var question =
+                new ScriptCommands.Question(
+                        "ana",
+                        "sbatch",
+                        new TreeMap<>(),
+                        List.of("--parsable", "a.sh"),
+                        Optional.of(script),
+                        new TreeMap<>(),
+                        "/home/ana",
+                        "key" + serial,
+                        OptionalLong.empty());
+        var answer =
+                (ScriptCommands.Reply.Answer)
+                        new SlurmCommands(server.cluster.controller()).answer(question);
+        replies.add(answer.errors());
+        if (answer.code() != 0) {
+            return '-';
+        }
+        assertShown(row, "sbatch", cancel(answer.output().strip()));
+        return answer.errors().contains("warning:") ? 'w' : '+';
+    }
+
+    private static char runOn(Row row, String node) {
+        Got got = post(file(row, Map.of("image", "debian", "nodeSelector", "hostname=" + node)));
+        if (got.status() == 422) {
+            return '-';
+        }
+        long id = got.json().at("/metadata/id").asLong();
+        boolean waits = got.json().path("warnings").toString().contains("too few nodes support");
+        if (waits) {
+            String both = "{\"nodeSelector\":{\"hostname\":[\"%s\",\"current\"]}}".formatted(node);
+            assertThat(server.post(JOBS + "/" + id + "/node-selector", both).status())
+                    .isEqualTo(200);
+        }
+        JsonNode nodes = server.untilState(id, "RUNNING").at("/status/nodes");
+        cancel(Long.toString(id));
+        assertThat(nodes).extracting(JsonNode::asText).containsOnly(waits ? "current" : node);
+        if (waits) {
+            return 'e';
+        }
+        return got.json().has("warnings") ? 'w' : '+';
+    }
+
+    private static void assertShown(Row row, String way, JsonNode spec) {
+        if (!row.shown().isEmpty()) {
+            String[] placeAndText = row.shown().split(" ");
+            assertThat(spec.at(placeAndText[0]).toString())
+                    .as("%s as %s", row, way)
+                    .contains(placeAndText[1]);
+        }
+    }
+
+    /// {@return the job's spec}
+    private static JsonNode cancel(String id) {
+        return server.post(JOBS + "/" + id + "/cancel", "").json().path("spec");
+    }
+
+    private static Got post(String file) {
+        return server.post(JOBS, file, "Content-Type", "application/yaml");
+    }
+
+    private static String value(Row row) {
+        return row.value().replace("NAME", Integer.toString(++serial));
+    }
+
+    private static String file(Row row, Map<String, String> others) {
+        var keys = new TreeMap<>(others);
+        if (!row.key().equals("workload")) {
+            keys.put("run", "work");
+        }
+        keys.put(row.key(), value(row));
+        return keys.entrySet().stream()
+                .map(one -> one.getKey() + ": " + one.getValue())
+                .collect(Collectors.joining(", ", "{", "}"));
+    }
+}
