@@ -58,6 +58,7 @@ public final class Brain {
     private final LeaseLoop leases;
     private final WitnessLoop witnesses = new WitnessLoop();
     private final RightSizeLoop sizes = new RightSizeLoop();
+    private final ReservationLoop reservations = new ReservationLoop();
     private final GangWatch gangs = new GangWatch();
     private final Gateways gateways = new Gateways();
     private final ServiceLoop services = new ServiceLoop(gateways);
@@ -91,7 +92,7 @@ public final class Brain {
                         new CheckpointLoop(),
                         new PromiseLoop(),
                         new ScheduleLoop(),
-                        new ReservationLoop(),
+                        reservations,
                         leases,
                         witnesses,
                         gangs,
@@ -255,7 +256,11 @@ public final class Brain {
 
     private void request(Input.Request r) {
         if (leading) {
-            out.emit(new Effect.Propose(r.command(), r.requestId()));
+            Command command =
+                    r.command() instanceof Command.CreateReservation c
+                            ? reservations.proposing(c, state())
+                            : r.command();
+            out.emit(new Effect.Propose(command, r.requestId()));
         } else if (r.requestId() != 0) {
             out.emit(new Effect.Answer(r.requestId(), new Outcome.NotLeader()));
         }
@@ -279,6 +284,7 @@ public final class Brain {
             switch (c.command()) {
                 case Command.CommitPlan _, RecoverJob _ ->
                         scheduling.planCommitted(now, decision, state(), out);
+                case Command.CreateReservation r -> reservations.committed(r);
                 case Command.RegisterNode r -> {
                     if (decision.rejection().isEmpty()) {
                         dispatch.registered((int) decision.subject(), r.running(), state(), out);

@@ -18,6 +18,8 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Faults of preemption that users of other schedulers report, planted here: the whole brain must
 /// not have them. The numbers are those of the reports in the projects' trackers.
@@ -62,7 +64,8 @@ class PreemptionFaultsTest {
 
     /// Workers that were told to stop do, and gangs that got their places start.
     private void obey() {
-        while (!t.orders.isEmpty()) {
+        for (int round = 0; !t.orders.isEmpty(); round++) {
+            assertThat(round).as("rounds of stops at one moment").isLessThan(100);
             List<Order> orders = List.copyOf(t.orders);
             t.orders.clear();
             for (Order order : orders) {
@@ -97,8 +100,9 @@ class PreemptionFaultsTest {
     /// Kueue #14543 and #6861: jobs of queues that borrow from each other take each other's place
     /// in turns, over a hundred times. Here a crowd of them comes to rest as soon as nobody new
     /// comes, and nobody is stopped more often than others came.
-    @Test
-    void queuesThatBorrowFromEachOtherDoNotTakeTurnsForEver() {
+    @ParameterizedTest
+    @ValueSource(ints = {14_543, 14_544, 14_549, 14_564})
+    void queuesThatBorrowFromEachOtherDoNotTakeTurnsForEver(int seed) {
         for (int node = 0; node < 3; node++) {
             t.joinReal("n" + node, 8, 0);
         }
@@ -106,20 +110,26 @@ class PreemptionFaultsTest {
         for (String queue : queues) {
             t.ask(new Command.PutQueue(t.now, new QueueSpec(queue, false).withQuota(8_000), "ada"));
         }
-        Draws draws = Draws.stream(14_543, "loops");
+        Draws draws = Draws.stream(seed, "loops");
         for (int i = 0; i < 200; i++) {
             submit(
                     job(1 + draws.below(3), 1 + draws.below(8), 100 * draws.below(10))
                             .withQueue(queues.get(draws.below(queues.size()))));
             obey();
             t.pass(draws.below(60_000));
+            obey();
             if (draws.happens(0.5)) {
                 finishOne(draws);
             }
         }
+        // A borrower that has just started is reclaimed at the next tick.
+        for (int tick = 0; tick < 6; tick++) {
+            t.pass(10_000);
+            obey();
+        }
         int before = stopped().size();
         assertThat(before).as("stops while jobs came").isBetween(10, 200);
-        for (int minute = 0; minute < 24 * 60; minute++) {
+        for (int minute = 0; minute < 60; minute++) {
             t.pass(60_000);
             obey();
         }

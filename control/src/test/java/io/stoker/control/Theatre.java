@@ -35,6 +35,7 @@ public final class Theatre {
     private final ArrayDeque<Effect.Propose> proposals = new ArrayDeque<>();
     private long wakeAt = Long.MAX_VALUE;
     public long now = 1_000_000;
+    boolean checksInvariants = true;
 
     public Theatre() {
         this(new ClusterState(), 1_000_000);
@@ -81,7 +82,7 @@ public final class Theatre {
                     now,
                     new Input.Committed(index, next.command(), next.requestId()),
                     this::carryOut);
-            if (journal.size() <= ALL_CHECKED || journal.size() % 97 == 0) {
+            if (checksInvariants && (journal.size() <= ALL_CHECKED || journal.size() % 97 == 0)) {
                 assertThat(Invariants.check(state())).as("after %s", next.command()).isEmpty();
             }
         }

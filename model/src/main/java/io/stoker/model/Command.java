@@ -298,18 +298,38 @@ public sealed interface Command
     ///
     /// @param firstAt when its first time begins: its start, or the first time of its rule, filled
     ///   in by who asks
-    record CreateReservation(long at, ReservationSpec reservation, long firstAt, String by)
-            implements ReservationCommand {}
+    /// @param meets reservations with which a later time overlaps. The leader fills this in,
+    ///   because controllers may differ in their rules of time zones
+    record CreateReservation(
+            long at, ReservationSpec reservation, long firstAt, String by, List<String> meets)
+            implements ReservationCommand {
+        public CreateReservation {
+            meets = List.copyOf(meets);
+        }
+
+        public CreateReservation(long at, ReservationSpec reservation, long firstAt, String by) {
+            this(at, reservation, firstAt, by, List.of());
+        }
+    }
 
     /// Forgets a reservation; jobs that run on its nodes run on.
     record DeleteReservation(long at, String name, String by) implements ReservationCommand {}
 
-    /// Says that a time of a reservation begins or ends.
+    /// Says that a time of a reservation begins or ends, or that it needs other nodes.
     ///
     /// @param startAt the time that is meant: another one changes nothing
     /// @param nextAt when the time after it begins, 0 for none
-    record TurnReservation(long at, String name, long startAt, long nextAt)
-            implements ReservationCommand {}
+    /// @param meets recurring reservations that overlap the time for which nodes are picked
+    record TurnReservation(long at, String name, long startAt, long nextAt, List<String> meets)
+            implements ReservationCommand {
+        public TurnReservation {
+            meets = List.copyOf(meets);
+        }
+
+        public TurnReservation(long at, String name, long startAt, long nextAt) {
+            this(at, name, startAt, nextAt, List.of());
+        }
+    }
 
     /// A submitter's key for one request.
     ///

@@ -106,9 +106,10 @@ public final class FeatureLevel {
                     Command.RevokeToken _,
                     Command.SetSigningKey _,
                     Command.RaiseFeatureLevel _,
-                    Command.DeleteReservation _,
-                    Command.TurnReservation _ ->
+                    Command.DeleteReservation _ ->
                     FIRST;
+            case Command.TurnReservation c -> c.meets().isEmpty() ? FIRST : RULES;
+            case Command.CreateReservation c when !c.meets().isEmpty() -> RULES;
             case Command.CreateReservation c ->
                     c.reservation().place().singleGpus().isEmpty() ? FIRST : SIXTH;
             case Command.SetPolicy c -> of(c.policy());

@@ -77,6 +77,7 @@ final class ReservationCodec {
                 CommandRecord.CreateReservation.newBuilder()
                         .setReservation(encode(c.reservation()))
                         .setFirstAt(c.firstAt())
+                        .addAllMeets(c.meets())
                         .setBy(c.by()));
     }
 
@@ -85,7 +86,8 @@ final class ReservationCodec {
                 CommandRecord.TurnReservation.newBuilder()
                         .setName(c.name())
                         .setStartAt(c.startAt())
-                        .setNextAt(c.nextAt()));
+                        .setNextAt(c.nextAt())
+                        .addAllMeets(c.meets()));
     }
 
     static Command command(CommandRecord record) throws MalformedException {
@@ -95,7 +97,11 @@ final class ReservationCodec {
                 var body = record.getCreateReservation();
                 WordsCodec.require(body.hasReservation(), "reservation");
                 yield new Command.CreateReservation(
-                        at, decode(body.getReservation()), body.getFirstAt(), body.getBy());
+                        at,
+                        decode(body.getReservation()),
+                        body.getFirstAt(),
+                        body.getBy(),
+                        body.getMeetsList());
             }
             case DELETE_RESERVATION ->
                     new Command.DeleteReservation(
@@ -105,7 +111,11 @@ final class ReservationCodec {
             case TURN_RESERVATION -> {
                 var body = record.getTurnReservation();
                 yield new Command.TurnReservation(
-                        at, body.getName(), body.getStartAt(), body.getNextAt());
+                        at,
+                        body.getName(),
+                        body.getStartAt(),
+                        body.getNextAt(),
+                        body.getMeetsList());
             }
             default -> throw WordsCodec.unknown("command", record.getCommandCase());
         };

@@ -66,9 +66,21 @@ final class RandomCommands extends RandomCluster {
             case 22 -> new Command.SetPolicy(at, policy(), text(0, 9));
             case 30 -> new Command.PutPowerBudget(at, powerBudget(), text(0, 9));
             case 31 -> new Command.DeletePowerBudget(at, Level.RACK, text(1, 20), text(0, 9));
-            case 33 -> new Command.CreateReservation(at, reservation(), number(), text(0, 9));
+            case 33 ->
+                    new Command.CreateReservation(
+                            at,
+                            reservation(),
+                            number(),
+                            text(0, 9),
+                            maybe(() -> text(1, 9)).stream().toList());
             case 34 -> new Command.DeleteReservation(at, text(0, 20), text(0, 9));
-            case 35 -> new Command.TurnReservation(at, text(0, 20), number(), number());
+            case 35 ->
+                    new Command.TurnReservation(
+                            at,
+                            text(0, 20),
+                            number(),
+                            number(),
+                            maybe(() -> text(1, 9)).stream().toList());
             case 27 -> new Command.DeleteQueue(at, text(0, 20), text(0, 9));
             case 26 ->
                     new Command.PutSchedule(at, schedule(), number(), text(0, 9), maybe(this::key));

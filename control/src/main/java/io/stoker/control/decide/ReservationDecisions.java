@@ -5,20 +5,14 @@ import io.stoker.control.state.Node;
 import io.stoker.model.Command;
 import io.stoker.model.Event;
 import io.stoker.model.JobSpec;
-import io.stoker.model.NodeState;
-import io.stoker.model.Realm;
 import io.stoker.model.Rejection;
 import io.stoker.model.ReservationImage;
 import io.stoker.model.ReservationSpec;
-import io.stoker.scheduler.job.RunningGang;
-import io.stoker.scheduler.running.RunningJobs;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
-import java.util.TreeSet;
 
 /// Decisions about reservations. The state keeps each one's present or next time and its nodes; a
 /// turn moves it on, once however many leaders propose it.
@@ -63,8 +57,8 @@ final class ReservationDecisions {
                                 .formatted(gpus, name, node));
             }
         }
-        List<Integer> nodes = nodesFor(state, spec, c.firstAt());
-        Optional<String> wrong = wrong(state, spec, c.firstAt(), nodes);
+        List<Integer> nodes = ReservedNodes.of(state, spec, c.firstAt(), c.meets());
+        Optional<String> wrong = wrong(state, spec, c.firstAt(), nodes, c.meets());
         if (wrong.isPresent()) {
             return refused(spec, wrong.get());
         }
@@ -75,7 +69,11 @@ final class ReservationDecisions {
     }
 
     private static Optional<String> wrong(
-            ClusterState state, ReservationSpec spec, long startAt, List<Integer> nodes) {
+            ClusterState state,
+            ReservationSpec spec,
+            long startAt,
+            List<Integer> nodes,
+            List<String> later) {
         int gpus = nodes.stream().mapToInt(id -> gpusOf(state, id)).sum();
         if (spec.place().gpus() > gpus) {
             return Optional.of(
@@ -88,8 +86,9 @@ final class ReservationDecisions {
         }
         for (ReservationImage other : state.reservations().values()) {
             boolean meets =
-                    other.startAt() < spec.endOf(startAt)
-                            && other.endAt() > startAt
+                    (ReservedNodes.overlaps(other, spec, startAt)
+                                    || later.contains(other.spec().name())
+                                            && !picksAround(state, other, startAt, nodes))
                             && other.nodes().stream()
                                     .anyMatch(id ->
                                             nodes.contains(id)
@@ -108,6 +107,20 @@ final class ReservationDecisions {
         return Optional.empty();
     }
 
+    /// {@return whether a recurring reservation by GPUs would find enough other nodes for its later
+    /// times}
+    private static boolean picksAround(
+            ClusterState state, ReservationImage other, long startAt, List<Integer> nodes) {
+        int wanted = other.spec().place().gpus();
+        return wanted > 0
+                && other.spec().cron().isPresent()
+                && ReservedNodes.candidates(state, other.spec(), startAt, List.of()).stream()
+                                .filter(node -> !nodes.contains(node.id()))
+                                .mapToInt(node -> node.spec().gpus().size())
+                                .sum()
+                        >= wanted;
+    }
+
     private static Decision refused(ReservationSpec spec, String why) {
         return Decision.refused(new Rejection.ReservationRefused(spec.name(), why));
     }
@@ -120,7 +133,7 @@ final class ReservationDecisions {
 
     static Decision turn(ClusterState state, Command.TurnReservation c) {
         ReservationImage now = state.reservations().get(c.name());
-        if (now == null || now.startAt() != c.startAt() || c.at() < now.startAt()) {
+        if (now == null || now.startAt() != c.startAt()) {
             return Decision.nothing("reservation %s has moved on".formatted(c.name()));
         }
         if (c.at() >= now.endAt()) {
@@ -131,19 +144,27 @@ final class ReservationDecisions {
                                             now.spec(),
                                             c.nextAt(),
                                             false,
-                                            nodesFor(state, now.spec(), c.nextAt())),
+                                            ReservedNodes.of(
+                                                    state, now.spec(), c.nextAt(), c.meets())),
                                     "")
                             : new Event.ReservationEnded(c.name(), ""));
         }
-        if (now.open()) {
-            return Decision.nothing("reservation %s is open already".formatted(c.name()));
+        if (now.open() || c.at() < now.startAt()) {
+            List<Integer> nodes = ReservedNodes.repaired(state, now, c.meets());
+            return nodes.equals(now.nodes())
+                    ? Decision.nothing("reservation %s stays as it is".formatted(c.name()))
+                    : Decision.done(
+                            new Event.ReservationChanged(
+                                    new ReservationImage(
+                                            now.spec(), now.startAt(), now.open(), nodes),
+                                    ""));
         }
         // Nodes that joined the domain meanwhile belong to it; GPUs keep the nodes that jobs have
         // been kept off.
         List<Integer> nodes =
                 now.spec().place().gpus() > 0
-                        ? now.nodes()
-                        : nodesFor(state, now.spec(), now.startAt());
+                        ? ReservedNodes.repaired(state, now, c.meets())
+                        : ReservedNodes.of(state, now.spec(), now.startAt(), c.meets());
         return Decision.done(
                 new Event.ReservationChanged(
                         new ReservationImage(now.spec(), now.startAt(), true, nodes), ""));
@@ -180,68 +201,6 @@ final class ReservationDecisions {
         spec.queues().forEach(queue -> all.add("queue " + queue));
         spec.users().forEach(user -> all.add("user " + user));
         return String.join(", ", all);
-    }
-
-    private static List<Integer> nodesFor(ClusterState state, ReservationSpec spec, long startAt) {
-        ReservationSpec.Place place = spec.place();
-        if (place.gpus() > 0) {
-            return pick(state, spec, startAt);
-        }
-        return state.knownNodes().stream()
-                .filter(node -> place.names(node.spec()))
-                .map(node -> node.id())
-                .toList();
-    }
-
-    /// Whole nodes with so many GPUs: first those that are expected to be free by then, then the
-    /// lowest numbers. Real nodes where there are any.
-    private static List<Integer> pick(ClusterState state, ReservationSpec spec, long startAt) {
-        var taken = new TreeSet<Integer>();
-        for (ReservationImage other : state.reservations().values()) {
-            if (!other.spec().name().equals(spec.name())
-                    && other.startAt() < spec.endOf(startAt)
-                    && other.endAt() > startAt) {
-                taken.addAll(other.nodes());
-            }
-        }
-        boolean real =
-                state.knownNodes().stream().anyMatch(node -> node.spec().realm() == Realm.REAL);
-        List<Node> open =
-                state.knownNodes().stream()
-                        .filter(node -> (node.spec().realm() == Realm.REAL) == real)
-                        .filter(node ->
-                                (node.state() != NodeState.LOST
-                                                || state.free().isSuspended(node.id()))
-                                        && !node.drained())
-                        .filter(node -> !taken.contains(node.id()) && !node.spec().gpus().isEmpty())
-                        .sorted(
-                                Comparator.comparing((Node node) ->
-                                                !freeBy(
-                                                        state.scheduling().running(),
-                                                        node,
-                                                        startAt))
-                                        .thenComparing(node -> state.free().isSuspended(node.id()))
-                                        .thenComparing(node -> node.id()))
-                        .toList();
-        var picked = new ArrayList<Integer>();
-        int gpus = 0;
-        for (Node node : open) {
-            if (gpus < spec.place().gpus()) {
-                picked.add(node.id());
-                gpus += node.spec().gpus().size();
-            }
-        }
-        return picked;
-    }
-
-    private static boolean freeBy(RunningJobs running, Node node, long at) {
-        for (RunningJobs.Holding holding : running.on(node.id())) {
-            RunningGang gang = holding.gang();
-            if (gang.expectedEndAt() > at) {
-                return false;
-            }
-        }
-        return true;
     }
 
     private static int gpusOf(ClusterState state, int node) {

@@ -57,6 +57,7 @@ final class EvictionSearch {
     private final FreeIndex free;
     private final Placer placer;
     private final Challenger challenger;
+    private final Rivalry rivalry;
     private final boolean anybody;
     private final RunningJobs running;
     private final long now;
@@ -82,6 +83,7 @@ final class EvictionSearch {
         this.free = free;
         this.running = running;
         this.placer = placer;
+        this.rivalry = rivalry;
         this.anybody = rivalry.mayYield(running, wanted);
         this.challenger = rivalry.challenger(running, wanted);
         this.now = now;
@@ -106,6 +108,13 @@ final class EvictionSearch {
     /// @param alike how many more wait
     /// @param known what the search for the last one left
     Result find(int alike, Optional<SpareOffers> known) {
+        Result result = search(alike, known);
+        return result instanceof Result.Nothing && rivalry.reclaimByNode(free, wanted, gang)
+                ? search(0, Optional.empty())
+                : result;
+    }
+
+    private Result search(int alike, Optional<SpareOffers> known) {
         boolean countable = countable();
         boolean shares = countable && level() == Level.CLUSTER && rooms.anyNodes();
         long spare = shares ? Math.min((long) alike * gang.workers(), SpareOffers.MOST) : 0;

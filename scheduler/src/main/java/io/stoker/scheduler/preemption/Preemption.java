@@ -28,6 +28,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.PriorityQueue;
+import java.util.Set;
 import java.util.TreeMap;
 
 /// Makes room in one cycle for jobs that found no place: looks for gangs to stop, and keeps the
@@ -248,23 +249,29 @@ public final class Preemption {
             return Optional.empty();
         }
         Optional<EvictionSearch.Result.Found> found =
-                claimed.later(() ->
-                        view.search(
-                                run,
-                                () -> {
-                                    own.forEach(gang -> rules.release(gang, 1));
-                                    EvictionSearch search = newSearch(wanted);
-                                    own.forEach(gang -> rules.release(gang, -1));
-                                    var both = quotaVictims.withPlace(wanted, run, own, search);
-                                    steps += search.steps() + claimed.steps();
-                                    return both;
-                                }));
+                claimed.later(() -> view.search(run, () -> searchInQuota(wanted, run, own)));
         found.ifPresent(result -> {
             take(wanted, wanted.jobId(), result);
             // Their share now belongs to the job, so they cannot move with it.
             displaced.removeIf(gang -> gang.job().spec().queue().equals(wanted.spec().queue()));
         });
         return found.map(EvictionSearch.Result.Found::place);
+    }
+
+    private Optional<EvictionSearch.Result.Found> searchInQuota(
+            PendingJob wanted, Run run, List<RunningGang> own) {
+        // Without its own victims the queue may be within its quota, and so entitled to reclaim. A
+        // job gets that only
+        // for its first run, or two queues could take turns without end.
+        List<RunningGang> credited = wanted.progress().endedAt() == 0 ? own : List.of();
+        credited.forEach(gang -> rules.release(gang, 1));
+        EvictionSearch search = newSearch(wanted);
+        Set<RunningGang> victims = QuotaVictims.withRoom(own, search);
+        credited.forEach(gang -> rules.release(gang, -1));
+        Optional<EvictionSearch.Result.Found> found =
+                quotaVictims.minimal(wanted, run, victims, search);
+        steps += search.steps() + claimed.steps();
+        return found;
     }
 
     /// {@return when a job that a quota refuses should look for victims again} Gangs pass their
@@ -319,19 +326,18 @@ public final class Preemption {
                 spare.filter(offers -> view.isPlain() && offers.serve(wanted, gang, rivalry, free));
         steps += claimed.steps();
         EvictionSearch.Result result =
-                claimed.later(() ->
-                        view.search(
-                                excluded,
-                                () -> {
-                                    EvictionSearch search = newSearch(wanted);
-                                    var found = search.find(view.isPlain() ? alike : 0, known);
-                                    steps += search.steps();
-                                    spare = search.left().or(() -> spare);
-                                    return found;
-                                }));
+                claimed.later(() -> view.search(excluded, () -> find(wanted, alike, known)));
         if (result instanceof EvictionSearch.Result.Nothing nothing) {
             vain.add(wanted, gang, excluded, nothing.againAt());
         }
+        return result;
+    }
+
+    private EvictionSearch.Result find(PendingJob wanted, int alike, Optional<SpareOffers> known) {
+        EvictionSearch search = newSearch(wanted);
+        EvictionSearch.Result result = search.find(view.isPlain() ? alike : 0, known);
+        steps += search.steps();
+        spare = search.left().or(() -> spare);
         return result;
     }
 

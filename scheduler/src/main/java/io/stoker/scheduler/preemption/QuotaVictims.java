@@ -51,14 +51,19 @@ record QuotaVictims(RunningJobs running, Rules rules, Rivalry rivalry) {
         return admitted ? victims : List.of();
     }
 
-    /// {@return a minimal set of victims that gives the job both its quota and a place}
-    Optional<EvictionSearch.Result.Found> withPlace(
-            PendingJob job, Run run, List<RunningGang> own, EvictionSearch search) {
+    /// {@return these gangs, and those that must also stop for the job's place}
+    static Set<RunningGang> withRoom(List<RunningGang> own, EvictionSearch search) {
         Set<RunningGang> victims = new LinkedHashSet<>(own);
         if (search.place(own).isEmpty()
                 && search.find() instanceof EvictionSearch.Result.Found found) {
             victims.addAll(found.victims());
         }
+        return victims;
+    }
+
+    /// {@return a minimal part of the victims that gives the job both its quota and a place}
+    Optional<EvictionSearch.Result.Found> minimal(
+            PendingJob job, Run run, Set<RunningGang> victims, EvictionSearch search) {
         List<Allocation> place = search.place(List.copyOf(victims));
         if (place.isEmpty()) {
             return Optional.empty();

@@ -2,12 +2,14 @@ package io.stoker.scheduler.preemption;
 
 import io.stoker.model.Eviction;
 import io.stoker.model.PolicySpec;
+import io.stoker.scheduler.capacity.FreeIndex;
 import io.stoker.scheduler.job.GangOrder;
 import io.stoker.scheduler.job.PendingJob;
 import io.stoker.scheduler.job.RunningGang;
 import io.stoker.scheduler.order.Order;
 import io.stoker.scheduler.order.Orders;
 import io.stoker.scheduler.queue.PendingQueue;
+import io.stoker.scheduler.queue.Shape;
 import io.stoker.scheduler.quota.ReclaimRule;
 import io.stoker.scheduler.running.HolderTable;
 import io.stoker.scheduler.running.RunningJobs;
@@ -17,8 +19,10 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 
 /// Whose place a waiting job may take, and who goes first among those.
@@ -58,6 +62,7 @@ final class Rivalry {
     private final Optional<ReclaimRule> quotas;
     private Set<Long> reclaimable = Collections.emptySet();
     private boolean read;
+    private List<RunningGang> borrowers = List.of();
     private final Set<Long> inQueueRefused = new TreeSet<>();
 
     /// Whoever may be stopped at all, for quotas; listed once a cycle, when somebody may reclaim.
@@ -134,6 +139,25 @@ final class Rivalry {
                 now);
     }
 
+    /// Offers other borrowers to the last [#challenger], after those of the lowest priority left no
+    /// place.
+    ///
+    /// @return whether there are any
+    boolean reclaimByNode(FreeIndex free, PendingJob wanted, Shape.Key gang) {
+        if (reclaimable.isEmpty() || borrowers.size() == reclaimable.size()) {
+            return false;
+        }
+        Set<Long> others =
+                quotas.orElseThrow()
+                        .reclaimable(ReclaimByNode.order(free, gang, borrowers), wanted.spec());
+        if (reclaimable.containsAll(others)) {
+            return false;
+        }
+        reclaimable.clear();
+        reclaimable.addAll(others);
+        return true;
+    }
+
     private Set<Long> reclaimable(RunningJobs running, PendingJob wanted) {
         if (lowestFirst.isEmpty()) {
             for (RunningGang gang : running.byExpectedEnd()) {
@@ -144,8 +168,16 @@ final class Rivalry {
             lowestFirst.sort(GangOrder.FIRST_TO_GIVE);
         }
         lowestFirst.removeIf(gang -> stopped.contains(gang.epoch()));
-        return quotas.map(rule -> rule.reclaimable(lowestFirst, wanted.spec()))
-                .orElseGet(Collections::emptySet);
+        ReclaimRule rule = quotas.orElseThrow();
+        Map<String, Boolean> yields = new TreeMap<>();
+        borrowers =
+                lowestFirst.stream()
+                        .filter(gang ->
+                                yields.computeIfAbsent(
+                                        gang.job().spec().queue(),
+                                        _ -> rule.yields(gang.job().spec(), wanted.spec())))
+                        .toList();
+        return rule.reclaimable(borrowers, wanted.spec());
     }
 
     private boolean[] queues(RunningJobs running, PendingJob wanted) {

@@ -64,6 +64,11 @@ public final class QuotaTree {
             return used;
         }
 
+        /// {@return whether this node stands for the same as one at its depth in another tree}
+        boolean isSame(Node other) {
+            return path.equals(other.path);
+        }
+
         private long kept() {
             return Math.max(0, quota - lend);
         }

@@ -1,6 +1,5 @@
 package io.stoker.scheduler.quota;
 
-import io.stoker.model.Allocation;
 import io.stoker.model.JobSpec;
 import io.stoker.scheduler.job.RunningGang;
 import java.util.ArrayList;
@@ -33,12 +32,21 @@ public final class ReclaimRule {
 
     private final QuotaTree tree;
 
-    public ReclaimRule(QuotaTree tree) {
+    /// The use without what is only planned or claimed. That cannot be stopped yet, and if it
+    /// counted, a gang within its quota would be reclaimed in its place.
+    private final QuotaTree running;
+
+    ReclaimRule(QuotaTree tree) {
+        this(tree, tree);
+    }
+
+    public ReclaimRule(QuotaTree tree, QuotaTree running) {
         this.tree = tree;
+        this.running = running;
     }
 
     /// {@return whether a gang of the holder's queue is to be stopped for the wanted job}
-    boolean yields(JobSpec holder, JobSpec wanted) {
+    public boolean yields(JobSpec holder, JobSpec wanted) {
         Optional<Branches> found = branches(holder, wanted);
         return found.isPresent()
                 && staysWithin(found.get().winner(), wanted)
@@ -79,10 +87,10 @@ public final class ReclaimRule {
     private record Branches(List<QuotaTree.Node> holder, QuotaTree.Node winner) {}
 
     private Optional<Branches> branches(JobSpec holder, JobSpec wanted) {
-        List<QuotaTree.Node> here = tree.leaf(holder.queue()).line;
+        List<QuotaTree.Node> here = running.leaf(holder.queue()).line;
         List<QuotaTree.Node> there = tree.leaf(wanted.queue()).line;
         int at = 0;
-        while (at < here.size() && at < there.size() && here.get(at) == there.get(at)) {
+        while (at < here.size() && at < there.size() && here.get(at).isSame(there.get(at))) {
             at++;
         }
         return at == there.size() || at == here.size()
@@ -119,15 +127,18 @@ public final class ReclaimRule {
 
     /// A gang gives back what it holds.
     public void stopped(RunningGang gang) {
-        tree.take(gang.job().spec().queue(), -held(gang));
+        take(gang, -1);
     }
 
     /// It keeps it after all.
     void spared(RunningGang gang) {
-        tree.take(gang.job().spec().queue(), held(gang));
+        take(gang, 1);
     }
 
-    private static long held(RunningGang gang) {
-        return gang.held().stream().mapToLong(Allocation::gpuMilli).sum();
+    private void take(RunningGang gang, int sign) {
+        tree.take(gang.job().spec().queue(), sign * gang.heldGpuMilli());
+        if (running != tree) {
+            running.take(gang.job().spec().queue(), sign * gang.heldGpuMilli());
+        }
     }
 }

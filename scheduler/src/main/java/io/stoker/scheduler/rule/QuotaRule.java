@@ -35,14 +35,16 @@ public final class QuotaRule implements Rule {
 
     private QuotaTree read() {
         QuotaTree tree = QuotaTree.of(context.tenants());
-        context.running().stopping().forEach(new ReclaimRule(tree)::stopped);
+        context.running()
+                .stopping()
+                .forEach(gang -> tree.take(gang.job().spec().queue(), -gang.heldGpuMilli()));
         return tree;
     }
 
     /// {@return who gives back what; call it before anything is counted}
     public ReclaimRule reclaims() {
         asPlanned = Optional.of(read());
-        return new ReclaimRule(asPlanned.get());
+        return new ReclaimRule(asPlanned.get(), read());
     }
 
     @Override
