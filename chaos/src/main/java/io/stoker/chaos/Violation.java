@@ -22,7 +22,13 @@ public final class Violation extends RuntimeException {
             return Optional.of(String.valueOf(broken.getMessage()));
         } catch (RuntimeException bug) {
             Throwable cause = Objects.requireNonNullElse(bug.getCause(), bug);
-            return Optional.of(cause + " at " + Stream.of(cause.getStackTrace()).limit(5).toList());
+            return Optional.of(
+                    cause
+                            + " at "
+                            + Stream.of(cause.getStackTrace())
+                                    .filter(frame -> frame.getClassName().startsWith("io.stoker"))
+                                    .limit(5)
+                                    .toList());
         }
     }
 

@@ -19,7 +19,7 @@ import java.util.List;
 /// from snapshots, has the leader's state.
 public final class ReplayCheck implements Check {
 
-    private static final int ENTRIES_PER_SNAPSHOT = 60;
+    private static final int ENTRIES_PER_SNAPSHOT = 120;
 
     private StateMachine follower;
     private long snapshotIndex;

@@ -3,6 +3,7 @@ package io.stoker.chaos.feature;
 import io.stoker.control.Effect;
 import io.stoker.control.Input;
 import io.stoker.control.state.Node;
+import io.stoker.model.DecommissionEvent;
 import io.stoker.model.Event;
 import io.stoker.model.NodeState;
 import io.stoker.model.Order;
@@ -40,7 +41,8 @@ final class Agents {
                     () -> cluster.tell(new Input.ImagePulled(node, image, false)));
         } else if (effect instanceof Effect.Publish(long _, long _, Event.NodeJoined joined)) {
             cluster.tell(new Input.PullsImages(joined.nodeId(), true));
-        } else if (effect instanceof Effect.Publish(long _, long _, Event.NodeRemoved _)) {
+        } else if (effect instanceof Effect.Publish(long _, long _, Event event)
+                && (event instanceof Event.NodeRemoved || event instanceof DecommissionEvent)) {
             // The agent of a decommissioned node is refused, and stops.
             cluster.state().decommissions().keySet().stream()
                     .filter(name -> cluster.state().nodeId(name).isEmpty())

@@ -97,7 +97,7 @@ public final class FeatureTrial implements Observer {
                 && running.arrived() == scenario.arrivals().count()
                 && !running.serving().active()
                 && running.fleet().liveWorkers() == 0
-                && running.now() - jobEventAt > (allEnded ? HOUR : 3 * HOUR);
+                && running.now() - jobEventAt > (allEnded ? HOUR : 2 * HOUR);
     }
 
     @Override

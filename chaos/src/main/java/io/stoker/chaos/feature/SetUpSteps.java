@@ -19,6 +19,11 @@ final class SetUpSteps {
 
     static final List<String> VERBS = List.of("plan-on-demand", "mig", "pods-only");
 
+    /// Without the periodic plan that would hide a missed event, and with a cheaper tick of a
+    /// minute.
+    private static final BrainConfig ON_DEMAND =
+            new BrainConfig(3_000, 20_000, 500, 60_000, false, 1_000, 10_000);
+
     private SetUpSteps() {}
 
     static Scenario scenario(World world, ArrivalSource workload, List<Step> steps) {
@@ -29,7 +34,7 @@ final class SetUpSteps {
                 nodes.replaceAll(node -> node.withRealm(Realm.REAL));
             }
             if (step.word(0).equals("plan-on-demand")) {
-                config = config.planningWhenAsked();
+                config = ON_DEMAND;
             } else if (VERBS.contains(step.word(0))) {
                 nodes.replaceAll(
                         node -> node.name().equals(step.word(1)) ? equip(node, step) : node);

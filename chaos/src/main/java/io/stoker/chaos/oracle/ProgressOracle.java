@@ -100,6 +100,9 @@ public final class ProgressOracle {
 
     /// Only a job that cannot start keeps nodes, so two idle jobs never excuse each other.
     private boolean fitsBesideProtectedJobs(Capacity room, Job job) {
+        if (policy.strict() && waitsForNodesAhead(job)) {
+            return false;
+        }
         Set<String> kept = promisedToOthers(job);
         kept.addAll(reservedAfterWindows(job));
         for (int before = -1; before < kept.size(); ) {
@@ -120,6 +123,16 @@ public final class ProgressOracle {
             }
         }
         return room.excluding(kept).fits(job);
+    }
+
+    /// Strict order lets nothing pass a job that waits for nodes to return.
+    private boolean waitsForNodesAhead(Job job) {
+        return cluster.waiting().stream()
+                .anyMatch(other ->
+                        !queues.precedes(job, other)
+                                && other.spec().reservation().isEmpty()
+                                && queues.limitsAllow(other.spec())
+                                && !cluster.empty().fits(other));
     }
 
     /// Backfilling may reserve a start at the end of a window, against jobs that run so long.

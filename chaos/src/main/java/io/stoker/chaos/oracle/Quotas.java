@@ -13,6 +13,7 @@ import java.util.stream.Stream;
 /// The formula of the manual's section on quotas. The path `""` is the root.
 public record Quotas(Capacity cluster) {
 
+    private static final long HOUR = 3_600_000;
     private static final long UNLIMITED = Integer.MAX_VALUE;
 
     public boolean apply(String path) {
@@ -53,7 +54,8 @@ public record Quotas(Capacity cluster) {
     }
 
     private static boolean mayBorrow(Job job) {
-        return job.spec().preemption().preemptible() && job.promise() == null;
+        return job.spec().preemption().preemptible()
+                && job.spec().preemption().minRunMillis() < HOUR;
     }
 
     /// {@return use beyond the queue's own quota, with what queues below it use beyond theirs}

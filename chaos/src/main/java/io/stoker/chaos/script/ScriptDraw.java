@@ -34,7 +34,7 @@ public final class ScriptDraw {
     }
 
     private void setUp() {
-        if (draw.chance(0.8)) {
+        if (draw.chance(0.92)) {
             steps.add(new Step(0, "plan-on-demand"));
         }
         add(0, Feature.CAPABILITIES, 1, "pods-only " + draw.fixedNode());
@@ -43,7 +43,7 @@ public final class ScriptDraw {
 
     private void jobs() {
         int at = 1;
-        for (int number = 0; number < (draw.busy ? 5 : 26); number++) {
+        for (int number = 0; number < (draw.busy ? 5 : 22); number++) {
             at += draw.below(draw.busy ? 500 : 150);
             String job = "j" + number;
             steps.add(new Step(at, "submit " + job + " " + JobDraw.any(draw, number)));
