@@ -9,6 +9,7 @@ import io.stoker.agent.work.Executor;
 import io.stoker.agent.work.Executors;
 import io.stoker.agent.workdir.OutputSpace;
 import io.stoker.model.Isolation;
+import io.stoker.model.NamedResources;
 import io.stoker.trust.Credentials;
 import java.nio.file.Path;
 import java.util.Collections;
@@ -71,7 +72,64 @@ public record AgentConfig(
         Confinement confinement,
         HealthConfig health,
         HostSetup host,
-        Optional<Credentials> credentials) {
+        Optional<Credentials> credentials,
+        NamedResources named) {
+    public AgentConfig(
+            String nodeName,
+            String address,
+            Path dataDirectory,
+            int virtualGpus,
+            long heartbeatMillis,
+            long leaseMillis,
+            String block,
+            String rack,
+            String row,
+            String islands,
+            SortedMap<String, String> labels,
+            List<Executor> executors,
+            String nvmlLibrary,
+            Path controlGroups,
+            String apiUrl,
+            String version,
+            int networkMbps,
+            long scratchMib,
+            Isolation gpuSharing,
+            long checkpointBytes,
+            OutputSpace outputs,
+            LogSpace logs,
+            Confinement confinement,
+            HealthConfig health,
+            HostSetup host,
+            Optional<Credentials> credentials) {
+        this(
+                nodeName,
+                address,
+                dataDirectory,
+                virtualGpus,
+                heartbeatMillis,
+                leaseMillis,
+                block,
+                rack,
+                row,
+                islands,
+                labels,
+                executors,
+                nvmlLibrary,
+                controlGroups,
+                apiUrl,
+                version,
+                networkMbps,
+                scratchMib,
+                gpuSharing,
+                checkpointBytes,
+                outputs,
+                logs,
+                confinement,
+                health,
+                host,
+                credentials,
+                NamedResources.NONE);
+    }
 
     public AgentConfig {
         labels = Collections.unmodifiableSortedMap(new TreeMap<>(labels));
@@ -224,6 +282,7 @@ public record AgentConfig(
         private String version;
         private int networkMbps;
         private long scratchMib;
+        private NamedResources named;
         private Isolation gpuSharing;
         private long checkpointBytes;
         private OutputSpace outputs;
@@ -252,6 +311,7 @@ public record AgentConfig(
             version = from.version;
             networkMbps = from.networkMbps;
             scratchMib = from.scratchMib;
+            named = from.named;
             gpuSharing = from.gpuSharing;
             checkpointBytes = from.checkpointBytes;
             outputs = from.outputs;
@@ -337,6 +397,11 @@ public record AgentConfig(
             return this;
         }
 
+        public Builder named(NamedResources value) {
+            named = value;
+            return this;
+        }
+
         public Builder scratchMib(long value) {
             scratchMib = value;
             return this;
@@ -412,7 +477,8 @@ public record AgentConfig(
                     confinement,
                     health,
                     host,
-                    credentials);
+                    credentials,
+                    named);
         }
     }
 

@@ -28,9 +28,11 @@ final class NodeDescription {
                         config.rack(),
                         config.leaseMillis(),
                         labels)
-                .withIo(config.networkMbps(), config.scratchMib())
-                .inRow(config.row())
-                .withIslands(NodeSpec.islandsOf(config.islands(), gpus.specs().size()));
+                .withIo(config.networkMbps(), config.scratchMib()).toBuilder()
+                        .named(config.named())
+                        .build()
+                        .inRow(config.row())
+                        .withIslands(NodeSpec.islandsOf(config.islands(), gpus.specs().size()));
     }
 
     static List<GpuSpec> gpus(AgentConfig config, Gpus gpus) {

@@ -4,6 +4,7 @@ import static io.stoker.control.PoolStage.gang;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.stoker.control.state.ClusterState;
+import io.stoker.model.Admission;
 import io.stoker.model.CheckpointReport;
 import io.stoker.model.Command;
 import io.stoker.model.DecommissionCommand;
@@ -15,9 +16,11 @@ import io.stoker.model.Level;
 import io.stoker.model.NodeSelector;
 import io.stoker.model.PoolCommand;
 import io.stoker.model.PowerBudget;
+import io.stoker.model.QueueSpec;
 import io.stoker.model.Realm;
 import io.stoker.model.ReservationSpec;
 import io.stoker.model.StateImage;
+import io.stoker.model.TimeRules;
 import io.stoker.model.WorkerExit;
 import java.util.List;
 import java.util.Map;
@@ -206,7 +209,7 @@ class SuspendedNodesTest {
         stage.machine = stage.machine.andThen(node -> node.in("b", "r"));
         joinBoth();
         // One idle node draws 560 W, and a worker 630 W more.
-        ask(new Command.PutPowerBudget(now(), new PowerBudget(Level.RACK, "r", 1_300), "otto"));
+        ask(new Command.PutPowerBudget(now(), new PowerBudget(Level.RACK, "b/r", 1_300), "otto"));
         sleep();
         assertRunsOn(gang(1, 1), "gpu-1");
     }
@@ -235,5 +238,38 @@ class SuspendedNodesTest {
         stage.theatre.step(new Input.CheckpointStored(job, 1, 100, List.of(List.of(0, 1, fixed))));
         stage.pass(10);
         assertThat(stage.pool().status().members()).isEmpty();
+    }
+
+    @Test
+    void aJobThatSomethingElseDelayedResumesNodesAgainAtOnce() {
+        long job = stage.theatre.submit(gang(1, 8));
+        stage.pass(5);
+        ask(new Command.PutQueue(now(), new QueueSpec("default", true), "otto"));
+        sleep();
+        ask(new Command.PutQueue(now(), new QueueSpec("default", false), "otto"));
+        stage.pass(60);
+        assertThat(stage.theatre.stateOf(job)).isEqualTo(JobState.SCHEDULED);
+    }
+
+    @Test
+    void aRefusedGuaranteeNamesTheSuspendedNodes() {
+        joinBoth();
+        sleep();
+        JobSpec job = gang(1, 8);
+        var time =
+                new TimeRules(60_000, now() + 3_600_000, 0, 0).withAdmission(Admission.GUARANTEED);
+        assertThat(stage.theatre.refusal(job.withTime(time)).message()).contains("suspended nodes");
+    }
+
+    @Test
+    void resumesLeaveNothingBehind() {
+        for (int round = 0; round < 50; round++) {
+            assertRunsOn(gang(1, 8), "gpu-1");
+            stage.pass(200);
+        }
+        assertThat(state().nextNodeId()).isEqualTo(1);
+        assertThat(state().image().resources())
+                .extracting(one -> one.subject().kind())
+                .containsExactly("pool", "suspended-node");
     }
 }

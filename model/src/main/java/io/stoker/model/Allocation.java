@@ -23,7 +23,32 @@ public record Allocation(
         int networkMbps,
         long scratchMib,
         int migSlices,
-        int powerWatts) {
+        int powerWatts,
+        NamedResources named) {
+    public Allocation(
+            int rank,
+            int nodeId,
+            long gpuMask,
+            int milliEach,
+            int cpuMilli,
+            long memoryMib,
+            int networkMbps,
+            long scratchMib,
+            int migSlices,
+            int powerWatts) {
+        this(
+                rank,
+                nodeId,
+                gpuMask,
+                milliEach,
+                cpuMilli,
+                memoryMib,
+                networkMbps,
+                scratchMib,
+                migSlices,
+                powerWatts,
+                NamedResources.NONE);
+    }
 
     /// GPUs, CPU and memory alone.
     public Allocation(
@@ -44,7 +69,8 @@ public record Allocation(
                 request.networkMbps(),
                 request.scratchMib(),
                 migSlices,
-                request.powerWatts());
+                request.powerWatts(),
+                request.named());
     }
 
     /// {@return the same for another rank}
@@ -59,7 +85,8 @@ public record Allocation(
                 networkMbps,
                 scratchMib,
                 migSlices,
-                powerWatts);
+                powerWatts,
+                named);
     }
 
     /// {@return how many GPUs it touches}
@@ -74,6 +101,37 @@ public record Allocation(
 
     /// {@return whether it holds more than GPUs, CPU and memory}
     public boolean special() {
-        return networkMbps != 0 || scratchMib != 0 || migSlices != 0 || powerWatts != 0;
+        return networkMbps != 0
+                || scratchMib != 0
+                || migSlices != 0
+                || powerWatts != 0
+                || !named.isEmpty();
+    }
+
+    public boolean holdsAnything() {
+        return gpuMask != 0
+                || cpuMilli > 0
+                || memoryMib > 0
+                || networkMbps > 0
+                || scratchMib > 0
+                || !named.isEmpty();
+    }
+
+    /// Goes into the state's digest, which earlier versions must agree with.
+    @Override
+    public String toString() {
+        return "Allocation[rank=%s, nodeId=%s, gpuMask=%s, milliEach=%s, cpuMilli=%s, memoryMib=%s, networkMbps=%s, scratchMib=%s, migSlices=%s, powerWatts=%s%s]"
+                .formatted(
+                        rank,
+                        nodeId,
+                        gpuMask,
+                        milliEach,
+                        cpuMilli,
+                        memoryMib,
+                        networkMbps,
+                        scratchMib,
+                        migSlices,
+                        powerWatts,
+                        named.isEmpty() ? "" : ", named=" + named);
     }
 }

@@ -67,6 +67,7 @@ public final class FeatureLevel {
             case Command.SetNodeSelector _ -> RULES;
             case Command.PutQueue c -> c.queue().limits().any() ? SIXTH : FIRST;
 
+            case Command.RegisterNode c when !c.spec().named().isEmpty() -> RULES;
             case Command.RegisterNode c ->
                     c.spec().gpus().stream().mapToInt(FeatureLevel::of).max().orElse(FIRST);
             case Command.CancelJob _,
@@ -148,6 +149,12 @@ public final class FeatureLevel {
     }
 
     private static int of(JobSpec job) {
+        if (!job.worker().named().isEmpty()
+                || !job.roles().isEmpty()
+                        && job.roles().stream()
+                                .anyMatch(role -> !role.worker().named().isEmpty())) {
+            return RULES;
+        }
         for (Role role : job.roles()) {
             if (!NodeSelector.of(job, role.name()).isEmpty()) {
                 return RULES;

@@ -92,9 +92,11 @@ public record GpuSpec(
     /// {@return the MIG shapes that it offers} Slices that agree with the table for its type keep
     /// the table's shapes, because journals hold jobs that were admitted by those.
     public List<MigProfile> migProfiles() {
-        if (listedMig()) {
-            return MigProfile.of(type, memoryMib);
-        }
+        return listedMig() ? MigProfile.of(type, memoryMib) : slicedProfiles();
+    }
+
+    /// {@return the profiles of the slices that it is cut into, each with their starts}
+    public List<MigProfile> slicedProfiles() {
         Map<String, MigProfile> shapes = new TreeMap<>();
         for (MigDevice slice : slices) {
             List<Integer> starts =

@@ -35,7 +35,40 @@ public record NodeSpec(
         String row,
         List<Long> islands,
         int networkMbps,
-        long scratchMib) {
+        long scratchMib,
+        NamedResources named) {
+    public NodeSpec(
+            String name,
+            Realm realm,
+            String address,
+            List<GpuSpec> gpus,
+            int cpuMilli,
+            long memoryMib,
+            String block,
+            String rack,
+            long leaseMillis,
+            SortedMap<String, String> labels,
+            String row,
+            List<Long> islands,
+            int networkMbps,
+            long scratchMib) {
+        this(
+                name,
+                realm,
+                address,
+                gpus,
+                cpuMilli,
+                memoryMib,
+                block,
+                rack,
+                leaseMillis,
+                labels,
+                row,
+                islands,
+                networkMbps,
+                scratchMib,
+                NamedResources.NONE);
+    }
 
     public NodeSpec {
         name = JobSpec.requireText("node.name", name, 128);
@@ -246,6 +279,7 @@ public record NodeSpec(
         private List<Long> islands;
         private int networkMbps;
         private long scratchMib;
+        private NamedResources named;
 
         private Builder(NodeSpec from) {
             name = from.name;
@@ -262,6 +296,7 @@ public record NodeSpec(
             islands = from.islands;
             networkMbps = from.networkMbps;
             scratchMib = from.scratchMib;
+            named = from.named;
         }
 
         public Builder name(String value) {
@@ -329,6 +364,11 @@ public record NodeSpec(
             return this;
         }
 
+        public Builder named(NamedResources value) {
+            named = value;
+            return this;
+        }
+
         public Builder scratchMib(long value) {
             scratchMib = value;
             return this;
@@ -352,7 +392,30 @@ public record NodeSpec(
                     row,
                     islands,
                     networkMbps,
-                    scratchMib);
+                    scratchMib,
+                    named);
         }
+    }
+
+    /// Goes into the state's digest, which earlier versions must agree with.
+    @Override
+    public String toString() {
+        return "NodeSpec[name=%s, realm=%s, address=%s, gpus=%s, cpuMilli=%s, memoryMib=%s, block=%s, rack=%s, leaseMillis=%s, labels=%s, row=%s, islands=%s, networkMbps=%s, scratchMib=%s%s]"
+                .formatted(
+                        name,
+                        realm,
+                        address,
+                        gpus,
+                        cpuMilli,
+                        memoryMib,
+                        block,
+                        rack,
+                        leaseMillis,
+                        labels,
+                        row,
+                        islands,
+                        networkMbps,
+                        scratchMib,
+                        named.isEmpty() ? "" : ", named=" + named);
     }
 }

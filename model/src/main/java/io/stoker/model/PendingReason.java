@@ -111,11 +111,7 @@ public sealed interface PendingReason {
         }
 
         public String message() {
-            return "queue %s %s"
-                    .formatted(
-                            queue,
-                            ReasonWords.limit(
-                                    jobs, maxJobs, gpuMilli, wantedGpuMilli, maxGpuMilli));
+            return ReasonWords.message(this);
         }
     }
 
@@ -164,14 +160,7 @@ public sealed interface PendingReason {
         }
 
         public String message() {
-            return "queue %s has spent %s of its %s GPU-hours and runs jobs for %s more; this job wants %s; the next budget begins at %s"
-                    .formatted(
-                            queue,
-                            ReasonWords.hours(spentGpuMillis),
-                            ReasonWords.hours(budgetGpuMillis),
-                            ReasonWords.hours(committedGpuMillis),
-                            ReasonWords.hours(wantedGpuMillis),
-                            java.time.Instant.ofEpochMilli(refillsAt));
+            return ReasonWords.message(this);
         }
     }
 
@@ -194,12 +183,7 @@ public sealed interface PendingReason {
         }
 
         public String message() {
-            return "user %s in queue %s %s"
-                    .formatted(
-                            user,
-                            queue,
-                            ReasonWords.limit(
-                                    jobs, maxJobs, gpuMilli, wantedGpuMilli, maxGpuMilli));
+            return ReasonWords.message(this);
         }
     }
 
@@ -270,12 +254,7 @@ public sealed interface PendingReason {
         }
 
         public String message() {
-            return "%d of %d workers would fit now: %s GPUs are free where it may run, %s are wanted"
-                    .formatted(
-                            fittingWorkers,
-                            wantedWorkers,
-                            ReasonWords.gpus(freeGpuMilli),
-                            ReasonWords.gpus(wantedGpuMilli));
+            return ReasonWords.message(this);
         }
     }
 
@@ -466,15 +445,32 @@ public sealed interface PendingReason {
         }
     }
 
-    /// GPUs would do, CPU, memory, bandwidth or scratch space are short.
+    /// GPUs would do, CPU, memory, bandwidth, scratch space or named resources are short.
     record HostResources(
             int wantedWorkers,
             int fittingWorkers,
             int cpuMilli,
             long memoryMib,
             int networkMbps,
-            long scratchMib)
+            long scratchMib,
+            NamedResources named)
             implements PendingReason {
+        public HostResources(
+                int wantedWorkers,
+                int fittingWorkers,
+                int cpuMilli,
+                long memoryMib,
+                int networkMbps,
+                long scratchMib) {
+            this(
+                    wantedWorkers,
+                    fittingWorkers,
+                    cpuMilli,
+                    memoryMib,
+                    networkMbps,
+                    scratchMib,
+                    NamedResources.NONE);
+        }
 
         /// CPU and memory alone.
         public HostResources(int wantedWorkers, int fittingWorkers, int cpuMilli, long memoryMib) {

@@ -62,20 +62,66 @@ final class ReasonWords {
                         gpus(why.wantedGpuMilli()));
     }
 
+    static String message(PendingReason.BudgetExhausted why) {
+        return "queue %s has spent %s of its %s GPU-hours and runs jobs for %s more; this job wants %s; the next budget begins at %s"
+                .formatted(
+                        why.queue(),
+                        hours(why.spentGpuMillis()),
+                        hours(why.budgetGpuMillis()),
+                        hours(why.committedGpuMillis()),
+                        hours(why.wantedGpuMillis()),
+                        java.time.Instant.ofEpochMilli(why.refillsAt()));
+    }
+
+    static String message(PendingReason.UserLimit why) {
+        return "user %s in queue %s %s"
+                .formatted(
+                        why.user(),
+                        why.queue(),
+                        limit(
+                                why.jobs(),
+                                why.maxJobs(),
+                                why.gpuMilli(),
+                                why.wantedGpuMilli(),
+                                why.maxGpuMilli()));
+    }
+
+    static String message(PendingReason.QueueLimit why) {
+        return "queue %s %s"
+                .formatted(
+                        why.queue(),
+                        limit(
+                                why.jobs(),
+                                why.maxJobs(),
+                                why.gpuMilli(),
+                                why.wantedGpuMilli(),
+                                why.maxGpuMilli()));
+    }
+
+    static String message(PendingReason.Resources why) {
+        return "%d of %d workers would fit now: %s GPUs are free where it may run, %s are wanted"
+                .formatted(
+                        why.fittingWorkers(),
+                        why.wantedWorkers(),
+                        gpus(why.freeGpuMilli()),
+                        gpus(why.wantedGpuMilli()));
+    }
+
     static String message(PendingReason.HostResources why) {
         String network = why.networkMbps() == 0 ? "" : ", %d Mbit/s".formatted(why.networkMbps());
         String scratch =
                 why.scratchMib() == 0
                         ? ""
                         : ", %d MiB of scratch space".formatted(why.scratchMib());
-        return "enough GPUs are free, but only %d of %d workers find %s cores and %d MiB%s%s beside them"
+        return "enough GPUs are free, but only %d of %d workers find %s cores and %d MiB%s%s%s beside them"
                 .formatted(
                         why.fittingWorkers(),
                         why.wantedWorkers(),
                         gpus(why.cpuMilli()),
                         why.memoryMib(),
                         network,
-                        scratch);
+                        scratch,
+                        why.named().isEmpty() ? "" : ", " + why.named());
     }
 
     static String message(PendingReason.NodesResuming why) {

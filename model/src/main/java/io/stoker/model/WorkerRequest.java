@@ -15,7 +15,17 @@ public record WorkerRequest(
         long memoryMib,
         int networkMbps,
         long scratchMib,
-        int powerWatts) {
+        int powerWatts,
+        NamedResources named) {
+    public WorkerRequest(
+            GpuRequest gpus,
+            int cpuMilli,
+            long memoryMib,
+            int networkMbps,
+            long scratchMib,
+            int powerWatts) {
+        this(gpus, cpuMilli, memoryMib, networkMbps, scratchMib, powerWatts, NamedResources.NONE);
+    }
 
     /// Most watts that a job may state for one GPU.
     public static final int MOST_POWER_WATTS = 10_000;
@@ -57,28 +67,48 @@ public record WorkerRequest(
     /// {@return whether it asks for more than GPUs, CPU and memory: few do, so the search for a
     /// node looks at the rest only for them}
     public boolean special() {
-        return networkMbps != 0 || scratchMib != 0 || gpus.wantsMig();
+        return networkMbps != 0 || scratchMib != 0 || gpus.wantsMig() || !named.isEmpty();
     }
 
     /// {@return the same request for other GPUs}
     public WorkerRequest withGpus(GpuRequest value) {
-        return new WorkerRequest(value, cpuMilli, memoryMib, networkMbps, scratchMib, powerWatts);
+        return new WorkerRequest(
+                value, cpuMilli, memoryMib, networkMbps, scratchMib, powerWatts, named);
     }
 
     /// {@return the same request with other CPU and memory}
     public WorkerRequest withHost(int newCpuMilli, long newMemoryMib) {
         return new WorkerRequest(
-                gpus, newCpuMilli, newMemoryMib, networkMbps, scratchMib, powerWatts);
+                gpus, newCpuMilli, newMemoryMib, networkMbps, scratchMib, powerWatts, named);
     }
 
     /// {@return the same request with other bandwidth and scratch space}
     public WorkerRequest withIo(int newNetworkMbps, long newScratchMib) {
         return new WorkerRequest(
-                gpus, cpuMilli, memoryMib, newNetworkMbps, newScratchMib, powerWatts);
+                gpus, cpuMilli, memoryMib, newNetworkMbps, newScratchMib, powerWatts, named);
     }
 
     /// {@return the same request with other watts a GPU}
     public WorkerRequest withPowerWatts(int value) {
-        return new WorkerRequest(gpus, cpuMilli, memoryMib, networkMbps, scratchMib, value);
+        return new WorkerRequest(gpus, cpuMilli, memoryMib, networkMbps, scratchMib, value, named);
+    }
+
+    public WorkerRequest withNamed(NamedResources value) {
+        return new WorkerRequest(
+                gpus, cpuMilli, memoryMib, networkMbps, scratchMib, powerWatts, value);
+    }
+
+    /// Goes into the state's digest, which earlier versions must agree with.
+    @Override
+    public String toString() {
+        return "WorkerRequest[gpus=%s, cpuMilli=%s, memoryMib=%s, networkMbps=%s, scratchMib=%s, powerWatts=%s%s]"
+                .formatted(
+                        gpus,
+                        cpuMilli,
+                        memoryMib,
+                        networkMbps,
+                        scratchMib,
+                        powerWatts,
+                        named.isEmpty() ? "" : ", named=" + named);
     }
 }

@@ -4,6 +4,7 @@ import io.stoker.model.GpuRequest;
 import io.stoker.model.GpuSpec;
 import io.stoker.model.Isolation;
 import io.stoker.model.MigDevice;
+import io.stoker.model.NamedResources;
 import io.stoker.model.WorkerRequest;
 import io.stoker.protocol.proto.Gpu;
 import java.util.ArrayList;
@@ -30,6 +31,7 @@ final class ResourceCodec {
                 .setMemoryMib(request.memoryMib())
                 .setNetworkMbps(request.networkMbps())
                 .setScratchMib(request.scratchMib())
+                .setNamed(request.named().toString())
                 .setPowerWatts(request.powerWatts())
                 .build();
     }
@@ -50,7 +52,8 @@ final class ResourceCodec {
                 message.getMemoryMib(),
                 message.getNetworkMbps(),
                 message.getScratchMib(),
-                message.getPowerWatts());
+                message.getPowerWatts(),
+                NamedResources.parse(message.getNamed()));
     }
 
     static Gpu encode(GpuSpec gpu) {

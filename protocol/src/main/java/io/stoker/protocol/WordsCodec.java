@@ -8,6 +8,7 @@ import io.stoker.model.FaultKind;
 import io.stoker.model.GpuSpec;
 import io.stoker.model.JobKind;
 import io.stoker.model.JobSpec;
+import io.stoker.model.NamedResources;
 import io.stoker.model.NodeSpec;
 import io.stoker.model.Realm;
 import io.stoker.model.RetryRules;
@@ -84,7 +85,8 @@ public final class WordsCodec {
                         .setRack(spec.rack())
                         .setLeaseMillis(spec.leaseMillis())
                         .setNetworkMbps(spec.networkMbps())
-                        .setScratchMib(spec.scratchMib());
+                        .setScratchMib(spec.scratchMib())
+                        .setNamed(spec.named().toString());
         for (GpuSpec gpu : spec.gpus()) {
             message.addGpus(ResourceCodec.encode(gpu));
         }
@@ -115,7 +117,8 @@ public final class WordsCodec {
                     message.getRow(),
                     message.getIslandsList(),
                     message.getNetworkMbps(),
-                    message.getScratchMib());
+                    message.getScratchMib(),
+                    NamedResources.parse(message.getNamed()));
         } catch (IllegalArgumentException refused) {
             throw refusal("node", refused);
         }
@@ -132,6 +135,7 @@ public final class WordsCodec {
                 .setMemoryMib(allocation.memoryMib())
                 .setNetworkMbps(allocation.networkMbps())
                 .setScratchMib(allocation.scratchMib())
+                .setNamed(allocation.named().toString())
                 .setMigSlices(allocation.migSlices())
                 .setPowerWatts(allocation.powerWatts())
                 .build();
@@ -149,7 +153,8 @@ public final class WordsCodec {
                 message.getNetworkMbps(),
                 message.getScratchMib(),
                 message.getMigSlices(),
-                message.getPowerWatts());
+                message.getPowerWatts(),
+                NamedResources.parse(message.getNamed()));
     }
 
     /// {@return the worker as a message}

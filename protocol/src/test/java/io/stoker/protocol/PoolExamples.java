@@ -5,7 +5,9 @@ import io.stoker.model.Command;
 import io.stoker.model.Decommission;
 import io.stoker.model.DecommissionCommand;
 import io.stoker.model.FaultKind;
+import io.stoker.model.NodeImage;
 import io.stoker.model.NodeSpec;
+import io.stoker.model.NodeState;
 import io.stoker.model.Pool;
 import io.stoker.model.PoolCommand;
 import io.stoker.model.PoolSpec;
@@ -14,6 +16,7 @@ import io.stoker.model.Realm;
 import io.stoker.model.RecoveryCommand.RecoverJob;
 import io.stoker.model.Resource;
 import io.stoker.model.RightSizeCommand;
+import io.stoker.model.SuspendedNode;
 import io.stoker.model.WorkerSize;
 import io.stoker.model.health.NodeFaults;
 import io.stoker.model.recovery.Recovery;
@@ -56,7 +59,24 @@ final class PoolExamples {
             List.of(
                     new Pool(SPEC, 6, STATUS),
                     new Decommission("n1", true, 5, "ada"),
-                    NodeFaults.none(1).opened(3, 5, FaultKind.GPU_ERROR, 2).closed(3, 9));
+                    NodeFaults.none(1).opened(3, 5, FaultKind.GPU_ERROR, 2).closed(3, 9),
+                    new SuspendedNode(
+                            new NodeImage(
+                                    9,
+                                    NodeSpec.simulated("b", 2, "H100"),
+                                    NodeState.LOST,
+                                    5,
+                                    SuspendedNode.REASON,
+                                    true,
+                                    "fan",
+                                    "i",
+                                    2,
+                                    List.of(),
+                                    0,
+                                    0,
+                                    0,
+                                    0),
+                            true));
 
     private PoolExamples() {}
 

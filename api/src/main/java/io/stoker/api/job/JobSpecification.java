@@ -56,7 +56,8 @@ public record JobSpecification(
         @Nullable Double idleTimeoutSeconds,
         @Doc("the resources that are sized by measured use") List<String> rightSize,
         @Doc("null for other users") @Nullable Notify notify_,
-        @Doc("the id of its folder; null for other users") @Nullable String upload) {
+        @Doc("the id of its folder; null for other users") @Nullable String upload,
+        @Doc("named resources") Map<String, Long> requests) {
     public JobSpecification(
             String kind,
             String realm,
@@ -141,7 +142,8 @@ public record JobSpecification(
                 null,
                 List.of(),
                 null,
-                null);
+                null,
+                Map.of());
     }
 
     public record Notify(List<String> on, @Nullable String webhook, @Nullable String to) {}
@@ -233,7 +235,8 @@ public record JobSpecification(
             long bandwidthMbps,
             long scratchMib,
             long powerWatts,
-            @Doc("holds in addition to the job's") @Nullable String nodeSelector) {
+            @Doc("holds in addition to the job's") @Nullable String nodeSelector,
+            @Doc("named resources") Map<String, Long> requests) {
         public WorkerRole(
                 String name,
                 int workers,
@@ -241,7 +244,7 @@ public record JobSpecification(
                 RoleGpus gpus,
                 long cpuMilli,
                 long memoryMib) {
-            this(name, workers, firstRank, gpus, cpuMilli, memoryMib, 0, 0, 0, null);
+            this(name, workers, firstRank, gpus, cpuMilli, memoryMib, 0, 0, 0, null, Map.of());
         }
     }
 

@@ -89,8 +89,124 @@ public record JobSubmission(
         @Nullable Checkpointing checkpoint,
         @Nullable Preemption preemption,
         @Nullable Elastic elastic,
-        @Doc("levels are `node`, `rack`, `block`, `row` and `cluster`")
-                @Nullable Topology topology) {
+        @Doc("levels are `node`, `rack`, `block`, `row` and `cluster`") @Nullable Topology topology,
+        @Doc("named resources of each worker") @Nullable Map<String, Long> requests) {
+    public JobSubmission(
+            @Nullable String apiVersion,
+            @Nullable String kind,
+            @Nullable Metadata metadata,
+            @Nullable Map<String, Object> spec,
+            @Nullable String name,
+            @Nullable Map<String, String> labels,
+            @Nullable Object nodeSelector,
+            @Nullable Notify notify,
+            @Nullable List<String> ports,
+            @Nullable Object idleTimeout,
+            @Nullable String queue,
+            @Nullable String user,
+            @Nullable Object priority,
+            @Nullable String realm,
+            @Nullable String taskId,
+            @Nullable Boolean held,
+            @Nullable Integer workers,
+            @Nullable Integer nodes,
+            @Nullable Object gpus,
+            @Nullable Object cpus,
+            @Nullable Object memory,
+            @Nullable Object rightSize,
+            @Nullable Object bandwidth,
+            @Nullable Object scratch,
+            @Nullable Object power,
+            @Nullable Resources resources,
+            @Nullable List<WorkerRole> roles,
+            @Nullable Object run,
+            @Nullable List<String> args,
+            @Nullable Object workload,
+            @Nullable MapInputs map,
+            @Nullable String launcher,
+            @Nullable Object ranksPerWorker,
+            @Nullable Object ranksPerNode,
+            @Nullable String image,
+            @Nullable Map<String, String> env,
+            @Nullable Map<String, String> secrets,
+            @Nullable String workdir,
+            @Nullable String upload,
+            @Nullable Object output,
+            @Nullable String progressPattern,
+            @Nullable Object keepLogs,
+            @Nullable Object outputs,
+            @Nullable Object keepOutputs,
+            @Nullable Timing time,
+            @Nullable Object begin,
+            @Nullable Object schedule,
+            @Nullable Object array,
+            @Nullable Object dependencies,
+            @Nullable String reservation,
+            @Nullable Object retries,
+            @Nullable RetryPolicy faultTolerance,
+            @Nullable Checkpointing checkpoint,
+            @Nullable Preemption preemption,
+            @Nullable Elastic elastic,
+            @Nullable Topology topology) {
+        this(
+                apiVersion,
+                kind,
+                metadata,
+                spec,
+                name,
+                labels,
+                nodeSelector,
+                notify,
+                ports,
+                idleTimeout,
+                queue,
+                user,
+                priority,
+                realm,
+                taskId,
+                held,
+                workers,
+                nodes,
+                gpus,
+                cpus,
+                memory,
+                rightSize,
+                bandwidth,
+                scratch,
+                power,
+                resources,
+                roles,
+                run,
+                args,
+                workload,
+                map,
+                launcher,
+                ranksPerWorker,
+                ranksPerNode,
+                image,
+                env,
+                secrets,
+                workdir,
+                upload,
+                output,
+                progressPattern,
+                keepLogs,
+                outputs,
+                keepOutputs,
+                time,
+                begin,
+                schedule,
+                array,
+                dependencies,
+                reservation,
+                retries,
+                faultTolerance,
+                checkpoint,
+                preemption,
+                elastic,
+                topology,
+                null);
+    }
 
     public record Notify(
             @Nullable List<String> on, @Nullable String webhook, @Nullable String to) {}
@@ -103,7 +219,18 @@ public record JobSubmission(
             @Quantity @Nullable Object memory,
             @Quantity @Nullable Object bandwidth,
             @Quantity @Nullable Object scratch,
-            @Quantity @Nullable Object power) {}
+            @Quantity @Nullable Object power,
+            @Nullable Map<String, Long> requests) {
+        public Resources(
+                @Nullable Object gpus,
+                @Nullable Object cpus,
+                @Nullable Object memory,
+                @Nullable Object bandwidth,
+                @Nullable Object scratch,
+                @Nullable Object power) {
+            this(gpus, cpus, memory, bandwidth, scratch, power, null);
+        }
+    }
 
     public record WorkerRole(
             String name,
@@ -115,7 +242,8 @@ public record JobSubmission(
             @Quantity @Nullable Object scratch,
             @Quantity @Nullable Object power,
             @Nullable Resources resources,
-            @Doc("holds in addition to the job's") @Nullable Object nodeSelector) {
+            @Doc("holds in addition to the job's") @Nullable Object nodeSelector,
+            @Nullable Map<String, Long> requests) {
         public WorkerRole(
                 String name,
                 @Nullable Integer workers,
@@ -126,7 +254,9 @@ public record JobSubmission(
                 @Nullable Object scratch,
                 @Nullable Object power,
                 @Nullable Resources resources) {
-            this(name, workers, gpus, cpus, memory, bandwidth, scratch, power, resources, null);
+            this(
+                    name, workers, gpus, cpus, memory, bandwidth, scratch, power, resources, null,
+                    null);
         }
     }
 

@@ -27,8 +27,9 @@ public record Node(String apiVersion, String kind, Metadata metadata, Spec spec,
     public record Device(int index, String uuid, String type, long memoryMib, boolean virtual) {}
 
     public record Status(
-            @Doc("`UP`, `SUSPECT` or `LOST`") String state,
-            @Doc("`up`, `suspect`, `lost`, `drained` (empty) or `draining` (still has work)")
+            @Doc("`UP`, `SUSPECT`, `LOST` or `SUSPENDED`") String state,
+            @Doc(
+                            "`up`, `suspect`, `lost`, `suspended`, `drained` (empty) or `draining` (still has work)")
                     String display,
             @Timestamp @Nullable String stateSince,
             String stateReason,
@@ -44,7 +45,47 @@ public record Node(String apiVersion, String kind, Metadata metadata, Spec spec,
             @Nullable Double utilizationRatio,
             @Nullable Double maxTemperatureCelsius,
             @Nullable Double powerWatts,
-            @Doc("jobs that hold something on it") List<Long> jobs) {}
+            @Doc("jobs that hold something on it") List<Long> jobs,
+            @Doc("named resources") Map<String, Count> resources) {
+        public Status(
+                String state,
+                String display,
+                @Nullable String stateSince,
+                String stateReason,
+                boolean drained,
+                String drainReason,
+                @Nullable String lastHeardAt,
+                @Nullable Double lastHeardSeconds,
+                GpuCounts gpus,
+                Cpu cpu,
+                Storage memory,
+                Bandwidth bandwidth,
+                Storage scratch,
+                @Nullable Double utilizationRatio,
+                @Nullable Double maxTemperatureCelsius,
+                @Nullable Double powerWatts,
+                List<Long> jobs) {
+            this(
+                    state,
+                    display,
+                    stateSince,
+                    stateReason,
+                    drained,
+                    drainReason,
+                    lastHeardAt,
+                    lastHeardSeconds,
+                    gpus,
+                    cpu,
+                    memory,
+                    bandwidth,
+                    scratch,
+                    utilizationRatio,
+                    maxTemperatureCelsius,
+                    powerWatts,
+                    jobs,
+                    Map.of());
+        }
+    }
 
     public record GpuCounts(
             int total, int idle, int allocated, int faulted, long heldMilli, int virtual) {}
@@ -54,4 +95,6 @@ public record Node(String apiVersion, String kind, Metadata metadata, Spec spec,
     public record Storage(long totalMib, long heldMib) {}
 
     public record Bandwidth(long totalMbps, long heldMbps) {}
+
+    public record Count(long total, long held) {}
 }

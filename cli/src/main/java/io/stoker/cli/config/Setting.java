@@ -225,6 +225,11 @@ public enum Setting {
             "",
             Kind.LABELS,
             "labels of this node for nodeSelector and --constraint, such as zone=a,nvme; at most 64"),
+    NODE_RESOURCES(
+            "nodeResources",
+            "",
+            Kind.COUNTS,
+            "named resources that jobs may request on this node, such as efa=4,fpga=1; at most 16"),
     NODE_RACK("nodeRack", "", Kind.TEXT, "the rack this node stands in"),
     NODE_BLOCK("nodeBlock", "", Kind.TEXT, "the block of racks this node stands in"),
     NODE_ROW("nodeRow", "", Kind.TEXT, "the row of blocks this node stands in"),
@@ -370,6 +375,7 @@ public enum Setting {
         BACKFILL_DEPTH,
         PREEMPTION,
         LABELS,
+        COUNTS,
         DATABASE,
         RETENTION
     }

@@ -1,6 +1,7 @@
 package io.stoker.cli.config;
 
 import io.stoker.cli.output.Spans;
+import io.stoker.model.NamedResources;
 import io.stoker.model.NodeSelector;
 import io.stoker.model.PolicySpec;
 import io.stoker.scheduler.state.Policies;
@@ -66,6 +67,7 @@ final class SettingCheck {
             case PLACE -> oneOf(value, Policies.placementNames());
             case LEVEL -> oneOf(value, List.of("trace", "debug", "info", "warn", "error"));
             case LOG_FORMAT -> oneOf(value, List.of("text", "json"));
+            case COUNTS -> NamedResources.parse(value);
             case LABELS -> {
                 String label = NodeSelector.WORD + "(=" + NodeSelector.WORD + ")?";
                 if (!value.matches("|%1$s(, *%1$s){0,63}".formatted(label))) {

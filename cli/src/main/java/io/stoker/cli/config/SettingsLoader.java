@@ -54,6 +54,7 @@ public final class SettingsLoader {
             case ADDRESSES -> "HOST:PORT,...";
             case GPUS, COUNT, BACKFILL_DEPTH -> "N";
             case SPAN -> "TIME";
+            case COUNTS -> "NAME=N,...";
             case LABELS -> "LABELS";
             case DATABASE -> "URL";
             case RETENTION -> "TIME";

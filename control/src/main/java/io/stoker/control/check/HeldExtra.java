@@ -3,6 +3,7 @@ package io.stoker.control.check;
 import io.stoker.model.Allocation;
 import io.stoker.model.GpuPower;
 import io.stoker.model.GpuSpec;
+import io.stoker.model.NamedResources;
 import io.stoker.model.NodeSpec;
 import io.stoker.scheduler.capacity.FreeIndex;
 import java.util.ArrayList;
@@ -17,6 +18,7 @@ final class HeldExtra {
     private final List<String> problems = new ArrayList<>();
     private long networkMbps;
     private long scratchMib;
+    private NamedResources named = NamedResources.NONE;
     private long milliwatts;
 
     HeldExtra(NodeSpec spec) {
@@ -30,6 +32,7 @@ final class HeldExtra {
     void add(Allocation held) {
         networkMbps += held.networkMbps();
         scratchMib += held.scratchMib();
+        named = named.plus(held.named(), 1);
         for (int gpu = 0; gpu < slices.length; gpu++) {
             if ((held.gpuMask() >>> gpu & 1) == 1) {
                 GpuSpec own = spec.gpus().get(gpu);
@@ -59,6 +62,11 @@ final class HeldExtra {
             problems.add(
                     "I1: node %s: the index differs in network, scratch space or watts"
                             .formatted(spec.name()));
+        }
+        if (!spec.named().covers(named) || !named.equals(free.heldNamed(node))) {
+            problems.add(
+                    "I1: node %s holds %s of %s, and the index says %s"
+                            .formatted(spec.name(), named, spec.named(), free.heldNamed(node)));
         }
         return problems;
     }

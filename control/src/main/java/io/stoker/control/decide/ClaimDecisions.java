@@ -356,6 +356,7 @@ public final class ClaimDecisions {
                 && 64 - Long.numberOfLeadingZeros(worker.gpuMask()) <= node.spec().gpus().size()
                 && worker.networkMbps() <= node.spec().networkMbps()
                 && worker.scratchMib() <= node.spec().scratchMib()
+                && node.spec().named().covers(worker.named())
                 && sharedAlike(node, worker);
     }
 

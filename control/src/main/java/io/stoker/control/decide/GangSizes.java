@@ -10,6 +10,7 @@ import io.stoker.model.Rejection;
 import io.stoker.model.Role;
 import io.stoker.model.TopologyRules;
 import io.stoker.model.WorkerRequest;
+import io.stoker.model.feature.JobFeature;
 import io.stoker.scheduler.capacity.FreeIndex;
 import io.stoker.scheduler.placement.EmptyCluster;
 import java.util.List;
@@ -34,7 +35,9 @@ public final class GangSizes {
                 state.suspended().isEmpty()
                         && state.free().hasNodes(spec.realm())
                         && tooLarge(state.free(), state::empty, jobId, spec) == null;
-        if (fitsNow || state.pools().anyUnknown(spec.realm())) {
+        if (fitsNow
+                || state.pools().anyUnknown(spec.realm())
+                || JobFeature.REQUESTS.usedBy(spec) && state.pools().anyNeverJoined(spec.realm())) {
             return null;
         }
         EmptyCluster resumed = state.pools().resumed(state, spec.worker().gpus().types());
@@ -160,7 +163,10 @@ public final class GangSizes {
                 (worker.networkMbps() == 0 ? "" : ", %d Mbit/s".formatted(worker.networkMbps()))
                         + (worker.scratchMib() == 0
                                 ? ""
-                                : ", %d MiB of scratch space".formatted(worker.scratchMib()));
+                                : ", %d MiB of scratch space".formatted(worker.scratchMib()))
+                        + (worker.named().isEmpty()
+                                ? ""
+                                : ", %s (see --node-resources)".formatted(worker.named()));
         return "%seach wants %s GPUs%s%s, %d thousandths of a core, %d MiB%s on one %s node"
                 .formatted(
                         near,

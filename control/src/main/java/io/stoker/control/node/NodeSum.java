@@ -2,6 +2,7 @@ package io.stoker.control.node;
 
 import io.stoker.model.Allocation;
 import io.stoker.model.GpuRequest;
+import io.stoker.model.NamedResources;
 import io.stoker.model.NodeSpec;
 
 /// Adds up what is held and kept on one node.
@@ -14,6 +15,7 @@ public final class NodeSum {
     private long memoryMib;
     private long networkMbps;
     private long scratchMib;
+    private NamedResources named = NamedResources.NONE;
     private boolean clash;
 
     public NodeSum(NodeSpec spec) {
@@ -38,6 +40,7 @@ public final class NodeSum {
         memoryMib += worker.memoryMib();
         networkMbps += worker.networkMbps();
         scratchMib += worker.scratchMib();
+        named = named.plus(worker.named(), 1);
     }
 
     /// {@return whether the node holds it all}
@@ -46,6 +49,7 @@ public final class NodeSum {
                 && cpuMilli <= spec.cpuMilli()
                 && memoryMib <= spec.memoryMib()
                 && networkMbps <= spec.networkMbps()
-                && scratchMib <= spec.scratchMib();
+                && scratchMib <= spec.scratchMib()
+                && spec.named().covers(named);
     }
 }

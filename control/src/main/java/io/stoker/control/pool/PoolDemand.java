@@ -14,14 +14,13 @@ import io.stoker.model.JobSpec;
 import io.stoker.model.NodeSelector;
 import io.stoker.model.NodeSpec;
 import io.stoker.model.NodeState;
-import io.stoker.model.PendingReason;
 import io.stoker.model.Plan;
 import io.stoker.model.Pool;
 import io.stoker.model.PoolStatus;
+import io.stoker.model.feature.JobFeature;
 import io.stoker.scheduler.Planner;
-import io.stoker.scheduler.cost.BetterHours;
-import io.stoker.scheduler.cost.LimitReached;
 import io.stoker.scheduler.job.PendingJob;
+import io.stoker.scheduler.queue.Shape;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -73,26 +72,12 @@ final class PoolDemand {
     /// {@return for each kind of waiting job that more nodes might help, the first job}
     static List<PendingJob> waitingForNodes(ClusterState state) {
         return state.pending().shapes().stream()
-                .filter(shape -> shape.waiting() > 0 && nodesMayHelp(shape.reason()))
+                .filter(shape ->
+                        shape.waiting() > 0
+                                && shape.rest() != Shape.Rest.LIMITED
+                                && shape.rest() != Shape.Rest.PAUSED)
                 .map(shape -> shape.head().job())
                 .toList();
-    }
-
-    private static boolean nodesMayHelp(PendingReason reason) {
-        return switch (reason) {
-            case PendingReason.QueuePaused _,
-                    PendingReason.QueueLimit _,
-                    PendingReason.QueueQuota _,
-                    PendingReason.BudgetExhausted _,
-                    LimitReached _,
-                    BetterHours _,
-                    PendingReason.UserLimit _,
-                    PendingReason.ArrayLimit _,
-                    PendingReason.ReservationNotOpen _,
-                    PendingReason.ReservationGone _ ->
-                    false;
-            default -> true;
-        };
     }
 
     /// Adds a pool's nodes to the copy.
@@ -164,18 +149,23 @@ final class PoolDemand {
         return best;
     }
 
-    /// The options of a pool say nothing about labels, so one node is started for a job that the
-    /// plan left out and that selects by them.
+    /// The options of a pool say nothing about labels or named resources, so one node is started
+    /// for a job that the plan left out and that asks for them.
     private static Optional<String> sample(PoolStep step, JobSpec job) {
         GpuRequest gpus = job.worker().gpus();
         NodeSpec shape = step.pool().shape(gpus.types()).orElseThrow();
         String text = NodeSelector.of(job);
-        if (text.isEmpty() || job.realm() != shape.realm() || gpus.count() > shape.gpus().size()) {
+        boolean needsSample =
+                !text.isEmpty()
+                        || JobFeature.REQUESTS.usedBy(job)
+                        || job.roles().stream()
+                                .anyMatch(role -> !NodeSelector.of(job, role.name()).isEmpty());
+        if (!needsSample || job.realm() != shape.realm() || gpus.count() > shape.gpus().size()) {
             return Optional.empty();
         }
         try {
             return step.resumable().stream()
-                    .filter(NodeSelector.parse(text)::mayMatch)
+                    .filter(text.isEmpty() ? _ -> true : NodeSelector.parse(text)::mayMatch)
                     .filter(name -> !step.inMaintenance(name))
                     .findFirst();
         } catch (IllegalArgumentException malformed) {

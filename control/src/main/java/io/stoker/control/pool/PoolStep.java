@@ -332,6 +332,9 @@ final class PoolStep {
             return "";
         }
         names.reversed().forEach(name -> move(name, Phase.DRAINING, "drains"));
+        if (need.jobs().isEmpty() && resume.failures() == 0) {
+            jobs = jobs.stream().filter(this::mayBeMisjudgedAgain).toList();
+        }
         // Without this, the same wrong estimate would resume the same nodes again.
         if (!jobs.isEmpty() && need.jobs().isEmpty() && resume.failures() == 0) {
             skipped =
@@ -358,6 +361,20 @@ final class PoolStep {
         return state.reservations().values().stream()
                 .anyMatch(
                         one -> one.spec().maintenance() && one.open() && one.nodes().contains(id));
+    }
+
+    /// Plans are exact for nodes that have joined before. Of the others, the racks are a guess.
+    private boolean mayBeMisjudgedAgain(long jobId) {
+        return !NodeIdentity.kept(state)
+                || state.pending()
+                                .job(jobId)
+                                .filter(job -> !job.spec().topology().isNone())
+                                .isPresent()
+                        && resumable().stream()
+                                .anyMatch(name ->
+                                        state.suspended()
+                                                .expected(name, Optional.empty())
+                                                .isEmpty());
     }
 
     private boolean shapeUnknown() {

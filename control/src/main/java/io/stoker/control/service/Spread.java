@@ -66,7 +66,8 @@ final class Spread {
                 || node.drained()
                 || spec.realm() != job.realm()
                 || spec.cpuMilli() - free.heldCpuMilli(node.id()) < worker.cpuMilli()
-                || spec.memoryMib() - free.heldMemoryMib(node.id()) < worker.memoryMib()) {
+                || spec.memoryMib() - free.heldMemoryMib(node.id()) < worker.memoryMib()
+                || !spec.named().covers(free.heldNamed(node.id()).plus(worker.named(), 1))) {
             return false;
         }
         GpuRequest gpus = worker.gpus();

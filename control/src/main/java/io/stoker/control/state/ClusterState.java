@@ -391,7 +391,7 @@ public final class ClusterState {
     /// changed}
     public EmptyCluster empty() {
         if (!empty.holdsFor(free.roster())) {
-            empty = new EmptyCluster(free.roster());
+            empty = newEmptyCluster();
             nodes().forEach(node -> empty.add(node.id, node.spec));
         }
         return empty;
@@ -570,5 +570,22 @@ public final class ClusterState {
             node.holders().forEach(worker -> open.add(Ledger.booking(node, worker, at, 0)));
         }
         return open;
+    }
+
+    void setFeatureLevel(int level) {
+        featureLevel = level;
+        configure(free);
+    }
+
+    EmptyCluster newEmptyCluster() {
+        var cluster = new EmptyCluster(free.roster());
+        configure(cluster.free());
+        return cluster;
+    }
+
+    private void configure(FreeIndex index) {
+        if (featureLevel >= FeatureLevel.RULES) {
+            index.matchMigProfiles();
+        }
     }
 }

@@ -55,6 +55,15 @@ public final class PoolTable extends ResourceTable<String, Pool> {
                                         < pool.spec().max());
     }
 
+    /// {@return whether no node has joined yet of some pool of this realm}
+    public boolean anyNeverJoined(Realm realm) {
+        return values().stream()
+                .anyMatch(pool ->
+                        pool.spec().realm() == realm
+                                && pool.spec().max() > 0
+                                && pool.status().learned().isEmpty());
+    }
+
     /// {@return whether a pool of this realm has nodes of which nothing is known yet}
     public boolean anyUnknown(Realm realm) {
         return values().stream()
@@ -75,7 +84,7 @@ public final class PoolTable extends ResourceTable<String, Pool> {
                                 .allMatch(pool -> pool.status().learned().isPresent()))) {
             return resumed;
         }
-        var cluster = new EmptyCluster(state.free.roster());
+        var cluster = state.newEmptyCluster();
         int id = 0;
         for (Node node : state.nodes()) {
             cluster.add(id++, node.spec);

@@ -70,7 +70,7 @@ public final class StateRestorer {
         image.keys().forEach(key -> state.keys.put(key.key().key(), key));
         image.access().tokens().forEach(token -> state.tokens.put(token.id(), token));
         state.signingKey = image.access().signingKey();
-        state.featureLevel = image.featureLevel();
+        state.setFeatureLevel(image.featureLevel());
         state.tables.forEach(table -> table.restore(state, image));
         state.placementsChanged();
         image.nodes().forEach(node -> addNode(state, node));

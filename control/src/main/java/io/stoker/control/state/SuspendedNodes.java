@@ -110,6 +110,7 @@ public final class SuspendedNodes extends ResourceTable<Integer, SuspendedNode> 
     private static boolean upgraded(NodeSpec was, NodeSpec now) {
         return now.gpus().size() > was.gpus().size()
                 || now.cpuMilli() > was.cpuMilli()
+                || !was.named().covers(now.named())
                 || !now.gpus().isEmpty()
                         && !now.gpus().getFirst().type().equals(was.gpus().getFirst().type())
                 || now.labels().size() > was.labels().size();

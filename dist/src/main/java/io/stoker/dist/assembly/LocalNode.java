@@ -11,6 +11,7 @@ import io.stoker.cli.core.CliFailure;
 import io.stoker.cli.core.Version;
 import io.stoker.dist.monitoring.AgentMetrics;
 import io.stoker.dist.monitoring.MetricsPort;
+import io.stoker.model.NamedResources;
 import io.stoker.server.listener.HttpListener;
 import io.stoker.trust.Credentials;
 import java.io.IOException;
@@ -82,6 +83,7 @@ final class LocalNode implements AutoCloseable {
                         .withRow(settings.text(Setting.NODE_ROW))
                         .toBuilder()
                         .labels(settings.nodeLabels())
+                        .named(NamedResources.parse(settings.text(Setting.NODE_RESOURCES)))
                         .build()
                         .withIslands(settings.text(Setting.NODE_ISLANDS))
                         .withHealth(health(settings))

@@ -66,6 +66,7 @@ public enum JobFeature {
     CHECKPOINT(
             "checkpoint", field(job -> !job.stop().checkpointSignal().isEmpty()), InPods.IGNORED),
 
+    REQUESTS("requests", field(JobFeature::hasRequests)),
     NODE_SELECTOR("nodeSelector", label(NodeSelector.LABEL)),
     NOTIFY(
             "notify",
@@ -229,5 +230,11 @@ public enum JobFeature {
 
     private static boolean isRightSized(JobSpec job) {
         return WorkerSize.optedIn(job).stream().anyMatch(WorkerSize.RESOURCES::contains);
+    }
+
+    private static boolean hasRequests(JobSpec job) {
+        return !job.worker().named().isEmpty()
+                || !job.roles().isEmpty()
+                        && job.roles().stream().anyMatch(role -> !role.worker().named().isEmpty());
     }
 }

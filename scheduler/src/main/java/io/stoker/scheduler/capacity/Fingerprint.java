@@ -1,6 +1,7 @@
 package io.stoker.scheduler.capacity;
 
 import io.stoker.model.Allocation;
+import io.stoker.model.NamedResources;
 
 /// A 64-bit digest of what one worker holds. Sums of them tell whether the same set was allocated.
 public final class Fingerprint {
@@ -14,8 +15,18 @@ public final class Fingerprint {
         if (!held.special()) {
             return h;
         }
-        h = mix(h + ((long) held.networkMbps() << 32) + held.powerWatts());
+        h = mix(h + ((long) held.networkMbps() << 32) + held.powerWatts() + of(held.named()));
         return mix(h ^ held.scratchMib() + ((long) held.migSlices() << 48));
+    }
+
+    static long of(NamedResources named) {
+        long h = 0;
+        if (!named.isEmpty()) {
+            for (var one : named.counts().entrySet()) {
+                h = mix(mix(h + one.getKey().hashCode()) + one.getValue());
+            }
+        }
+        return h;
     }
 
     private static long mix(long z) {

@@ -3,6 +3,7 @@ package io.stoker.scheduler.capacity;
 import io.stoker.model.Allocation;
 import io.stoker.model.GpuRequest;
 import io.stoker.model.Level;
+import io.stoker.model.NamedResources;
 import io.stoker.model.NodeCondition;
 import io.stoker.model.NodeSpec;
 import io.stoker.model.PowerBudget;
@@ -576,5 +577,14 @@ public final class FreeIndex {
     /// Reads what the end of these workers will, see [Endings].
     public void prefetch(Endings soon) {
         nodes.prefetch(soon);
+    }
+
+    public NamedResources heldNamed(int nodeId) {
+        return nodes.specials.heldNamed(nodeId);
+    }
+
+    /// From now on a MIG request needs a slice of its own profile, not just of its size.
+    public void matchMigProfiles() {
+        roster.matchMigProfiles();
     }
 }

@@ -6,6 +6,7 @@ import io.stoker.model.GpuSpec;
 import io.stoker.model.Isolation;
 import io.stoker.model.MigDevice;
 import io.stoker.model.MigProfile;
+import io.stoker.model.NamedResources;
 import io.stoker.model.NodeSpec;
 import io.stoker.model.Realm;
 import io.stoker.model.WorkerRequest;
@@ -23,10 +24,10 @@ public final class NodeClass {
 
     /// What makes nodes one class.
     record Key(Realm realm, List<Gpu> gpus) {
-        static Key of(NodeSpec spec) {
+        static Key of(NodeSpec spec, boolean exactMig) {
             List<Gpu> gpus = new ArrayList<>(spec.gpus().size());
             for (GpuSpec gpu : spec.gpus()) {
-                gpus.add(Gpu.of(gpu));
+                gpus.add(Gpu.of(gpu, exactMig));
             }
             return new Key(spec.realm(), List.copyOf(gpus));
         }
@@ -44,7 +45,8 @@ public final class NodeClass {
             boolean atWill,
             List<Integer> cut,
             List<MigProfile> profiles) {
-        static Gpu of(GpuSpec gpu) {
+        static Gpu of(GpuSpec gpu, boolean exactMig) {
+            List<MigProfile> profiles = gpu.mig() ? gpu.migProfiles() : List.of();
             return new Gpu(
                     gpu.type(),
                     gpu.exactType(),
@@ -54,7 +56,9 @@ public final class NodeClass {
                     gpu.slices().isEmpty()
                             ? List.of()
                             : gpu.slices().stream().map(MigDevice::slices).toList(),
-                    gpu.mig() ? gpu.migProfiles() : List.of());
+                    exactMig && gpu.mig() && !gpu.slices().isEmpty()
+                            ? gpu.slicedProfiles()
+                            : profiles);
         }
 
         /// {@return whether such a worker may use it}
@@ -98,16 +102,21 @@ public final class NodeClass {
     }
 
     /// What a whole node has beside its GPUs.
-    record HostSize(int cpuMilli, long memoryMib, int networkMbps, long scratchMib) {
+    record HostSize(
+            int cpuMilli, long memoryMib, int networkMbps, long scratchMib, NamedResources named) {
 
         static HostSize of(NodeSpec spec) {
             return new HostSize(
-                    spec.cpuMilli(), spec.memoryMib(), spec.networkMbps(), spec.scratchMib());
+                    spec.cpuMilli(),
+                    spec.memoryMib(),
+                    spec.networkMbps(),
+                    spec.scratchMib(),
+                    spec.named());
         }
 
         /// {@return how many such workers it has room for, `most` at most}
         long workers(WorkerRequest request, long most) {
-            long each = most;
+            long each = named.fitting(request.named(), most);
             if (request.cpuMilli() > 0) {
                 each = Math.min(each, cpuMilli / request.cpuMilli());
             }

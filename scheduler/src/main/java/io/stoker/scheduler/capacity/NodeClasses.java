@@ -27,6 +27,9 @@ public final class NodeClasses {
         }
     }
 
+    /// Off while old journals replay, whose jobs were admitted by the size of a slice.
+    boolean matchesMigProfiles;
+
     NodeClasses(NodeTable nodes) {
         this.nodes = nodes;
     }
@@ -49,7 +52,7 @@ public final class NodeClasses {
 
     /// {@return the class such a node belongs to, made if it is new}
     NodeClass of(NodeSpec spec) {
-        NodeClass.Key key = NodeClass.Key.of(spec);
+        NodeClass.Key key = NodeClass.Key.of(spec, matchesMigProfiles);
         return byKey.computeIfAbsent(
                 key,
                 _ -> {

@@ -3,6 +3,7 @@ package io.stoker.scheduler.capacity;
 import io.stoker.model.Allocation;
 import io.stoker.model.GpuRequest;
 import io.stoker.model.JobSpec;
+import io.stoker.model.NamedResources;
 import io.stoker.model.WorkerRequest;
 import java.util.Optional;
 
@@ -25,6 +26,7 @@ public final class NodeRoom {
     private long freeMemoryMib;
     private int freeNetworkMbps;
     private long freeScratchMib;
+    private NamedResources freeNamed = NamedResources.NONE;
     private Optional<NodeClass> own = Optional.empty();
 
     public NodeRoom(WorkerRequest request) {
@@ -51,6 +53,7 @@ public final class NodeRoom {
         freeMemoryMib = nodes.freeMemoryMib[node];
         freeNetworkMbps = nodes.specials.freeNetworkMbps(node);
         freeScratchMib = nodes.specials.freeScratchMib(node);
+        freeNamed = nodes.specials.freeNamed(node);
         for (int gpu = 0; gpu < ownClass.gpuCount(); gpu++) {
             freeMilli[gpu] = nodes.freeMilli(node, gpu);
             heldSlices[gpu] = mig ? nodes.specials.heldSlices(node, gpu) : 0;
@@ -81,6 +84,7 @@ public final class NodeRoom {
         freeMemoryMib += sign * held.memoryMib();
         freeNetworkMbps += sign * held.networkMbps();
         freeScratchMib += sign * held.scratchMib();
+        freeNamed = freeNamed.plus(held.named(), sign);
     }
 
     /// {@return how many workers have room}
@@ -98,6 +102,7 @@ public final class NodeRoom {
         fits = atMost(fits, freeCpuMilli, request.cpuMilli());
         fits = atMost(fits, freeMemoryMib, request.memoryMib());
         fits = atMost(fits, freeNetworkMbps, request.networkMbps());
+        fits = freeNamed.fitting(request.named(), fits);
         return (int) atMost(fits, freeScratchMib, request.scratchMib());
     }
 

@@ -240,7 +240,8 @@ public final class NodeTable {
                 Math.max(0, Math.min(wanted.networkMbps(), specials.freeNetworkMbps(node))),
                 Math.max(0, Math.min(wanted.scratchMib(), specials.freeScratchMib(node))),
                 mask == 0 ? 0 : wanted.migSlices(),
-                wanted.powerWatts());
+                wanted.powerWatts(),
+                wanted.named().within(specials.freeNamed(node)));
     }
 
     int heldCpuMilli(int node) {

@@ -183,6 +183,16 @@ final class Roster {
         grew(own.realm());
     }
 
+    void matchMigProfiles() {
+        classes.matchesMigProfiles = true;
+        nodes.roster++;
+        for (int id = 0; id < specs.size(); id++) {
+            if (specs.get(id) instanceof NodeSpec spec && classes.of(spec) != classes.ofNode(id)) {
+                addNode(id, spec);
+            }
+        }
+    }
+
     void setSuspended(int nodeId, boolean off) {
         setOpen(nodeId, !off);
         suspended.set(nodeId, off);

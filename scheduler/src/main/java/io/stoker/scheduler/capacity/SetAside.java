@@ -19,7 +19,8 @@ public final class SetAside {
             }
         }
         return Math.min(wanted.cpuMilli(), table.freeCpuMilli()[node]) > 0
-                || Math.min(wanted.memoryMib(), table.freeMemoryMib()[node]) > 0;
+                || Math.min(wanted.memoryMib(), table.freeMemoryMib()[node]) > 0
+                || wanted.special() && free.freePart(wanted).holdsAnything();
     }
 
     /// Holds all that is free of it. Of a GPU with less left than is wanted it holds the rest.
@@ -28,7 +29,7 @@ public final class SetAside {
     public static void of(FreeIndex free, Allocation wanted, List<Allocation> parts) {
         int node = wanted.nodeId();
         Allocation whole = free.freePart(wanted);
-        if (whole.gpuMask() != 0 || whole.cpuMilli() > 0 || whole.memoryMib() > 0) {
+        if (whole.holdsAnything()) {
             free.occupy(whole);
             parts.add(whole);
         }

@@ -55,7 +55,8 @@ public record Shortage(
                             request.cpuMilli(),
                             request.memoryMib(),
                             request.networkMbps(),
-                            request.scratchMib());
+                            request.scratchMib(),
+                            request.named());
         }
         int fit = (int) fitting;
         if (fitting + fenced >= workers) {

@@ -3,16 +3,17 @@ package io.stoker.scheduler.capacity;
 import io.stoker.model.Allocation;
 import io.stoker.model.GpuRequest;
 import io.stoker.model.MigProfile;
+import io.stoker.model.NamedResources;
 import io.stoker.model.NodeCondition;
 import io.stoker.model.NodeSpec;
 import io.stoker.model.WorkerRequest;
 import java.util.Arrays;
 import java.util.List;
 
-/// What few workers ask for beyond GPUs, CPU and memory: network bandwidth, scratch space, MIG
-/// slices; and what the GPUs of a node draw. No index knows of it: a search checks the nodes that
-/// it has found, and only for workers that ask ([WorkerRequest#special]). So the rest pay nothing;
-/// those who ask pay for nodes that changed, see [Misses].
+/// What few workers ask for beyond GPUs, CPU and memory: network bandwidth, scratch space, named
+/// resources, MIG slices; and what the GPUs of a node draw. No index knows of it: a search checks
+/// the nodes that it has found, and only for workers that ask ([WorkerRequest#special]). So the
+/// rest pay nothing; those who ask pay for nodes that changed, see [Misses].
 ///
 /// A MIG slice goes where it leaves the most other slices possible: of the places that are legal
 /// and free on a GPU, the one after which the most (profile, start) pairs still fit; of equals the
@@ -30,6 +31,8 @@ public final class Specials {
     private long[] scratchMib = new long[64];
     private int[] freeNetworkMbps = new int[64];
     private long[] freeScratchMib = new long[64];
+    private NamedResources[] named = new NamedResources[64];
+    private NamedResources[] freeNamed = new NamedResources[64];
     private int[] idleWatts = new int[64];
     private long[] loadMilliwatts = new long[64];
 
@@ -43,6 +46,8 @@ public final class Specials {
     Specials(NodeTable nodes) {
         this.nodes = nodes;
         Arrays.fill(slices, NO_SLICES);
+        Arrays.fill(named, NamedResources.NONE);
+        Arrays.fill(freeNamed, NamedResources.NONE);
         Arrays.fill(conditions, NodeCondition.UNKNOWN);
     }
 
@@ -54,6 +59,8 @@ public final class Specials {
         int heldNetwork = heldNetworkMbps(node);
         long heldScratch = heldScratchMib(node);
         classes[node] = own;
+        freeNamed[node] = spec.named().plus(heldNamed(node), -1);
+        named[node] = spec.named();
         networkMbps[node] = spec.networkMbps();
         scratchMib[node] = spec.scratchMib();
         freeNetworkMbps[node] = spec.networkMbps() - heldNetwork;
@@ -73,6 +80,7 @@ public final class Specials {
         if (held.special()) {
             freeNetworkMbps[node] -= sign * held.networkMbps();
             freeScratchMib[node] -= sign * held.scratchMib();
+            freeNamed[node] = freeNamed[node].plus(held.named(), -sign);
             if (held.migSlices() != 0) {
                 slices[node][Long.numberOfTrailingZeros(held.gpuMask())] ^= (byte) held.migSlices();
             }
@@ -85,6 +93,14 @@ public final class Specials {
 
     long heldScratchMib(int node) {
         return scratchMib[node] - freeScratchMib[node];
+    }
+
+    NamedResources heldNamed(int node) {
+        return named[node].plus(freeNamed[node], -1);
+    }
+
+    NamedResources freeNamed(int node) {
+        return freeNamed[node];
     }
 
     int freeNetworkMbps(int node) {
@@ -111,7 +127,7 @@ public final class Specials {
 
     /// {@return how many such workers find bandwidth and scratch space, `most` at most}
     long most(int node, WorkerRequest request, long most) {
-        long room = most;
+        long room = freeNamed[node].fitting(request.named(), most);
         if (request.networkMbps() > 0) {
             room = Math.min(room, Math.max(0, freeNetworkMbps[node]) / request.networkMbps());
         }
@@ -123,7 +139,8 @@ public final class Specials {
 
     boolean hasHostRoom(int node, WorkerRequest request) {
         return request.networkMbps() <= Math.max(0, freeNetworkMbps[node])
-                && request.scratchMib() <= Math.max(0, freeScratchMib[node]);
+                && request.scratchMib() <= Math.max(0, freeScratchMib[node])
+                && freeNamed[node].covers(request.named());
     }
 
     /// {@return whether all of it is free that an allocation holds beyond shares, CPU and memory,
@@ -146,6 +163,7 @@ public final class Specials {
         int node = wanted.nodeId();
         return wanted.networkMbps() >= 0
                 && wanted.scratchMib() >= 0
+                && (wanted.named().isEmpty() || freeNamed[node].covers(wanted.named()))
                 && (wanted.networkMbps() == 0 || wanted.networkMbps() <= freeNetworkMbps[node])
                 && (wanted.scratchMib() == 0 || wanted.scratchMib() <= freeScratchMib[node]);
     }
@@ -172,7 +190,8 @@ public final class Specials {
                 held.networkMbps() >= 0
                         && held.scratchMib() >= 0
                         && held.networkMbps() <= heldNetworkMbps(node)
-                        && held.scratchMib() <= heldScratchMib(node);
+                        && held.scratchMib() <= heldScratchMib(node)
+                        && heldNamed(node).covers(held.named());
         if (held.migSlices() == 0) {
             return host;
         }
@@ -273,7 +292,8 @@ public final class Specials {
         }
         long sum =
                 StatePrint.ofIo(freeNetworkMbps[node], freeScratchMib[node], loadMilliwatts[node])
-                        + StatePrint.ofCondition(conditions[node]);
+                        + StatePrint.ofCondition(conditions[node])
+                        + Fingerprint.of(freeNamed[node]);
         for (int gpu = 0; gpu < slices[node].length; gpu++) {
             sum += StatePrint.ofSlices(gpu, slices[node][gpu]);
         }
@@ -286,6 +306,10 @@ public final class Specials {
         scratchMib = Arrays.copyOf(scratchMib, size);
         freeNetworkMbps = Arrays.copyOf(freeNetworkMbps, size);
         freeScratchMib = Arrays.copyOf(freeScratchMib, size);
+        named = Arrays.copyOf(named, size);
+        Arrays.fill(named, before, size, NamedResources.NONE);
+        freeNamed = Arrays.copyOf(freeNamed, size);
+        Arrays.fill(freeNamed, before, size, NamedResources.NONE);
         idleWatts = Arrays.copyOf(idleWatts, size);
         loadMilliwatts = Arrays.copyOf(loadMilliwatts, size);
         slices = Arrays.copyOf(slices, size);

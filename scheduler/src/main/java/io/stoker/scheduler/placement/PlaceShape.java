@@ -35,6 +35,7 @@ public final class PlaceShape {
                 && given.memoryMib() == wanted.memoryMib()
                 && given.networkMbps() == wanted.networkMbps()
                 && given.scratchMib() == wanted.scratchMib()
+                && given.named().equals(wanted.named())
                 && given.powerWatts() == wanted.powerWatts()
                 && (gpus.wantsMig()
                         ? Integer.bitCount(given.migSlices()) * GpuRequest.WHOLE_MILLI

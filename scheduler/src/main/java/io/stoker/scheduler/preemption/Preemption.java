@@ -288,6 +288,7 @@ public final class Preemption {
                 shape.key().topology().isNone()
                         && worker.networkMbps() == 0
                         && worker.scratchMib() == 0
+                        && worker.named().isEmpty()
                         && !free.power().active();
         if (leastOtherwise && view.isPlain() && !shape.isExpired()) {
             miss =

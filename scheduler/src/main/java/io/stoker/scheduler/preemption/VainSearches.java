@@ -71,6 +71,7 @@ final class VainSearches {
                 && one.memoryMib() <= other.memoryMib()
                 && one.networkMbps() <= other.networkMbps()
                 && one.scratchMib() <= other.scratchMib()
+                && other.named().covers(one.named())
                 && one.powerWatts() == other.powerWatts();
     }
 

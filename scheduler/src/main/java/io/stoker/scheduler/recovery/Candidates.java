@@ -222,13 +222,7 @@ final class Candidates {
             return Optional.empty();
         }
         List<Allocation> taken =
-                workers.stream()
-                        .map(free::freePart)
-                        .filter(part ->
-                                part.gpuMask() != 0
-                                        || part.cpuMilli() != 0
-                                        || part.memoryMib() != 0)
-                        .toList();
+                workers.stream().map(free::freePart).filter(Allocation::holdsAnything).toList();
         return Optional.of(new Candidate(Strategy.RESTART, cost(gang, workers), workers, taken));
     }
 

@@ -78,6 +78,7 @@ public record WorkMix(List<Kind> kinds) {
         return worker.memoryMib() == 0
                         && worker.networkMbps() == 0
                         && worker.scratchMib() == 0
+                        && worker.named().isEmpty()
                         && worker.powerWatts() == 0
                 ? worker
                 : new WorkerRequest(worker.gpus(), worker.cpuMilli(), 0);

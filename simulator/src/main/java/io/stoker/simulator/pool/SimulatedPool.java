@@ -1,5 +1,6 @@
 package io.stoker.simulator.pool;
 
+import io.stoker.model.NamedResources;
 import io.stoker.model.PoolSpec;
 
 /// A pool of some of the world's nodes. Its first `min` nodes are up from the start.
@@ -7,4 +8,9 @@ import io.stoker.model.PoolSpec;
 /// @param spec its commands are never run
 /// @param bootMillis from the resume until the node joins
 /// @param bootFailureRatio the probability that a resumed node never joins
-public record SimulatedPool(PoolSpec spec, long bootMillis, double bootFailureRatio) {}
+public record SimulatedPool(
+        PoolSpec spec, long bootMillis, double bootFailureRatio, NamedResources named) {
+    public SimulatedPool(PoolSpec spec, long bootMillis, double bootFailureRatio) {
+        this(spec, bootMillis, bootFailureRatio, NamedResources.NONE);
+    }
+}

@@ -3,6 +3,7 @@ package io.stoker.spec.jobfile;
 import io.stoker.model.GpuRequest;
 import io.stoker.model.Isolation;
 import io.stoker.model.JobSpec;
+import io.stoker.model.NamedResources;
 import io.stoker.model.WorkerRequest;
 import io.stoker.spec.document.Fields;
 import io.stoker.spec.document.GpuNames;
@@ -37,7 +38,15 @@ final class ResourceFields {
         Optional<Fields> resources = job.map("resources");
         Fields fields = resources.orElse(job);
         if (resources.isPresent()) {
-            for (String name : List.of("gpus", "cpus", "memory", "bandwidth", "scratch", "power")) {
+            for (String name :
+                    List.of(
+                            "gpus",
+                            "cpus",
+                            "memory",
+                            "bandwidth",
+                            "scratch",
+                            "power",
+                            "requests")) {
                 if (job.has(name)) {
                     job.wrong(name, "stands beside resources; give it in one place");
                 }
@@ -61,6 +70,11 @@ final class ResourceFields {
                         .orElse(0);
         long power =
                 fields.quantity("power", "watts such as 350 or 350W", Quantities::watts).orElse(0);
+        NamedResources named =
+                fields.made(
+                        "requests",
+                        NamedResources.NONE,
+                        () -> NamedResources.of(fields.textMap("requests")));
         fields.notYet("localDisk", "local disk space is asked for with scratch");
         resources.ifPresent(Fields::finish);
         long cpuMilli = cpus.orElse(gpus.count() == 0 ? DEFAULT_CPU_MILLI : 0);
@@ -78,7 +92,10 @@ final class ResourceFields {
         return fields.made(
                 "power",
                 plain,
-                () -> plain.withIo((int) network, scratch).withPowerWatts((int) power));
+                () ->
+                        plain.withIo((int) network, scratch)
+                                .withPowerWatts((int) power)
+                                .withNamed(named));
     }
 
     private GpuRequest gpus(Fields fields) {

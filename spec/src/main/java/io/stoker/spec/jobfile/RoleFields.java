@@ -13,7 +13,7 @@ import java.util.TreeMap;
 final class RoleFields {
 
     private static final List<String> SAID_BY_ROLES =
-            List.of("gpus", "cpus", "memory", "resources");
+            List.of("gpus", "cpus", "memory", "resources", "requests");
 
     private RoleFields() {}
 

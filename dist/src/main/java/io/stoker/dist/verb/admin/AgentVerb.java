@@ -69,6 +69,7 @@ public final class AgentVerb extends NamedVerb {
                 Setting.PRIVATE_TMP,
                 Setting.GPU_SHARING,
                 Setting.NODE_LABELS,
+                Setting.NODE_RESOURCES,
                 Setting.NODE_RACK,
                 Setting.NODE_BLOCK,
                 Setting.NODE_ROW,

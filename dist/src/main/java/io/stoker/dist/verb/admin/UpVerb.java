@@ -125,6 +125,7 @@ public record UpVerb(Kind kind) implements Verb {
                 Setting.PRIVATE_TMP,
                 Setting.GPU_SHARING,
                 Setting.NODE_LABELS,
+                Setting.NODE_RESOURCES,
                 Setting.NODE_RACK,
                 Setting.NODE_BLOCK,
                 Setting.NODE_ROW,

@@ -86,7 +86,8 @@ public final class JobSpecShape {
                 Json.secondsOrNull(interactive.idleMillis()),
                 WorkerSize.optedIn(spec),
                 Notification.of(spec.environment()).map(JobSpecShape::notification).orElse(null),
-                JobFeature.UPLOAD.usedBy(spec) ? spec.environment().get(JobFiles.UPLOAD) : null);
+                JobFeature.UPLOAD.usedBy(spec) ? spec.environment().get(JobFiles.UPLOAD) : null,
+                worker.named().counts());
     }
 
     private static JobSpecification.Notify notification(Notification asked) {
@@ -210,7 +211,8 @@ public final class JobSpecShape {
                             role.worker().networkMbps(),
                             role.worker().scratchMib(),
                             role.worker().powerWatts(),
-                            Json.orNull(NodeSelector.of(spec, role.name()))));
+                            Json.orNull(NodeSelector.of(spec, role.name())),
+                            role.worker().named().counts()));
             rank += role.workers();
         }
         return roles;

@@ -19,6 +19,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /// Nodes and GPUs as JSON. One instance serves one reply.
@@ -131,7 +132,21 @@ public final class NodeShape {
                 measured.utilizationRatio(),
                 measured.maxTemperatureCelsius(),
                 measured.powerWatts(),
-                places.jobsOn(image.id()));
+                places.jobsOn(image.id()),
+                resources(image));
+    }
+
+    private Map<String, Node.Count> resources(NodeImage image) {
+        Map<String, Node.Count> all = new TreeMap<>();
+        for (var offered : image.spec().named().counts().entrySet()) {
+            long held =
+                    places.on(image.id()).stream()
+                            .mapToLong(place ->
+                                    place.worker().allocation().named().count(offered.getKey()))
+                            .sum();
+            all.put(offered.getKey(), new Node.Count(offered.getValue(), held));
+        }
+        return all;
     }
 
     private static Node.GpuCounts gpuCounts(NodeImage image) {

@@ -1,6 +1,7 @@
 package io.stoker.simulator.edge.experiment;
 
 import io.stoker.model.GpuRequest;
+import io.stoker.model.NamedResources;
 import io.stoker.model.NodeSpec;
 import io.stoker.simulator.edge.trace.LingjunTopology;
 import io.stoker.simulator.edge.trace.OpenbTrace;
@@ -12,6 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.TreeMap;
 
 /// Reads the `cluster` of an experiment: the preset `openb` or `lingjun`, a CSV node list with
 /// openb's columns, or `{nodes, gpus, type, racks, blocks, rows, island, cpus, memory}` (`island`
@@ -20,7 +22,17 @@ final class ClusterReader {
 
     private static final int MOST_NODES = 1_000_000;
     private static final List<String> KEYS =
-            List.of("nodes", "gpus", "type", "racks", "blocks", "rows", "island", "cpus", "memory");
+            List.of(
+                    "nodes",
+                    "gpus",
+                    "type",
+                    "racks",
+                    "blocks",
+                    "rows",
+                    "island",
+                    "cpus",
+                    "memory",
+                    "resources");
 
     private final TraceFolder traces;
     private final Path folder;
@@ -109,8 +121,35 @@ final class ClusterReader {
                                     1_024
                                             * fields.gigabytes("memory", false)
                                                     .orElse(node.memoryMib() / 1_024));
-            nodes.add(node.withCapacity(cpuMilli, memoryMib));
+            nodes.add(
+                    node.withCapacity(cpuMilli, memoryMib).toBuilder()
+                            .named(resources(fields))
+                            .build());
         }
         return nodes;
+    }
+
+    /// Reads `resources: {efa: 4}`.
+    static NamedResources resources(Section fields) {
+        Tree tree = fields.tree("resources").orElse(null);
+        if (tree == null) {
+            return NamedResources.NONE;
+        }
+        if (!(tree instanceof Tree.Entries map)) {
+            throw fields.wrong("resources", "counts such as {efa: 4}");
+        }
+        var counts = new TreeMap<String, String>();
+        map.values()
+                .forEach(entry ->
+                        counts.put(
+                                entry.key(),
+                                entry.value() instanceof Tree.Scalar count
+                                        ? count.text()
+                                        : entry.value().described()));
+        try {
+            return NamedResources.of(counts);
+        } catch (IllegalArgumentException wrong) {
+            throw new ExperimentException(tree.mark(), "resources: " + wrong.getMessage());
+        }
     }
 }

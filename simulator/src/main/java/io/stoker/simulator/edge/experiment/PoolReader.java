@@ -21,6 +21,7 @@ final class PoolReader {
                     "type",
                     "cpus",
                     "memory",
+                    "resources",
                     "boot",
                     "bootFailures",
                     "idle",
@@ -62,15 +63,18 @@ final class PoolReader {
     /// Each pool is one rack.
     private static Stream<NodeSpec> nodes(List<SimulatedPool> pools) {
         return pools.stream()
-                .map(SimulatedPool::spec)
-                .flatMap(pool -> {
+                .flatMap(simulated -> {
+                    PoolSpec pool = simulated.spec();
                     PoolSpec.Shape shape = pool.shape().orElseThrow();
                     return pool.nodeNames().stream()
                             .map(name ->
                                     NodeSpec.simulated(name, shape.gpus(), shape.gpuType())
                                             .withCapacity(shape.cpuMilli(), shape.memoryMib())
                                             .in(pool.name(), pool.name())
-                                            .inRow(pool.name()));
+                                            .inRow(pool.name())
+                                            .toBuilder()
+                                            .named(simulated.named())
+                                            .build());
                 });
     }
 
@@ -113,7 +117,11 @@ final class PoolReader {
                                     fields.duration("cooldown").orElse(times.cooldownMillis()),
                                     timeout,
                                     times.commandTimeoutMillis()));
-            return new SimulatedPool(spec, boot, fields.number("bootFailures", 0, 1).orElse(0));
+            return new SimulatedPool(
+                    spec,
+                    boot,
+                    fields.number("bootFailures", 0, 1).orElse(0),
+                    ClusterReader.resources(fields));
         } catch (IllegalArgumentException refused) {
             throw new ExperimentException(
                     entry.keyMark(), "pools.%s: %s".formatted(entry.key(), refused.getMessage()));

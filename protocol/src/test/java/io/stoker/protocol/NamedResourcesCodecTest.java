@@ -1,0 +1,23 @@
+package io.stoker.protocol;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.stoker.model.Allocation;
+import io.stoker.model.NamedResources;
+import io.stoker.model.NodeSpec;
+import io.stoker.model.WorkerRequest;
+import org.junit.jupiter.api.Test;
+
+class NamedResourcesCodecTest {
+    @Test
+    void nodesRequestsAndAllocationsKeepThem() throws MalformedException {
+        NamedResources named = NamedResources.parse("efa=4,fpga=1");
+        NodeSpec node = NodeSpec.simulated("n", 1, "H100").toBuilder().named(named).build();
+        WorkerRequest request = WorkerRequest.gpus(1).withNamed(named);
+        Allocation held = Allocation.of(0, 0, 1, 0, request);
+
+        assertThat(WordsCodec.decode(WordsCodec.encode(node)).named()).isEqualTo(named);
+        assertThat(ResourceCodec.decode(ResourceCodec.encode(request)).named()).isEqualTo(named);
+        assertThat(WordsCodec.decode(WordsCodec.encode(held)).named()).isEqualTo(named);
+    }
+}
