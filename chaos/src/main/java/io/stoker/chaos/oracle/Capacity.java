@@ -33,6 +33,9 @@ public record Capacity(
         List<NodeSpec> added,
         Collection<String> excluded) {
 
+    private static final Comparator<NodeSpec> BY_POWER =
+            Comparator.comparingDouble(node -> new FreeNode(node).watts());
+
     public static Capacity of(ClusterState state, long now) {
         List<Worker> holders =
                 state.nodes().stream().flatMap(node -> node.holders().stream()).toList();
@@ -81,11 +84,8 @@ public record Capacity(
 
     /// {@return the fewest places with which a job starts}
     public int size(JobSpec job) {
-        if (state.policy().elastic() && job.allowsSize(job.leastWorkers())) {
-            return job.leastWorkers();
-        }
-        int wanted = job.elastic().wantedWorkers();
-        return wanted > 0 && wanted < job.workers() ? wanted : job.places();
+        boolean flexible = state.policy().elastic() || job.elastic().wantedWorkers() > 0;
+        return flexible && job.allowsSize(job.leastWorkers()) ? job.leastWorkers() : job.places();
     }
 
     public long gpuMilli(JobSpec job) {
@@ -98,18 +98,28 @@ public record Capacity(
         return millis == 0 ? Long.MAX_VALUE : now + millis;
     }
 
+    /// {@return whether the gang has room even if it gets the GPUs that draw the most power}
     public boolean fits(Job job) {
+        return fits(job, BY_POWER.reversed());
+    }
+
+    /// {@return whether it has room if it gets those that draw the least}
+    public boolean mayFit(Job job) {
+        return fits(job, BY_POWER);
+    }
+
+    private boolean fits(Job job, Comparator<NodeSpec> order) {
         TopologyRules rules = job.spec().topology();
         boolean insists = now <= job.pending().waitsSince() + rules.preferredForMillis();
         Level level =
                 rules.preferred().filter(_ -> insists).or(rules::required).orElse(Level.CLUSTER);
         if (level == Level.CLUSTER) {
-            return fits(job, _ -> true);
+            return fits(job, order, _ -> true);
         }
         return nodes().map(node -> PowerBudget.domainOf(level, node))
                 .distinct()
                 .anyMatch(domain ->
-                        fits(job, node -> PowerBudget.domainOf(level, node).equals(domain)));
+                        fits(job, order, node -> PowerBudget.domainOf(level, node).equals(domain)));
     }
 
     /// {@return the nodes that could take a worker of this job if they were empty}
@@ -124,10 +134,11 @@ public record Capacity(
                 .toList();
     }
 
-    private boolean fits(Job job, Predicate<NodeSpec> domain) {
+    private boolean fits(Job job, Comparator<NodeSpec> order, Predicate<NodeSpec> domain) {
         JobSpec spec = job.spec();
         List<FreeNode> free = new ArrayList<>();
-        nodes().forEach(node -> free.add(free(job, node)));
+        (state.powerBudgets().isEmpty() ? nodes() : nodes().sorted(order))
+                .forEach(node -> free.add(free(job, node)));
         // The largest workers come first.
         List<Integer> ranks = new ArrayList<>();
         for (int rank = 0; rank < size(spec); rank++) {

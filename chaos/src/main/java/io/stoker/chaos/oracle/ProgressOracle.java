@@ -35,7 +35,7 @@ public final class ProgressOracle {
                         .filter(job ->
                                 queues.limitsAllow(job.spec())
                                         && queues.throttleAllows(job, 1)
-                                        && empty.fits(job))
+                                        && empty.mayFit(job))
                         .toList();
     }
 
@@ -50,7 +50,7 @@ public final class ProgressOracle {
 
     /// {@return whether the job is within its quota, and borrowers hold what it needs}
     public boolean mustReclaim(Job job) {
-        if (policy.preemption().equals("off")
+        if (!mayPreempt(job)
                 || !quotas.within(job.spec())
                 || !quotas.anyCovers(job.spec().queue(), job.spec().totalGpuMilli())) {
             return false;
@@ -70,7 +70,7 @@ public final class ProgressOracle {
 
     /// {@return whether jobs of lower priority hold the GPUs or the quota that the job needs}
     public boolean mustPreempt(Job job) {
-        return !policy.preemption().equals("off")
+        return mayPreempt(job)
                 && policy.order().equals("priority")
                 && startsOn(
                         cluster.without(victim ->
@@ -80,6 +80,13 @@ public final class ProgressOracle {
                                         && (victim.spec().queue().equals(job.spec().queue())
                                                 || !quotas.apply(victim.spec().queue()))),
                         job);
+    }
+
+    /// Gangs are stopped only for a whole gang, whereas [Capacity] fits an elastic one at its
+    /// minimum.
+    private boolean mayPreempt(Job job) {
+        return !policy.preemption().equals("off")
+                && cluster.size(job.spec()) == job.spec().places();
     }
 
     private boolean preemptible(Job job) {
@@ -142,7 +149,8 @@ public final class ProgressOracle {
             if (!policy.backfill().equals("none") && window.endAt() < cluster.endAt(job)) {
                 Capacity later = cluster.empty().at(window.endAt());
                 cluster.waiting().stream()
-                        .filter(other -> other != job && !cluster.fits(other) && later.fits(other))
+                        .filter(other ->
+                                other != job && !cluster.fits(other) && later.mayFit(other))
                         .forEach(other -> nodes.addAll(later.usable(other)));
             }
         }

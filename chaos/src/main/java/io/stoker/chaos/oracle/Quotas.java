@@ -55,6 +55,7 @@ public record Quotas(Capacity cluster) {
 
     private static boolean mayBorrow(Job job) {
         return job.spec().preemption().preemptible()
+                && job.promise() == null
                 && job.spec().preemption().minRunMillis() < HOUR;
     }
 

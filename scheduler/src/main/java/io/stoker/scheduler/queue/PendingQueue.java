@@ -463,8 +463,12 @@ public final class PendingQueue {
     /// @param jobs by [#asideKey]; they replace those with this kind of reason
     public void setAside(Class<?> kind, Map<Long, ? extends PendingReason> jobs) {
         var next = new TreeMap<>(setAside);
-        changes += next.values().removeIf(kind::isInstance) ? 1 : 0;
+        next.values().removeIf(kind::isInstance);
         next.putAll(jobs);
+        if (!next.equals(setAside)) {
+            changes++;
+            promises().plannedStartsChanged();
+        }
         setAside = next;
     }
 

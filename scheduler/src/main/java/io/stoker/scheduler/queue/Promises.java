@@ -70,6 +70,7 @@ public final class Promises {
     private final Basis[] bases =
             Stream.of(Realm.values()).map(_ -> new Basis()).toArray(Basis[]::new);
     private long broken;
+    private long cancelledStarts;
 
     /// {@return the promises of a realm, the soonest first; read only}
     public List<Promise> all(Realm realm) {
@@ -162,19 +163,24 @@ public final class Promises {
         return bases[realm.ordinal()];
     }
 
+    /// A planned start was held back, so the time that it would have taken is free again.
+    void plannedStartsChanged() {
+        cancelledStarts++;
+    }
+
     /// Takes note of what promises are made on.
     ///
     /// @return whether room may have come up that was not foreseen
     public boolean rebase(Realm realm, long earlyEnds, int openNodes, boolean counted) {
         Basis basis = basis(realm);
         boolean changed =
-                basis.earlyEnds != earlyEnds
+                basis.earlyEnds != earlyEnds + cancelledStarts
                         || basis.openNodes != openNodes
                         || basis.counted != counted;
         if (basis.counted != counted) {
             clear(realm);
         }
-        basis.earlyEnds = earlyEnds;
+        basis.earlyEnds = earlyEnds + cancelledStarts;
         basis.openNodes = openNodes;
         basis.counted = counted;
         return changed;

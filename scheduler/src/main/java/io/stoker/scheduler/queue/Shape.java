@@ -40,21 +40,25 @@ public final class Shape extends IndexedHeap.Item<Shape> {
 
         /// @param perUser whether the queue tells its users apart; where it does not, `user` is ""
         public static Key of(JobSpec spec, List<Integer> avoidNodes, boolean perUser) {
-            return new Key(
-                    spec.realm(),
-                    spec.workers(),
-                    spec.worker(),
-                    spec.queue(),
-                    perUser ? spec.user() : "",
-                    avoidNodes,
-                    spec.topology(),
-                    spec.roles(),
-                    throttled(spec),
-                    spec.elastic(),
-                    // A budget admits a job without a run time while anything is left.
-                    perUser && spec.time().estimateMillis() == 0
-                            ? Rules.scope(spec) + "untimed"
-                            : Rules.scope(spec));
+            Key whole =
+                    new Key(
+                            spec.realm(),
+                            spec.workers(),
+                            spec.worker(),
+                            spec.queue(),
+                            perUser ? spec.user() : "",
+                            avoidNodes,
+                            spec.topology(),
+                            spec.roles(),
+                            throttled(spec),
+                            spec.elastic(),
+                            // A budget admits a job without a run time while anything is left.
+                            perUser && spec.time().estimateMillis() == 0
+                                    ? Rules.scope(spec) + "untimed"
+                                    : Rules.scope(spec));
+            // No search may find more places than a person has scaled the job to.
+            int wanted = spec.elastic().wantedWorkers();
+            return wanted > 0 && wanted < spec.workers() ? whole.withoutSpares(wanted) : whole;
         }
 
         /// {@return the array whose throttle may keep the job, 0 for none}
