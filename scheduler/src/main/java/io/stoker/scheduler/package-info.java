@@ -17,11 +17,10 @@
 /// in a transaction, because a copy would cost more than the cycle.
 ///
 /// A `Cycle` settles claims and promises, then passes over each realm (`RealmPass`). A walk picks
-/// the next job, and a `JobTrial` asks `QueueGate` (limits, quotas, budgets), `WindowView`
-/// (reservations), a `TimeGuard` (backfilling, promises), the `Placer` and `PowerGate`. A job
-/// without room may get it from `ElasticShrink`, then `Preemption`, then `Defragmentation`.
-/// `ElasticGrowth` takes what is left. Looking ahead vacates `RunningJobs` in the same transaction
-/// and asks the same `Placer`.
+/// the next job, and a `JobTrial` asks the `Rules`, the `Protection` against starvation, a
+/// `TimeGuard` (backfilling) and the `Placer`. A job without room may get it from `ElasticShrink`,
+/// then `Preemption`, then `Defragmentation`. `ElasticGrowth` takes what is left. Looking ahead
+/// vacates `RunningJobs` in the same transaction and asks the same `Placer`.
 @NullMarked
 package io.stoker.scheduler;
 

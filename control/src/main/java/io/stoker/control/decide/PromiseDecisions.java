@@ -9,6 +9,7 @@ import io.stoker.model.FeatureLevel;
 import io.stoker.model.JobSpec;
 import io.stoker.model.JobState;
 import io.stoker.model.Level;
+import io.stoker.model.PendingReason;
 import io.stoker.model.Promise;
 import io.stoker.model.Rejection;
 import io.stoker.model.TimeRules;
@@ -96,18 +97,27 @@ final class PromiseDecisions {
 
     private static Rejection infeasible(
             ClusterState state, long id, JobSpec spec, PromiseSearch.Found found) {
-        String why =
-                found.expired()
-                        ? "the search for a place gave up"
-                        : found.obstacle().isPresent()
-                                ? found.obstacle().get().message()
-                                : found.promise().isPresent()
-                                        ? "until then running jobs and promises to others hold its place"
-                                        : state.pools().anySuspended(spec.realm())
-                                                ? "the nodes that are up have no certain place for it, and suspended nodes guarantee none; raise the --min of their pool"
-                                                : "jobs without a time limit hold what it needs";
+        String why = obstacle(state, spec, found);
         return new Rejection.DeadlineInfeasible(
                 id, spec.time().deadlineAt(), found.promise().map(Promise::endAt).orElse(0L), why);
+    }
+
+    /// The text is stored with the job, so older feature levels keep theirs.
+    private static String obstacle(ClusterState state, JobSpec spec, PromiseSearch.Found found) {
+        if (found.expired()) {
+            return "the search for a place gave up";
+        }
+        if (found.promise().isEmpty()
+                && state.featureLevel() >= FeatureLevel.RULES
+                && state.pools().anySuspended(spec.realm())) {
+            return "the nodes that are up have no certain place for it, and suspended nodes guarantee none; raise the --min of their pool";
+        }
+        return found.obstacle()
+                .map(PendingReason::message)
+                .orElse(
+                        found.promise().isPresent()
+                                ? "until then running jobs and promises to others hold its place"
+                                : "jobs without a time limit hold what it needs");
     }
 
     /// {@return why the deadline of a job of a workflow can not be; nothing is promised to one}

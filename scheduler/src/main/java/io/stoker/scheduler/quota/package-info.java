@@ -1,4 +1,4 @@
-/// Limits, quotas, budgets and fair shares of queues.
+/// The arithmetic of quotas, reclaim and fair shares of queues.
 @NullMarked
 package io.stoker.scheduler.quota;
 
