@@ -112,7 +112,10 @@ final class RandomCommands extends RandomCluster {
                     new IssuerUserCommand.LinkIssuerUser(
                             at, new IssuerUser("ada", "https://a", "" + number()));
             case 53 -> List.copyOf(ServiceExamples.commands(at).values()).get(draws.below(7));
-            case 54 -> List.copyOf(PoolExamples.commands(at).values()).get(draws.below(10));
+            case 54 -> {
+                var examples = List.copyOf(PoolExamples.commands(at).values());
+                yield examples.get(draws.below(examples.size()));
+            }
             case 56 ->
                     new Command.ReportForeignUse(
                             at, draws.below(99), draws.below(9), draws.below(9_999), number());
