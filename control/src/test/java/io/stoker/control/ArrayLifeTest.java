@@ -13,6 +13,7 @@ import io.stoker.model.DependencyRules;
 import io.stoker.model.DependencyRules.Condition;
 import io.stoker.model.DependencyRules.Kind;
 import io.stoker.model.Event;
+import io.stoker.model.FeatureLevel;
 import io.stoker.model.JobImage;
 import io.stoker.model.JobSpec;
 import io.stoker.model.JobState;
@@ -329,8 +330,12 @@ class ArrayLifeTest {
     }
 
     @Test
-    void forgottenTasksStayCounted() {
+    void forgottenTasksStayCountedAndAStuckWorkerKeepsOnlyItsOwnJob() {
         t.joinReal("n", 8, 0);
+        t.ask(new Command.RaiseFeatureLevel(t.now, FeatureLevel.RULES));
+        long stuck = t.submit(PoolStage.gang(1, 1));
+        t.startAll(stuck);
+        t.ask(new Command.CancelJob(t.now, stuck, "ada", ""));
         int tasks = Limits.FINISHED_JOBS_KEPT + 5;
         long array = submit("0-" + (tasks - 1));
 
@@ -341,6 +346,7 @@ class ArrayLifeTest {
         assertThat(t.state().jobImage(task(array, 0))).isEmpty();
         assertThat(t.stateOf(array)).isEqualTo(JobState.COMPLETED);
         assertThat(t.job(array).tasks().orElseThrow().ended(JobState.COMPLETED)).isEqualTo(tasks);
+        assertThat(t.stateOf(stuck)).isEqualTo(JobState.CANCELLED);
     }
 
     @Test

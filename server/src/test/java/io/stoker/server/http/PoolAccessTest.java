@@ -38,4 +38,22 @@ class PoolAccessTest {
             }
         }
     }
+
+    @Test
+    void anOperatorDrainsASuspendedNodeWhichIsListedOnlyOnRequest() {
+        try (Door door = new Door()) {
+            door.server.cluster.ask(at -> new Command.RaiseFeatureLevel(at, FeatureLevel.NEWEST));
+            door.post(door.let("root", AccessRole.ADMIN), PATH, POOL);
+            String otto = door.let("otto", AccessRole.OPERATOR);
+
+            assertThat(
+                            door.post(otto, "/api/v1/nodes/gpu-1/drain", "{\"reason\":\"new fan\"}")
+                                    .status())
+                    .isEqualTo(200);
+            assertThat(door.get(otto, "/api/v1/nodes?state=suspended").body())
+                    .contains("gpu-1", "SUSPENDED", "new fan");
+            assertThat(door.get(otto, "/api/v1/nodes").body()).doesNotContain("gpu-1");
+            assertThat(door.get(otto, "/api/v1/nodes/gpu-1").status()).isEqualTo(404);
+        }
+    }
 }
