@@ -101,10 +101,11 @@ public enum PlantedBug {
             gives("scheduler.quota.QuotaTree", "define", "borrowGpuMilli", -1L)),
     LIMIT_IGNORED(
             "a queue holds more than its limit",
-            gives("scheduler.quota.QueueGate", "refusesQueue", "over", 0)),
+            gives("scheduler.rule.JobLimitRule", "refuses", "over", 0)),
     ELASTIC_GANG_PASSES_LIMIT(
-            "an elastic gang that stops others starts larger than its queue allows",
-            gives("scheduler.MadeRoom", "makes", "active", 0)),
+            "a gang that stops others starts larger than its queue allows",
+            givesNothing("scheduler.preemption.Preemption", "makeRoom", "refuses"),
+            givesNothing("control.decide.PlanLimits", "refusals", "refusesWithout")),
     PRIORITY_IGNORED(
             "a job is stopped for one of a lower priority",
             gives("scheduler.order.Orders$Priority", "major", "priority", 0),
@@ -116,7 +117,7 @@ public enum PlantedBug {
             "a drained node gets new work", gives("control.state.Node", "open", "drained", 0)),
     QUARANTINE_IGNORED(
             "a GPU that failed gets new work",
-            skips("control.state.Evolver", "refreshFaultyGpus", "setFaulty")),
+            skips("control.state.Evolver", "nodeChanged", "setFaulty")),
     QUARANTINE_WITHOUT_LIMIT(
             "automation takes any number of nodes out of service",
             gives("control.decide.NodeDecisions", "fault", "mayQuarantine", 1)),
@@ -145,6 +146,22 @@ public enum PlantedBug {
     LOST_AFTER_IGNORED(
             "a job that outlives its node's lease is started elsewhere at once",
             gives("control.decide.LeaseDecisions", "lost", "millis", 0L)),
+    PLANNER_SKIPS_A_RULE(
+            "the planner skips the limits that the commit checks",
+            "plan-refused",
+            givesNothing("scheduler.placement.StartSizes", "refuses", "refuses")),
+    PROTECTION_TOO_WIDE(
+            "a protected job also keeps nodes that it may not use",
+            "waits-beside-idle-gpus",
+            gives("scheduler.Protection", "protect", "strict", 1)),
+    SELECTOR_NOT_PROTECTED(
+            "a job is not protected while nodes that it may not use have room",
+            "starved",
+            skips("scheduler.JobTrial", "leaveOut", "refused")),
+    QUOTA_NOT_RECLAIMED(
+            "a borrower keeps what the quota's owner needs",
+            "quota-not-returned",
+            gives("scheduler.quota.ReclaimRule", "mayReclaim", "anyMatch", 0)),
     CLAIM_DROPPED(
             "victims are stopped, and the place that they cleared is given up",
             "preempted-in-vain",

@@ -21,6 +21,9 @@ import java.util.function.Predicate;
 /// Reads, runs and shrinks the scripts of feature trials.
 public final class Scripts implements SeedRunner {
 
+    /// How much later than the original a shrunk script may fail.
+    private static final long SHRINK_MARGIN_MILLIS = 600_000;
+
     @Override
     public String run(long seed) {
         return run(ScriptDraw.of(seed), FeatureTrial.Trace.NONE).violation().orElse("");
@@ -42,8 +45,13 @@ public final class Scripts implements SeedRunner {
 
     /// {@return few lines, with few keys in each job, that end in a violation of the same kind}
     public static List<String> shrink(List<String> script, Verdict verdict) {
-        Predicate<List<String>> fails =
-                lines -> run(lines, FeatureTrial.Trace.NONE).kind().equals(verdict.kind());
+        FeatureTrial.Trace cutOff =
+                (millis, _) -> {
+                    if (millis > verdict.at() + SHRINK_MARGIN_MILLIS) {
+                        throw new Violation("outlasted the violation");
+                    }
+                };
+        Predicate<List<String>> fails = lines -> run(lines, cutOff).kind().equals(verdict.kind());
         List<String> lines = new ArrayList<>(Shrinking.least(script, fails));
         for (int index = 0; index < lines.size(); index++) {
             List<String> keys = List.of(lines.get(index).split("; "));

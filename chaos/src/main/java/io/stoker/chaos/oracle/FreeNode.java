@@ -4,6 +4,7 @@ import io.stoker.model.Allocation;
 import io.stoker.model.GpuPower;
 import io.stoker.model.GpuRequest;
 import io.stoker.model.GpuSpec;
+import io.stoker.model.NamedResources;
 import io.stoker.model.NodeSpec;
 import io.stoker.model.WorkerRequest;
 
@@ -17,6 +18,7 @@ final class FreeNode {
     private long cpuMilli;
     private long memoryMib;
     private double watts;
+    private NamedResources usedNamed = NamedResources.NONE;
 
     FreeNode(NodeSpec spec) {
         this.spec = spec;
@@ -36,6 +38,7 @@ final class FreeNode {
     }
 
     void hold(Allocation held) {
+        usedNamed = usedNamed.plus(held.named(), 1);
         cpuMilli -= held.cpuMilli();
         memoryMib -= held.memoryMib();
         for (int gpu = 0; gpu < usedMilli.length; gpu++) {
@@ -67,7 +70,8 @@ final class FreeNode {
         }
         if (Long.bitCount(mask) < wanted.count()
                 || worker.cpuMilli() > cpuMilli
-                || worker.memoryMib() > memoryMib) {
+                || worker.memoryMib() > memoryMib
+                || !spec.named().covers(usedNamed.plus(worker.named(), 1))) {
             return false;
         }
         hold(Allocation.of(0, 0, mask, slices, worker));

@@ -72,6 +72,10 @@ public final class ProgressOracle {
     public boolean mustPreempt(Job job) {
         return mayPreempt(job)
                 && policy.order().equals("priority")
+                // A job that has run before does not preempt in order to borrow.
+                && (job.attemptCount() == 0
+                        || !quotas.apply(job.spec().queue())
+                        || quotas.within(job.spec()))
                 && startsOn(
                         cluster.without(victim ->
                                 preemptible(victim)

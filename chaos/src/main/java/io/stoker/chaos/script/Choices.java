@@ -23,7 +23,7 @@ final class Choices {
         busy = chance(0.2);
         nodes = busy ? oneOf(2, 3) : oneOf(2, 3, 4, 6);
         gpus = busy ? 4 : oneOf(4, 8);
-        double share = busy ? 0.15 : oneOf(0.25, 0.5, 0.75);
+        double share = busy ? 0.15 : oneOf(0.25, 0.45, 0.65);
         Stream.of(Feature.values()).filter(_ -> chance(share)).forEach(features::add);
         // Capabilities matter in the real realm only, and an experiment's pools and services are
         // simulated.

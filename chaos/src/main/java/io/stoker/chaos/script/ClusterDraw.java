@@ -39,7 +39,15 @@ final class ClusterDraw {
     }
 
     List<String> lines() {
-        lines.add("cluster: {nodes: " + draw.nodes + ", gpus: " + draw.gpus + ", racks: 2}");
+        lines.add(
+                "cluster: {nodes: "
+                        + draw.nodes
+                        + ", gpus: "
+                        + draw.gpus
+                        + ", racks: 2"
+                        + (draw.has(Feature.NAMED_RESOURCES)
+                                ? ", resources: {efa: 3, fpga: 1}}"
+                                : "}"));
         var values = policy(draw).iterator();
         Stream.of("order", "place", "backfill", "preemption", "defragment", "elastic")
                 .forEach(key -> lines.add(key + ": " + values.next()));
@@ -63,13 +71,16 @@ final class ClusterDraw {
                 "powerBudgets: [{level: cluster, watts: " + (draw.nodes * draw.gpus * 550) + "}]");
         add(
                 draw.has(Feature.POOLS),
-                "pools: {cloud: {min: %s, max: %s, gpus: %s, type: %s, boot: 90s, bootFailures: %s}}"
+                "pools: {cloud: {min: %s, max: %s, gpus: %s, type: %s, boot: 90s, bootFailures: %s%s}}"
                         .formatted(
                                 draw.oneOf(0, 0, 1),
                                 draw.oneOf(2, 3),
                                 draw.gpus,
                                 draw.oneOf("H100", "A100"),
-                                draw.oneOf("0", "0", "0.25")));
+                                draw.oneOf("0", "0", "0.25"),
+                                draw.uses(Feature.NAMED_RESOURCES, 0.5)
+                                        ? ", resources: {efa: 2}"
+                                        : ""));
         add(
                 draw.has(Feature.SERVICES),
                 "services: {chat: {gpus: %s, memory: 8GiB, rightSize: true, replicas: {min: %s, max: 4, target: {rate: 8}}, load: {rates: [4, 30, 0, 14], step: 14m}}}"

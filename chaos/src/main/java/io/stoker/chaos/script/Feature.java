@@ -21,6 +21,7 @@ enum Feature {
     MIG,
     ROLES,
     HOST_RESOURCES,
+    NAMED_RESOURCES,
     CHECKPOINTS,
     PROTECTED_JOBS,
     DEPENDENCIES,

@@ -31,7 +31,7 @@ final class JobDraw {
 
     /// @param number of the job; it may depend on those with lower numbers
     static String any(Choices draw, int number) {
-        int seconds = draw.busy ? 200 : draw.oneOf(45, 240, 700, 1_300);
+        int seconds = draw.busy ? 200 : draw.oneOf(45, 240, 500, 1_000);
         var job = new JobDraw(draw, seconds);
         job.size(seconds);
         job.options(number);
@@ -49,6 +49,12 @@ final class JobDraw {
         } else {
             keys.add("workers: " + workers);
             keys.add("gpus: " + gpus());
+            add(
+                    Feature.NAMED_RESOURCES,
+                    0.3,
+                    "requests: {efa: 1}",
+                    "requests: {efa: 2}",
+                    "requests: {efa: 1, fpga: 1}");
             if (draw.uses(Feature.RIGHT_SIZING, 0.3)) {
                 keys.addAll(List.of("cpus: 12", "memory: 90GiB", "rightSize: true"));
             } else {

@@ -43,7 +43,7 @@ public final class ScriptDraw {
 
     private void jobs() {
         int at = 1;
-        for (int number = 0; number < (draw.busy ? 5 : 22); number++) {
+        for (int number = 0; number < (draw.busy ? 5 : 20); number++) {
             at += draw.below(draw.busy ? 500 : 150);
             String job = "j" + number;
             steps.add(new Step(at, "submit " + job + " " + JobDraw.any(draw, number)));

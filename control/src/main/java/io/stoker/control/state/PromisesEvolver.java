@@ -12,7 +12,14 @@ final class PromisesEvolver {
     private PromisesEvolver() {}
 
     static void set(ClusterState state, Job job, Promise promise) {
+        boolean first = job.promise == null;
         job.promise = promise;
+        if (first && job.listed()) {
+            // The queue must see that the job is no longer preemptible, as it would after a
+            // snapshot.
+            state.pending.remove(job.id);
+            Evolver.reindex(state, job);
+        }
         keepPlace(state, job);
     }
 

@@ -186,7 +186,11 @@ final class ConservativeBackfill implements TimeGuard {
         Timetable table = plan().table();
         Optional<Promise> own = promises.of(room.realm(), job.job().jobId());
         boolean waits = own.isPresent() && !forward() && own.get().startAt() > room.now();
-        return waits ? Room.NONE : table.hold(job, own);
+        // A promise is for the whole gang under the rules of that time: it may fit earlier without
+        // unforeseen room.
+        return waits && room.view().isPlain() && !job.shape().key().elastic().active()
+                ? Room.NONE
+                : table.hold(job, own);
     }
 
     @Override

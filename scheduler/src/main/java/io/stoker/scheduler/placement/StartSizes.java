@@ -94,7 +94,8 @@ public final class StartSizes {
                 return outcome;
             }
             int next = spec.largestSize(Math.min(size - 1, outcome.fitted()));
-            if (next == 0) {
+            // A power budget refuses a gang whole, without saying how many workers would fit.
+            if (next == 0 && size == least(gang)) {
                 return outcome;
             }
             size = next;
