@@ -74,7 +74,7 @@ class ReclaimLifeTest {
         assertThat(stopped()).hasSize(4);
         assertThat(victims).allMatch(job -> t.stateOf(job) == JobState.PENDING);
         long more = t.submit(job("a", 1).withPriority(1_000));
-        assertThat(stopped()).hasSize(4);
+        assertThat(stopped()).as("only its own queue yields").hasSize(5).endsWith(owner);
         assertThat(t.stateOf(more)).isEqualTo(JobState.PENDING);
     }
 

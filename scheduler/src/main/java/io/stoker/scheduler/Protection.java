@@ -110,7 +110,15 @@ final class Protection {
             return Effect.NONE;
         }
         own.andNot(keptNodes);
-        return own.isEmpty() ? Effect.ALL_NODES : Effect.SOME_NODES;
+        Target target = demand.target(cycle.free);
+        boolean full =
+                target.wholeGpus()
+                        && !takesHeld()
+                        && own.stream()
+                                .allMatch(node ->
+                                        Long.bitCount(cycle.free.table().usable(node))
+                                                < gpus.count());
+        return own.isEmpty() || full ? Effect.ALL_NODES : Effect.SOME_NODES;
     }
 
     /// {@return whether nodes are kept from jobs of this demand}
@@ -136,10 +144,10 @@ final class Protection {
             return true;
         }
         Target target = demand.target(cycle.free);
-        boolean takesHeld = cycle.preemption.isPresent() || cycle.policy.elastic();
+
         if (applied.add(demand)) {
             BitSet hidden = cycle.view.kept().nodesOf("");
-            if (takesHeld || !target.wholeGpus()) {
+            if (takesHeld() || !target.wholeGpus()) {
                 hidden.or(keptNodes);
             } else {
                 // Full nodes need not be hidden, and they are nearly all.
@@ -151,13 +159,18 @@ final class Protection {
             keptGpus.forEach((node, mask) -> kept.gpus(node, mask, reason));
             cycle.view.keep(kept);
         }
-        return !takesHeld && target.fitting() == 0;
+        return !takesHeld() && target.fitting() == 0;
+    }
+
+    /// {@return whether a job may get room that others hold}
+    private boolean takesHeld() {
+        return cycle.preemption.isPresent() || cycle.policy.elastic();
     }
 
     /// Shows the kept nodes again, after the last job had its turn.
     void end() {
         if (!applied.isEmpty()) {
-            cycle.view.keep(new Exclusions());
+            cycle.view.keep(Exclusions.NONE);
         }
     }
 }

@@ -89,6 +89,10 @@ final class AllowedNodes {
         if (!state.pools().isEmpty() || !state.free().hasNodes(job.realm())) {
             return List.of();
         }
+        // Most jobs have no selector, and most clusters no node that lacks anything.
+        if (job.labels().isEmpty() && state.free().lacking().isEmpty()) {
+            return List.of();
+        }
         var found = new ArrayList<Shortage>();
         shortage(state, job).ifPresent(found::add);
         for (Role role : job.roles()) {

@@ -28,12 +28,12 @@ final class AttemptDecisions {
 
     /// Decides one gang of a plan. The plan was made from an older state, so everything is checked
     /// again; the free index is used for trial and left as it was.
-    static Decision place(ClusterState state, long at, GangPlacement gang) {
+    static Decision place(ClusterState state, Rules rules, long at, GangPlacement gang) {
         Job job = ArrayDecisions.find(state, gang.jobId());
         if (job == null || !job.eligible()) {
             return stale(gang, job == null ? "the job is gone" : "the job does not wait any more");
         }
-        Rules rules = state.rules();
+
         Run run =
                 job.claimed() ? Run.claimedStart(job.pending(), at) : Run.start(job.pending(), at);
         Optional<String> wrong =

@@ -9,6 +9,7 @@ import io.stoker.model.Event;
 import io.stoker.model.GangPlacement;
 import io.stoker.model.Rejection;
 import io.stoker.model.Resize;
+import io.stoker.scheduler.rule.Rules;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -118,8 +119,8 @@ public final class StateMachine {
     }
 
     /// The same for the most frequent plan, which starts one gang.
-    private Decision placeOne(long at, GangPlacement gang) {
-        Decision decision = AttemptDecisions.place(state, at, gang);
+    private Decision placeOne(Rules rules, long at, GangPlacement gang) {
+        Decision decision = AttemptDecisions.place(state, rules, at, gang);
         evolve(at, decision.events());
         return decision.rejection().isEmpty()
                 ? decision
@@ -136,15 +137,19 @@ public final class StateMachine {
     // Gangs are admitted one by one against the state the earlier ones leave behind; a gang that no
     // longer holds costs itself, not its neighbours.
     private Decision place(long at, Command.CommitPlan plan) {
+        Rules rules = state.rules();
         Map<Long, Rejection> limited = PlanLimits.refusals(state, plan.plan());
         if (limited.isEmpty() && plan.plan().onlyStarts() && plan.plan().placements().size() == 1) {
-            return placeOne(at, plan.plan().placements().getFirst());
+            return placeOne(rules, at, plan.plan().placements().getFirst());
         }
         var events = new ArrayList<Event>(plan.plan().placements().size());
         var refused = new LinkedHashMap<Long, Rejection>();
         for (GangPlacement gang : plan.plan().placements()) {
             Decision decision =
-                    unless(limited, gang.jobId(), () -> AttemptDecisions.place(state, at, gang));
+                    unless(
+                            limited,
+                            gang.jobId(),
+                            () -> AttemptDecisions.place(state, rules, at, gang));
             add(at, decision.events(), events);
             decision.rejection().ifPresent(why -> refused.put(gang.jobId(), why));
         }

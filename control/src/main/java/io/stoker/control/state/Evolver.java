@@ -131,6 +131,7 @@ public final class Evolver {
             case Event.ClaimDropped e -> {
                 Job job = job(state, e.jobId());
                 unclaim(state, job);
+                state.free.stir(); // Jobs that were refused may have the place now.
                 reindex(state, job);
             }
             case Event.DeadlinePromised e ->

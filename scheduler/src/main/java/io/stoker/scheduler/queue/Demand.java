@@ -145,12 +145,12 @@ public final class Demand extends IndexedHeap.Item<Demand> {
     }
 
     /// Lets shapes be tried again whose limits may have become easier.
-    void ease(Tenants tenants) {
+    void ease(Tenants tenants, boolean all) {
         if (limited.isEmpty()) {
             return;
         }
         for (Shape shape : List.copyOf(limited.items())) {
-            if (shape.limitedAt != tenants.version(shape.key.queue())) {
+            if (all || shape.limitedAt != tenants.version(shape.key.queue())) {
                 move(shape, Shape.Rest.READY);
             }
         }

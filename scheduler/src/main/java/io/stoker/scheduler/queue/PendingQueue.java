@@ -513,7 +513,8 @@ public final class PendingQueue {
 
     /// Prepares a cycle: what the last one remembered is forgotten where it no longer holds.
     public void begin(FreeIndex free, Tenants tenants, long rules, Predicate<String> queuePaused) {
-        boolean changed = memory.begin(free) | memory.rulesChanged(rules);
+        boolean changed = memory.begin(free);
+        boolean all = memory.rulesChanged(rules);
         for (var queue : queues.entrySet()) {
             boolean paused = queuePaused.test(queue.getKey());
             if (paused != queue.getValue().paused) {
@@ -527,8 +528,8 @@ public final class PendingQueue {
         for (Demand demand : demands.values()) {
             if (changed) {
                 demand.forget();
-            } else if (eased) {
-                demand.ease(tenants);
+            } else if (eased || all) {
+                demand.ease(tenants, all);
             }
             demand.wake(free.version(demand.key.realm()));
         }

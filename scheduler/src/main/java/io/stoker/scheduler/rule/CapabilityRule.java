@@ -6,9 +6,6 @@ import io.stoker.model.feature.Capability;
 
 /// A job runs only on nodes that support all features which it uses.
 record CapabilityRule(RuleContext context) implements Rule {
-    static boolean applies(RuleContext context) {
-        return context.isCurrentLevel() && !context.free().lacking().isEmpty();
-    }
 
     static String scope(JobSpec job) {
         int needed = Capability.neededBy(job);

@@ -18,6 +18,9 @@ public final class Exclusions {
     /// @param role empty for all workers
     private record Entry(String role, BitSet nodes, long gpuMask, PendingReason reason) {}
 
+    /// Read only.
+    public static final Exclusions NONE = new Exclusions();
+
     private static final long WHOLE_NODE = -1;
 
     final BitSet nodes = new BitSet(0);
@@ -28,6 +31,9 @@ public final class Exclusions {
     private Optional<PendingReason> first = Optional.empty();
 
     public void nodes(BitSet excluded, PendingReason reason) {
+        if (excluded.isEmpty()) {
+            return;
+        }
         nodes.or(excluded);
         add(new Entry("", excluded, WHOLE_NODE, reason));
     }

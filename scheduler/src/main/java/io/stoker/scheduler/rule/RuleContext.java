@@ -32,11 +32,28 @@ public record RuleContext(
         return featureLevel >= FeatureLevel.RULES;
     }
 
-    boolean hasLimits() {
-        return isCurrentLevel() && tenants().anyLimit();
+    /// What a cluster must use for a rule to matter, so that an unused rule costs nothing.
+    enum When {
+        ALWAYS,
+        RESERVATIONS,
+        MISSING_CAPABILITIES,
+        PROMISES,
+        POWER_BUDGETS,
+        LIMITS,
+        QUOTAS,
+        RECLAIM
     }
 
-    boolean hasQuotas() {
-        return isCurrentLevel() && tenants().anyQuota();
+    boolean uses(When when) {
+        return switch (when) {
+            case ALWAYS -> true;
+            case RESERVATIONS -> windows.anyReserved();
+            case MISSING_CAPABILITIES -> isCurrentLevel() && !free.lacking().isEmpty();
+            case PROMISES -> !promised.isEmpty();
+            case POWER_BUDGETS -> free.power().active();
+            case LIMITS -> isCurrentLevel() && tenants().anyLimit();
+            case QUOTAS -> isCurrentLevel() && tenants().anyQuota();
+            case RECLAIM -> preempts && uses(When.QUOTAS);
+        };
     }
 }

@@ -13,7 +13,7 @@ import java.util.function.Supplier;
 public final class RuleView {
     private final Rules rules;
     private final FreeIndex free;
-    private Exclusions kept = new Exclusions();
+    private Exclusions kept = Exclusions.NONE;
 
     public RuleView(Rules rules, FreeIndex free) {
         this.rules = rules;

@@ -7,58 +7,57 @@ import io.stoker.scheduler.capacity.FreeIndex;
 import io.stoker.scheduler.capacity.SetAside;
 import io.stoker.scheduler.job.RunningGang;
 import io.stoker.scheduler.reservation.Claims;
+import io.stoker.scheduler.rule.RuleContext.When;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
-import java.util.function.Predicate;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /// The one list of rules. An instance serves one cycle or one decision, and counts what that has
 /// planned so far.
 public final class Rules {
-    /// @param applies whether the cluster uses the rule at all, so that an unused one costs nothing
+
     /// @param scope what the rule reads of a job beyond its size, queue, user and run time. Jobs
     ///   that are equal in all of this get the same answers, so the queue tries only the first.
     private record Entry(
             Function<RuleContext, Rule> make,
-            Predicate<RuleContext> applies,
+            When when,
             @Nullable Function<JobSpec, String> scope) {}
 
     /// A waiting job shows the reason of the first rule that refuses it.
     private static final List<Entry> ALL =
             List.of(
-                    new Entry(ReservationRule::new, _ -> true, ReservationRule::scope),
-                    new Entry(MaintenanceRule::new, c -> c.windows().anyReserved(), null),
-                    new Entry(SelectorRule::new, _ -> true, SelectorRule::scope),
-                    new Entry(CapabilityRule::new, CapabilityRule::applies, CapabilityRule::scope),
-                    new Entry(PromiseRule::new, c -> !c.promised().isEmpty(), null),
-                    new Entry(QuarantineRule::new, _ -> true, null),
-                    new Entry(PowerRule::new, c -> c.free().power().active(), null),
-                    new Entry(ArrayThrottleRule::new, _ -> true, null),
-                    new Entry(JobLimitRule::ofQueue, RuleContext::hasLimits, null),
-                    new Entry(JobLimitRule::ofUser, RuleContext::hasLimits, null),
-                    new Entry(ResourceLimitRule::new, RuleContext::hasLimits, null),
-                    new Entry(CostBudgetRule::new, RuleContext::hasLimits, null),
-                    new Entry(GpuBudgetRule::new, RuleContext::hasLimits, null),
-                    new Entry(QuotaRule::new, RuleContext::hasQuotas, null),
+                    new Entry(ReservationRule::new, When.ALWAYS, ReservationRule::scope),
+                    new Entry(MaintenanceRule::new, When.RESERVATIONS, null),
+                    new Entry(SelectorRule::new, When.ALWAYS, SelectorRule::scope),
                     new Entry(
-                            BorrowRule::new,
-                            c -> c.hasQuotas() && c.preempts(),
-                            BorrowRule::scope));
+                            CapabilityRule::new, When.MISSING_CAPABILITIES, CapabilityRule::scope),
+                    new Entry(PromiseRule::new, When.PROMISES, null),
+                    new Entry(QuarantineRule::new, When.ALWAYS, null),
+                    new Entry(PowerRule::new, When.POWER_BUDGETS, null),
+                    new Entry(ArrayThrottleRule::new, When.ALWAYS, null),
+                    new Entry(JobLimitRule::ofQueue, When.LIMITS, null),
+                    new Entry(JobLimitRule::ofUser, When.LIMITS, null),
+                    new Entry(ResourceLimitRule::new, When.LIMITS, null),
+                    new Entry(CostBudgetRule::new, When.LIMITS, null),
+                    new Entry(GpuBudgetRule::new, When.LIMITS, null),
+                    new Entry(QuotaRule::new, When.QUOTAS, null),
+                    new Entry(BorrowRule::new, When.RECLAIM, BorrowRule::scope));
 
     private final RuleContext context;
-    private final List<Rule> rules = new ArrayList<>();
-    private final Exclusions none = new Exclusions();
+    private final List<Rule> rules = new ArrayList<>(ALL.size());
+
     private Optional<QuotaRule> quota = Optional.empty();
     private boolean plain = true;
 
     public Rules(RuleContext context) {
         this.context = context;
-        for (Entry entry : ALL) {
-            if (entry.applies().test(context)) {
+        for (int i = 0; i < ALL.size(); i++) {
+            Entry entry = ALL.get(i);
+            if (context.uses(entry.when())) {
                 Rule rule = entry.make().apply(context);
                 rules.add(rule);
                 plain &= !rule.restrictsPlaces();
@@ -149,7 +148,7 @@ public final class Rules {
     public Exclusions exclusions(Run run) {
         // A job that is not submitted yet may bring the first restriction.
         if (plain && run.spec().labels().isEmpty() && run.spec().reservation().isEmpty()) {
-            return none;
+            return Exclusions.NONE;
         }
         var out = new Exclusions();
         rules.forEach(rule -> rule.exclude(run, out));
