@@ -4,6 +4,7 @@ import static io.stoker.control.PoolStage.gang;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.stoker.control.state.ClusterState;
+import io.stoker.control.state.Forks;
 import io.stoker.model.Admission;
 import io.stoker.model.CheckpointReport;
 import io.stoker.model.Command;
@@ -156,6 +157,9 @@ class SuspendedNodesTest {
                 new Command.ReportFault(
                         now(), 0, new FaultReport(FaultKind.GPU_ERROR, 3, false, "Xid 79")));
         sleep();
+        ClusterState fork = Forks.forPlanning(state());
+        assertThat(fork.node(Forks.addNode(fork, stage.machine.apply("gpu-1"))).faultyGpus())
+                .isEqualTo(8);
         assertRunsOn(gang(1, 8), "gpu-2");
         sleep();
         assertRunsOn(gang(1, 7), "gpu-1");

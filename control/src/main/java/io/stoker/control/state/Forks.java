@@ -1,6 +1,8 @@
 package io.stoker.control.state;
 
+import io.stoker.model.Event;
 import io.stoker.model.NodeSpec;
+import io.stoker.model.SuspendedNode;
 import io.stoker.scheduler.job.PendingJob;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -15,17 +17,16 @@ public final class Forks {
                 state.image(job -> !job.state.terminal() || job.draining > 0 || job.tasks != null));
     }
 
-    /// Adds a node.
+    /// Adds a node, or resumes the suspended one of this name with its drain and quarantine.
     ///
     /// @return its number
     public static int addNode(ClusterState fork, NodeSpec spec) {
-        var node = new Node(fork.nextNodeId++, spec, "", fork.lastAt);
-        while (fork.nodeSlots.size() < node.id) {
-            fork.nodeSlots.add(null);
-        }
-        fork.nodeSlots.add(node);
-        fork.free.addNode(node.id, spec);
-        return node.id;
+        int id =
+                fork.suspended.named(spec.name()) instanceof SuspendedNode one
+                        ? one.node().id()
+                        : fork.nextNodeId;
+        Evolver.evolve(fork, fork.lastAt, new Event.NodeJoined(id, spec, ""));
+        return id;
     }
 
     /// Lets no node be lost for silence: nodes send no heartbeats to a fork.

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import io.stoker.model.Command;
+import io.stoker.model.QueueSpec;
 import io.stoker.model.Realm;
 import io.stoker.protocol.net.FreePorts;
 import io.stoker.server.http.TestServer.Got;
@@ -53,6 +55,20 @@ class MetricsTest {
         server.untilState(id, "COMPLETED");
         long waits = server.submit("{\"run\":\"x\",\"gpus\":2,\"held\":true}");
         server.get("/api/v1/jobs/" + waits);
+    }
+
+    @Test
+    void aDeletedQueueLeavesNoCountersOrHistograms() {
+        server.cluster.ask(at -> new Command.PutQueue(at, new QueueSpec("brief", false), "ada"));
+        long id = server.submit("{\"run\":\"x\",\"gpus\":1,\"queue\":\"brief\"}");
+        server.untilState(id, "RUNNING");
+        server.cluster.exit(id, 0, 0);
+        server.untilState(id, "COMPLETED");
+        server.cluster.ask(at -> new Command.DeleteQueue(at, "brief", "ada"));
+
+        // Gauges show the finished job until that is forgotten.
+        assertThat(server.get("/metrics").body().lines().filter(line -> line.contains("brief")))
+                .noneMatch(line -> line.contains("_total{") || line.contains("_bucket{"));
     }
 
     @Test
