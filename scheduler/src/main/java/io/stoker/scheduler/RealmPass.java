@@ -82,7 +82,7 @@ final class RealmPass {
         if (trial.passedOver().isEmpty()) {
             return Optional.empty();
         }
-        return guard.head()
+        return guard.waitedFor()
                 .map(head ->
                         new Reasons.Blocked(
                                 realm, head.job().jobId(), head.shape().key(), trial.passedOver()));

@@ -133,7 +133,9 @@ public final class ProgressOracle {
                 }
             }
         }
-        return room.excluding(kept).fits(job);
+        // A kept place also keeps the power that it will draw.
+        return (kept.isEmpty() || cluster.state().powerBudgets().isEmpty())
+                && room.excluding(kept).fits(job);
     }
 
     /// Strict order lets nothing pass a job that waits for nodes to return.

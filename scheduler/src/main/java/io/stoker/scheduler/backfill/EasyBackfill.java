@@ -1,10 +1,15 @@
 package io.stoker.scheduler.backfill;
 
 import io.stoker.model.Allocation;
+import io.stoker.scheduler.capacity.SetAside;
+import io.stoker.scheduler.placement.IdleFit;
 import io.stoker.scheduler.queue.Openings;
 import io.stoker.scheduler.queue.QueuedJob;
 import io.stoker.scheduler.queue.Reasons;
 import io.stoker.scheduler.queue.Shape;
+import io.stoker.scheduler.rule.Rules;
+import io.stoker.scheduler.rule.Run;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
@@ -35,6 +40,13 @@ final class EasyBackfill implements TimeGuard {
     private Optional<Kept> kept = Optional.empty();
     private Optional<QueuedJob> head = Optional.empty();
     private int sought;
+
+    /// The reservation of the first job that also waits for a window to end. It is kept beside that
+    /// of the head, who would otherwise starve until then.
+    private record AfterWindow(QueuedJob job, long startAt, List<Allocation> place) {}
+
+    private Optional<AfterWindow> afterWindow = Optional.empty();
+    private final List<Allocation> holding = new ArrayList<>();
 
     EasyBackfill(GuardRoom room) {
         this.room = room;
@@ -91,24 +103,55 @@ final class EasyBackfill implements TimeGuard {
 
     @Override
     public Room enter(QueuedJob job) {
-        return head.isEmpty() || endsInTime(job.job().remainingMillis())
-                ? Room.OPEN
-                : kept().hold(job);
+        Room left =
+                head.isEmpty() || endsInTime(job.job().remainingMillis())
+                        ? Room.OPEN
+                        : kept().hold(job);
+        if (afterWindow.isPresent()
+                && ConservativeBackfill.endOf(job, room.now()) > afterWindow.get().startAt()) {
+            afterWindow.get().place().forEach(worker -> SetAside.of(room.free(), worker, holding));
+        }
+        return left == Room.OPEN && !holding.isEmpty() ? Room.GUARDED : left;
     }
 
     @Override
     public void leave() {
+        holding.forEach(room.free()::vacate);
+        holding.clear();
         kept.ifPresent(Kept::release);
     }
 
     @Override
     public void refused(QueuedJob job) {
-        if (asksForMore()) {
+        if (asksForMore() && !(afterWindow.isPresent() && waitsForWindow(job))) {
             sought++;
-            if (kept().keep(job)) {
+            if (!kept().keep(job)) {
+                return;
+            }
+            if (kept() instanceof KeptPlace found && waitsForWindow(job)) {
+                afterWindow = Optional.of(new AfterWindow(job, found.startAt(), found.place()));
+
+            } else {
                 head = Optional.of(job);
             }
         }
+    }
+
+    private boolean waitsForWindow(QueuedJob job) {
+        Rules rules = room.view().rules();
+        return !rules.isPlain()
+                && IdleFit.nodes(
+                                room.free().idle(),
+                                rules,
+                                job.shape(),
+                                job.shape().key().at(job.job(), room.now()),
+                                rules.exclusions(Run.start(job.job(), room.now())))
+                        .isEmpty();
+    }
+
+    @Override
+    public Optional<QueuedJob> waitedFor() {
+        return head.or(() -> afterWindow.map(AfterWindow::job));
     }
 
     @Override

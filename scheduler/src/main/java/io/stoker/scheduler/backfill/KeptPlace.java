@@ -118,6 +118,10 @@ public final class KeptPlace implements Kept {
                 : anywhere(job, target, useful);
     }
 
+    List<Allocation> place() {
+        return place;
+    }
+
     @Override
     public long startAt() {
         return startAt;

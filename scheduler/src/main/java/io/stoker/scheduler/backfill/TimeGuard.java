@@ -84,6 +84,11 @@ public sealed interface TimeGuard permits NoGuard, EasyBackfill, ConservativeBac
     /// {@return the first job that others may not delay}
     Optional<QueuedJob> head();
 
+    /// {@return the job to name to those who were passed over}
+    default Optional<QueuedJob> waitedFor() {
+        return head();
+    }
+
     /// {@return the guard that a policy names}
     static TimeGuard of(PolicySpec policy, GuardRoom room) {
         return switch (policy.backfill()) {
