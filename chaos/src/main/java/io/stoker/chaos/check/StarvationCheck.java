@@ -76,6 +76,8 @@ final class StarvationCheck implements Check {
         ClusterState state = cluster.state();
         return state.policy().reserveAfterMillis() > 0
                 && state.scheduling().promised().isEmpty()
+                && (!state.policy().strict()
+                        || cluster.waiting().stream().allMatch(cluster.empty()::fits))
                 && state.queues().values().stream().noneMatch(QueueSpec::hasQuota)
                 && new QueueRules(cluster).budgetSurelyAllows(first)
                 && cluster.holders().stream()

@@ -151,8 +151,9 @@ public enum PlantedBug {
             "plan-refused",
             givesNothing("scheduler.placement.StartSizes", "refuses", "refuses")),
     PROTECTION_TOO_WIDE(
-            "a protected job also keeps nodes that it may not use",
+            "a job keeps all nodes, even if it could not start on the empty cluster",
             "waits-beside-idle-gpus",
+            gives("scheduler.Protection", "qualifies", "isEmpty", 0),
             gives("scheduler.Protection", "protect", "strict", 1)),
     SELECTOR_NOT_PROTECTED(
             "a job is not protected while nodes that it may not use have room",

@@ -168,6 +168,7 @@ final class OperatorSteps {
                                     0,
                                     FaultKind.valueOf(step.word(2)),
                                     1_000L * step.number(3));
+                    client.after(step.number(3) + 1, () -> {}); // The trial lasts until the repair.
                 }
             }
         }

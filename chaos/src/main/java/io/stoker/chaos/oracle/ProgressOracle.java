@@ -133,9 +133,12 @@ public final class ProgressOracle {
                 }
             }
         }
-        // A kept place also keeps the power that it will draw.
-        return (kept.isEmpty() || cluster.state().powerBudgets().isEmpty())
-                && room.excluding(kept).fits(job);
+        // A kept place also keeps its power, and a job that backfilling holds back preempts
+        // nothing.
+        boolean blocksElsewhere =
+                !cluster.state().powerBudgets().isEmpty()
+                        || room != cluster && !policy.backfill().equals("none");
+        return (kept.isEmpty() || !blocksElsewhere) && room.excluding(kept).fits(job);
     }
 
     /// Strict order lets nothing pass a job that waits for nodes to return.

@@ -1,6 +1,7 @@
 package io.stoker.chaos.oracle;
 
 import io.stoker.control.state.Job;
+import io.stoker.control.state.Node;
 import io.stoker.model.GpuRequest;
 import io.stoker.model.JobSpec;
 import io.stoker.model.QueueSpec;
@@ -40,10 +41,10 @@ public record Quotas(Capacity cluster) {
         Capacity fixed = cluster.without(other -> mayBorrow(other) || other.liveAttempt() == null);
         String queue = job.spec().queue();
         if (!apply(queue)) {
-            long gpus =
-                    cluster.state().nodes().stream()
-                            .mapToLong(node -> node.spec().gpus().size())
-                            .sum();
+            // Sleeping nodes may justify a start, but never demand one.
+            List<Node> nodes =
+                    moreGpuMilli == 0 ? cluster.state().knownNodes() : cluster.state().nodes();
+            long gpus = nodes.stream().mapToLong(node -> node.spec().gpus().size()).sum();
             return fixed.held(other -> !apply(other.queue())) + moreGpuMilli
                     <= gpus * GpuRequest.WHOLE_MILLI
                             - all.stream().mapToLong(QueueSpec::quotaGpuMilli).sum();

@@ -121,6 +121,16 @@ public final class QuotaTree {
         }
     }
 
+    /// {@return whether a branch stays within its quota when a queue in it takes more} Quota that
+    /// is not lent counts neither for nor against the branches above.
+    boolean staysWithin(Node branch, String queue, long gpuMilli) {
+        long more = gpuMilli;
+        for (Node node = leaf(queue); node != branch; node = parent(node)) {
+            more = Math.max(0, node.used + more - node.kept()) - node.taken();
+        }
+        return more == 0 || branch.used + more <= branch.quota;
+    }
+
     private static Node parent(Node node) {
         return node.line.get(node.line.size() - 2);
     }

@@ -77,7 +77,7 @@ public final class ReclaimRule {
     private boolean staysWithin(QuotaTree.Node branch, JobSpec wanted) {
         return wanted.totalGpuMilli() > 0
                 && tree.takesPart(wanted.queue())
-                && branch.used() + wanted.totalGpuMilli() <= branch.quota();
+                && tree.staysWithin(branch, wanted.queue(), wanted.totalGpuMilli());
     }
 
     /// Below the lowest path that two queues share.
