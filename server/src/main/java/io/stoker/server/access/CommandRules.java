@@ -56,6 +56,9 @@ final class CommandRules {
                 schedule(who, c.schedule().name());
                 if (!onlyPauses(c.schedule())) {
                     submit(who, c.schedule().job());
+                    c.schedule().job().inputs().stream()
+                            .filter(id -> views.anyJob(id).isEmpty())
+                            .forEach(id -> unknownInput(who, id));
                 }
             }
             case Command.DeleteSchedule c -> schedule(who, c.name());
@@ -168,12 +171,24 @@ final class CommandRules {
                             .formatted(name(who), spec.user()));
         }
         for (long id : spec.inputs()) {
-            Optional<JobImage> left = views.job(id);
+            Optional<JobImage> left = views.anyJob(id);
+            // The state refuses a condition on an unknown job by itself.
+            if (left.isEmpty() && !spec.dependencies().endedJobs().contains(id)) {
+                unknownInput(who, id);
+            }
             if (left.isPresent() && !who.reads(left.get())) {
                 throw new NotAllowedException(
                         "inputs: what job %d left is for %s and operators"
                                 .formatted(id, left.get().spec().user()));
             }
+        }
+    }
+
+    /// Anybody's job may get that number later.
+    private static void unknownInput(Identity who, long id) {
+        if (!who.everywhere() || !who.role().includes(AccessRole.OPERATOR)) {
+            throw new NotAllowedException(
+                    "dependencies: job %d is not known here; name a job that exists".formatted(id));
         }
     }
 

@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongFunction;
 import java.util.stream.Stream;
 
@@ -25,11 +26,12 @@ public final class AdmittedCommand {
 
     private static final List<Check> CHECKS =
             List.of(
-                    AdmittedCommand::featureLevel,
                     AdmittedCommand::webhook,
                     AdmittedCommand::reservedNames,
                     AdmittedCommand::oldDependencies);
     private static final int MAX_WARNINGS = 20;
+    private static final int LEVEL_WAIT_MILLIS = 3_000;
+    private static final int LEVEL_POLL_MILLIS = 10;
 
     private final Controller controller;
     private final LongFunction<Command> commandAt;
@@ -76,7 +78,22 @@ public final class AdmittedCommand {
         return this;
     }
 
-    /// {@return the command to propose}
+    /// {@return the command to propose} A new cluster raises its feature level just after it
+    /// starts, so this waits briefly for the level that the jobs need.
+    public LongFunction<Command> proposal() {
+        for (JobSpec job : jobs) {
+            int level = FeatureLevel.of(List.of(submission(0, job)));
+            for (int waited = 0;
+                    waited < LEVEL_WAIT_MILLIS && controller.views().featureLevel() < level;
+                    waited += LEVEL_POLL_MILLIS) {
+                LockSupport.parkNanos(LEVEL_POLL_MILLIS * 1_000_000L);
+            }
+            new Asking(controller).requireFeatureLevel(level, "the keys of " + job.name());
+        }
+        return this::at;
+    }
+
+    /// {@return the command for a dry run, which needs no feature level}
     public Command at(long at) {
         return CarriedJobs.with(commandAt.apply(at), jobs);
     }
@@ -94,13 +111,6 @@ public final class AdmittedCommand {
 
     private static Command submission(long at, JobSpec job) {
         return new Command.SubmitJob(at, job, Optional.empty());
-    }
-
-    private JobSpec featureLevel(JobSpec job) {
-        new Asking(controller)
-                .requireFeatureLevel(
-                        FeatureLevel.of(List.of(submission(0, job))), "the keys of " + job.name());
-        return job;
     }
 
     private JobSpec webhook(JobSpec job) {

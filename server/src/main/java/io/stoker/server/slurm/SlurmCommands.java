@@ -153,7 +153,7 @@ public final class SlurmCommands implements ScriptCommands {
     private Reply submit(Question question, SlurmScript.Job script, String file) {
         JobFile.Accepted accepted = parse(question, script);
         AdmittedCommand admitted = admit(question, accepted.spec());
-        long id = new JobActions(controller, question).await(admitted::at);
+        long id = new JobActions(controller, question).await(admitted.proposal());
         boolean quiet = script.manner().quiet();
         String said = quiet ? "" : "Submitted batch job " + id + "\n";
         String output = script.manner().parsable() ? id + "\n" : said;

@@ -1,13 +1,22 @@
 package io.stoker.server.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.stoker.control.Outcome;
+import io.stoker.model.AccessRole;
 import io.stoker.model.Command;
+import io.stoker.model.CronRule;
+import io.stoker.model.DependencyRules;
 import io.stoker.model.JobSpec;
 import io.stoker.model.Realm;
+import io.stoker.model.ScheduleSpec;
+import io.stoker.model.Workflow;
 import io.stoker.protocol.net.FreePorts;
+import io.stoker.server.access.Caller;
+import io.stoker.server.access.GuardedController;
+import io.stoker.server.access.Identity;
 import io.stoker.server.history.HistoryConfig;
 import io.stoker.server.http.pipeline.HttpConfig;
 import io.stoker.server.port.ScriptCommands;
@@ -21,8 +30,11 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
 import java.util.function.UnaryOperator;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import org.assertj.core.api.SoftAssertions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -83,6 +95,7 @@ class HistoryApiTest {
             assertThat(sacct).isEqualTo(new ScriptCommands.Reply.Answer(0, "good|COMPLETED\n", ""));
 
             assertDependenciesOnOldJobs(server);
+            assertInputsArePrivate(cluster);
         }
     }
 
@@ -99,6 +112,57 @@ class HistoryApiTest {
         String workflow =
                 "{\"name\":\"w\",\"jobs\":{\"a\":{\"run\":\"x\",\"dependencies\":\"afterok:1\"}}}";
         assertThat(server.post("/api/v1/workflows", workflow).status()).isEqualTo(201);
+    }
+
+    private static void assertInputsArePrivate(TestCluster cluster) {
+        var caller = new Caller();
+        var guarded = new GuardedController(cluster.controller(), caller);
+        BiFunction<String, Command, Outcome> ask =
+                (user, command) ->
+                        caller.as(
+                                new Identity(user, AccessRole.SUBMITTER, List.of(), "", 0, 0),
+                                () ->
+                                        guarded.dryRun(
+                                                        AdmittedCommand.of(guarded, _ -> command)
+                                                                ::at)
+                                                .join());
+        var softly = new SoftAssertions();
+        for (Command command : readersOf(1L)) {
+            assertThat(ask.apply("ada", command)).isInstanceOf(Outcome.Done.class);
+            softly.assertThatThrownBy(() -> ask.apply("bob", command))
+                    .hasMessageContaining("is for ada and operators");
+        }
+        // The old job fulfils the conditions, so the state never sees the unknown one.
+        for (Command command : readersOf(1L, 99_999L)) {
+            softly.assertThatThrownBy(() -> ask.apply("ada", command))
+                    .hasMessageContaining("job 99999 is not known");
+        }
+        softly.assertAll();
+        List<Command> unknown = readersOf(99_999L);
+        assertThat(ask.apply("ada", unknown.getFirst())).isInstanceOf(Outcome.Refused.class);
+        assertThatThrownBy(() -> ask.apply("ada", unknown.getLast()))
+                .hasMessageContaining("job 99999 is not known");
+    }
+
+    /// {@return a job, a workflow and a schedule that wait for any of these jobs}
+    private static List<Command> readersOf(Long... ids) {
+        var rules =
+                new DependencyRules(
+                        ids.length > 1,
+                        Stream.of(ids)
+                                .map(id ->
+                                        new DependencyRules.Condition(
+                                                DependencyRules.Kind.AFTEROK, id, 0))
+                                .toList());
+        JobSpec job = JobSpec.named("reader").withDependencies(rules).withInputs(rules.endedJobs());
+        var workflow = new Workflow("w", List.of(new Workflow.Step(job, List.of())));
+        var schedule =
+                new ScheduleSpec(
+                        "s", CronRule.utc("0 6 * * *"), ScheduleSpec.Overlap.SKIP, false, job);
+        return List.of(
+                new Command.SubmitJob(1, job, Optional.empty()),
+                new Command.SubmitWorkflow(1, workflow, Optional.empty()),
+                new Command.PutSchedule(1, schedule, 2, "", Optional.empty()));
     }
 
     private static List<Long> ids(TestServer server, String query) {

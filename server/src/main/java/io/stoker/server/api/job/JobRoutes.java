@@ -326,7 +326,7 @@ public final class JobRoutes implements ResourceApi {
                                     new Costs(views, now).estimate(spec, List.of()))
                             .withWarnings(admitted.warnings()));
         }
-        Asking.Done done = asking.ask(admitted::at);
+        Asking.Done done = asking.ask(admitted.proposal());
         JobImage job = job(done.subject());
         Reply.Full reply =
                 Reply.json(
@@ -340,7 +340,7 @@ public final class JobRoutes implements ResourceApi {
 
     /// Submits under the request's key, when it has one.
     public Asking.Done submit(Request request, JobSpec spec) {
-        return asking.ask(admit(request, spec)::at);
+        return asking.ask(admit(request, spec).proposal());
     }
 
     private AdmittedCommand admit(Request request, JobSpec spec) {

@@ -189,7 +189,7 @@ public final class ScheduleRoutes implements ResourceApi {
     Reply put(Request request, ScheduleSpec spec) {
         var admitted =
                 AdmittedCommand.of(controller, command(request, spec, IdempotencyKeys.of(request)));
-        Asking.Done done = asking.ask(admitted::at);
+        Asking.Done done = asking.ask(admitted.proposal());
         boolean replaced = done.subject() == 1;
         ScheduleImage made =
                 find(spec.name())

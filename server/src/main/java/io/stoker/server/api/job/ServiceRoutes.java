@@ -237,7 +237,7 @@ public record ServiceRoutes(Asking asking) implements ResourceApi {
                     shape().of(planned, views().service(spec.name()).isPresent(), true)
                             .withWarnings(admitted.warnings()));
         }
-        Asking.Done done = asking.ask(admitted::at);
+        Asking.Done done = asking.ask(admitted.proposal());
         boolean replaced = done.subject() == 1;
         Reply.Full reply =
                 Reply.json(

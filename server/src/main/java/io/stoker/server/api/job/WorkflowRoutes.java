@@ -65,7 +65,7 @@ public final class WorkflowRoutes implements ResourceApi {
             asking.dryRun(admitted::at);
             return Reply.json(shape(workflow, List.of()).withWarnings(admitted.warnings()));
         }
-        Asking.Done done = asking.ask(admitted::at);
+        Asking.Done done = asking.ask(admitted.proposal());
         Reply.Full reply =
                 Reply.json(
                         done.replayed() ? 200 : 201,
