@@ -5,12 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.stoker.model.Admission;
 import io.stoker.model.Allocation;
 import io.stoker.model.Command;
+import io.stoker.model.GpuRequest;
 import io.stoker.model.JobSpec;
 import io.stoker.model.PolicySpec;
 import io.stoker.model.Promise;
 import io.stoker.model.QueueSpec;
 import io.stoker.model.ReservationSpec;
 import io.stoker.model.TimeRules;
+import io.stoker.model.WorkerRequest;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -61,6 +63,25 @@ class ReservedTimeTest extends RulesCluster {
 
         assertThat(promise(submit(guaranteed(job(1, 1)))).startAt())
                 .isGreaterThanOrEqualTo(t.now + HOUR);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0,2,0,1", "0,2,0,0", "2000,0,0,1", "0,0,2000,1"})
+    void promisesShareTheLimitsOfTheirQueue(long maxGpuMilli, int maxJobs, long quota, int gpus) {
+        queue(new QueueSpec("default", false).withLimits(maxGpuMilli, maxJobs).withQuota(quota));
+        JobSpec one =
+                gpus == 0
+                        ? job(1, 1).withWorker(new WorkerRequest(GpuRequest.NONE, 1_000, 0))
+                        : job(1, gpus);
+        submit(limited(HOUR, one));
+        submit(limited(HOUR, one));
+
+        Promise first = promise(submit(guaranteed(one)));
+        Promise second = promise(submit(guaranteed(one)));
+        Promise third = promise(submit(guaranteed(one)));
+
+        assertThat(second.startAt()).isEqualTo(first.startAt());
+        assertThat(third.startAt()).isBetween(first.endAt(), first.endAt() + MINUTE);
     }
 
     @Test

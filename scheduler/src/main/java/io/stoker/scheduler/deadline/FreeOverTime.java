@@ -95,6 +95,12 @@ final class FreeOverTime {
         return next >= size ? NEVER : next(times[next], holdMillis, milli);
     }
 
+    /// {@return the next start or end after `at`, also of a job without GPUs}
+    long changeAfter(long at) {
+        int next = indexOf(at) + 1;
+        return next < size ? times[next] : NEVER;
+    }
+
     private int indexOf(long at) {
         int found = Arrays.binarySearch(times, 0, size, at);
         return found >= 0 ? found : Math.max(0, -found - 2);

@@ -33,8 +33,12 @@ final class PromiseRules {
         this.all = all;
         this.jobId = jobId;
         this.workers = workers;
-        // A promised job is never preempted.
-        this.spec = spec.withPreemption(new PreemptionRules(false, 0));
+        this.spec = asPromised(spec);
+    }
+
+    /// A promised job is never preempted.
+    static JobSpec asPromised(JobSpec spec) {
+        return spec.withPreemption(new PreemptionRules(false, 0));
     }
 
     private Run run(long at) {
@@ -56,10 +60,7 @@ final class PromiseRules {
         if (!all) {
             return fill.place(rules.lastingExclusions(spec));
         }
-        Optional<PendingReason> refusal =
-                rules.refuses(run(at).withRunMillis(spec.time().estimateMillis()));
-        if (refusal.isPresent()) {
-            obstacle = refusal;
+        if (!admittedBy(rules, at)) {
             return List.of();
         }
         Exclusions excluded = rules.exclusions(run(at));
@@ -69,6 +70,15 @@ final class PromiseRules {
             obstacle = excluded.reason();
         }
         return place;
+    }
+
+    boolean admittedBy(Rules asked, long at) {
+        Optional<PendingReason> refusal =
+                asked.refuses(run(at).withRunMillis(spec.time().estimateMillis()));
+        if (refusal.isPresent()) {
+            obstacle = refusal;
+        }
+        return refusal.isEmpty();
     }
 
     boolean allows(PromisedPlace slot) {

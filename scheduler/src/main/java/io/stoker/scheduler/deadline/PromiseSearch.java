@@ -13,11 +13,14 @@ import io.stoker.scheduler.reservation.Claims;
 import io.stoker.scheduler.reservation.PromisedPlace;
 import io.stoker.scheduler.reservation.PromisedPlaces;
 import io.stoker.scheduler.rule.Rules;
+import io.stoker.scheduler.rule.Run;
+import io.stoker.scheduler.running.Tenants;
 import io.stoker.scheduler.state.SchedulerState;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.LongFunction;
 
 /// Finds the earliest time and place at which a job could certainly run to its time limit: free
 /// capacity over time, by real room on real nodes, less what other promised jobs have coming.
@@ -52,13 +55,21 @@ public final class PromiseSearch {
     private final boolean elastic;
     private final PolicySpec policy;
     private final int featureLevel;
+    private final LongFunction<JobSpec> specs;
     private final Map<Realm, List<CertainEnds.End>> ends = new TreeMap<>();
 
     /// Searches from one moment on, for as many jobs as are asked for while the state stays as it
     /// is.
     ///
     /// @param now epoch ms
-    public PromiseSearch(SchedulerState state, PolicySpec policy, int featureLevel, long now) {
+    /// @param specs the spec of each job that has or gets a promise
+    public PromiseSearch(
+            SchedulerState state,
+            PolicySpec policy,
+            int featureLevel,
+            long now,
+            LongFunction<JobSpec> specs) {
+        this.specs = specs;
         this.policy = policy;
         this.featureLevel = featureLevel;
         this.state = state;
@@ -104,7 +115,7 @@ public final class PromiseSearch {
         int mark = free.mark();
         try {
             if (from == now && free.freeGpuMilli(spec.realm()) >= wanted) {
-                List<Allocation> place = look(all, rules, jobId, spec, now);
+                List<Allocation> place = look(slots, all, rules, jobId, spec, now);
                 if (!place.isEmpty()) {
                     return new Found(
                             Optional.of(promise(spec, now, place)), false, rules.obstacle());
@@ -128,7 +139,7 @@ public final class PromiseSearch {
                 if (++looks > MOST_LOOKS) {
                     return new Found(Optional.empty(), true, rules.obstacle());
                 }
-                List<Allocation> place = look(all, rules, jobId, spec, at);
+                List<Allocation> place = look(slots, all, rules, jobId, spec, at);
                 if (!place.isEmpty()) {
                     return new Found(
                             Optional.of(promise(spec, at, place)), false, rules.obstacle());
@@ -145,18 +156,64 @@ public final class PromiseSearch {
         long holdMillis = PromisedPlace.holdMillis(spec);
         long freed = count.nextAfter(at, holdMillis, gpuMilli(spec));
         long eased = rules.nextChangeAfter(at);
+        if (hasLimits() && rules.obstacle().isPresent()) {
+            eased = Math.min(eased, count.changeAfter(at));
+        }
         return eased < freed
                 ? Math.min(freed, count.next(eased, holdMillis, gpuMilli(spec)))
                 : freed;
     }
 
+    private boolean hasLimits() {
+        Tenants tenants = state.running().tenants();
+        return featureLevel >= FeatureLevel.RULES && (tenants.anyLimit() || tenants.anyQuota());
+    }
+
+    /// {@return whether limits and quotas admit the job beside the other promises} Use only rises
+    /// when one of them starts, so only those times are checked.
+    private boolean fitsLimits(PromisedPlaces slots, PromiseRules own, JobSpec spec, long at) {
+        long until = at + PromisedPlace.holdMillis(spec);
+        List<PromisedPlace> others =
+                slots.all().stream().filter(slot -> slot.overlaps(at, until)).toList();
+        for (long time :
+                others.stream()
+                        .mapToLong(slot -> Math.max(at, slot.startAt()))
+                        .distinct()
+                        .toArray()) {
+            Rules then = newRules();
+            ends(spec.realm()).stream()
+                    .takeWhile(end -> end.at() <= time)
+                    .forEach(end -> then.release(end.gang(), 1));
+            for (PromisedPlace slot : others) {
+                if (slot.overlaps(time, time + 1)) {
+                    JobSpec other = PromiseRules.asPromised(specs.apply(slot.jobId()));
+                    then.count(
+                            new Run(
+                                    Run.Kind.START,
+                                    slot.jobId(),
+                                    other,
+                                    slot.place().size(),
+                                    now,
+                                    0,
+                                    0));
+                }
+            }
+            if (!own.admittedBy(then, at)) {
+                return false;
+            }
+        }
+        return true;
+    }
+
     /// Other promises are held by the search itself, which may be moving them.
+    private Rules newRules() {
+        return state.rules(policy, featureLevel, new PromisedPlaces(), now)
+                .counting(state.claims());
+    }
+
     private PromiseRules rules(long jobId, JobSpec spec) {
-        Rules all =
-                state.rules(policy, featureLevel, new PromisedPlaces(), now)
-                        .counting(state.claims());
         return new PromiseRules(
-                all, featureLevel >= FeatureLevel.RULES, jobId, spec, workers(spec));
+                newRules(), featureLevel >= FeatureLevel.RULES, jobId, spec, workers(spec));
     }
 
     /// {@return whether a slot's place will be free when it begins}
@@ -213,7 +270,15 @@ public final class PromiseSearch {
     }
 
     private List<Allocation> look(
-            PromisedPlaces slots, PromiseRules rules, long jobId, JobSpec spec, long at) {
+            PromisedPlaces promised,
+            PromisedPlaces slots,
+            PromiseRules rules,
+            long jobId,
+            JobSpec spec,
+            long at) {
+        if (hasLimits() && !fitsLimits(promised, rules, spec, at)) {
+            return List.of();
+        }
         int mark = free.mark();
         try {
             long until = at + PromisedPlace.holdMillis(spec);
