@@ -58,6 +58,15 @@ class QuotaPreemptionTest extends RulesCluster {
     }
 
     @Test
+    void aJobWithoutAVictimSetsNoTimer() {
+        submit(in("a", 4, 100).withPreemption(new PreemptionRules(false, 0)));
+        submit(in("b", 4, 100));
+
+        assertThat(reason(submit(in("a", 4, 900)))).isEqualTo("QueueQuota");
+        assertThat(t.state().pending().nextAlarm()).isEmpty();
+    }
+
+    @Test
     void aLimitHoldsWhileTheVictimStops() {
         queue(quota("a").withLimits(4_000, 0));
         t.joinReal("n2", 4, 0);

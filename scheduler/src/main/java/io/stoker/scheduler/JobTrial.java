@@ -154,9 +154,7 @@ final class JobTrial {
                 return;
             }
         }
-        cycle.preemption
-                .flatMap(by -> by.retryInQuotaAt(head.job()))
-                .ifPresent(at -> queue.alarms().set(shape, at));
+        cycle.preemption.ifPresent(by -> by.retryInQuota(shape, head.job()));
         shape.setLimitedAt(cycle.state.running().tenants().version(shape.key().queue()));
         rest(demand, shape, reason, Shape.Rest.LIMITED);
     }

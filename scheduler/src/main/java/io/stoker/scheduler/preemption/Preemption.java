@@ -274,12 +274,14 @@ public final class Preemption {
         return found;
     }
 
-    /// {@return when a job that a quota refuses should look for victims again} Gangs pass their
-    /// minimum run time and change their rank without any event.
-    public Optional<Long> retryInQuotaAt(PendingJob job) {
-        return quotaVictims.mayExist(job)
-                ? Optional.of((now / QUOTA_RETRY_MILLIS + 1) * QUOTA_RETRY_MILLIS)
-                : Optional.empty();
+    /// Lets a job that a quota refuses look for victims again later. Gangs pass their minimum run
+    /// time and change their rank without any event.
+    public void retryInQuota(Shape shape, PendingJob job) {
+        if (quotaVictims.mayExist(job)) {
+            pending.alarms()
+                    .setWithoutWake(shape, (now / QUOTA_RETRY_MILLIS + 1) * QUOTA_RETRY_MILLIS);
+            quotaVictims.nextStoppableAt(job, now).ifPresent(at -> pending.alarms().set(shape, at));
+        }
     }
 
     private void missed(Shape shape) {

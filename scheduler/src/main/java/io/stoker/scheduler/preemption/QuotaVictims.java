@@ -13,6 +13,7 @@ import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 
 /// Finds the gangs of a job's own queue that must stop so that a full quota admits it: the lowest
@@ -25,6 +26,18 @@ record QuotaVictims(RunningJobs running, Rules rules, Rivalry rivalry) {
         }
         Iterator<RunningGang> gangs = running.ofQueue(job.spec().queue()).iterator();
         return gangs.hasNext() && gangs.next().job().priority() <= rivalry.mostPriority(job);
+    }
+
+    /// {@return when the next possible victim passes its minimum run time}
+    OptionalLong nextStoppableAt(PendingJob job, long now) {
+        if (rules.quota().flatMap(quota -> quota.refuses(Run.start(job, now))).isEmpty()) {
+            return OptionalLong.empty();
+        }
+        return running.ofQueue(job.spec().queue()).stream()
+                .takeWhile(gang -> gang.job().priority() <= rivalry.mostPriority(job))
+                .mapToLong(RunningGang::mayStopAt)
+                .filter(at -> at > now && at != Long.MAX_VALUE)
+                .min();
     }
 
     /// {@return gangs without which all rules admit the run; empty when there are none, or the
