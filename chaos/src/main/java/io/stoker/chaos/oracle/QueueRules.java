@@ -38,7 +38,17 @@ public record QueueRules(Capacity cluster) {
         long tasks =
                 count(other ->
                         other.task().filter(task -> task.arrayId() == array.id()).isPresent());
-        return within(tasks + moreTasks, array.spec().array().map(ArrayRules::throttle).orElse(0));
+        // A task with a claim starts before any further one.
+        long claimed =
+                moreTasks == 0
+                        ? 0
+                        : cluster.state().scheduling().claims().all().stream()
+                                .flatMap(claim -> claim.job().spec().task().stream())
+                                .filter(task -> task.arrayId() == array.id())
+                                .count();
+        return within(
+                tasks + claimed + moreTasks,
+                array.spec().array().map(ArrayRules::throttle).orElse(0));
     }
 
     /// Judges only a queue that has spent nothing in this window, and at the highest price.

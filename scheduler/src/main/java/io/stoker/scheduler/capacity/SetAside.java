@@ -1,11 +1,14 @@
 package io.stoker.scheduler.capacity;
 
 import io.stoker.model.Allocation;
+import io.stoker.model.MigProfile;
 import java.util.List;
 
 /// Tries out what would be if nobody else could use any part of a place, whoever holds some of it
 /// now; for transactions.
 public final class SetAside {
+
+    private static final int ALL_SLICES = (1 << MigProfile.SLICES) - 1;
 
     private SetAside() {}
 
@@ -37,8 +40,26 @@ public final class SetAside {
         for (long left = scarce; left != 0; left &= left - 1) {
             int milli = free.table().freeMilli(node, Long.numberOfTrailingZeros(left));
             if (milli > 0) {
+                // Searches for MIG slices go by the slices, and not by the share that is left.
+                int slices =
+                        wanted.migSlices() == 0
+                                ? 0
+                                : ALL_SLICES
+                                        & ~free.table()
+                                                .specials
+                                                .heldSlices(node, Long.numberOfTrailingZeros(left));
                 Allocation rest =
-                        new Allocation(wanted.rank(), node, Long.lowestOneBit(left), milli, 0, 0);
+                        new Allocation(
+                                wanted.rank(),
+                                node,
+                                Long.lowestOneBit(left),
+                                milli,
+                                0,
+                                0,
+                                0,
+                                0,
+                                slices,
+                                0);
                 free.occupy(rest);
                 parts.add(rest);
             }
