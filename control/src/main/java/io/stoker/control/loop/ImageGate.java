@@ -165,7 +165,9 @@ public final class ImageGate {
         Wait before = waits.get(key);
         if (before != null && !before.nodes().isEmpty()) {
             before.nodes().addAll(nodes); // Another task of the array, in the same plan.
-        } else if (nodes.isEmpty() || before != null && before.round() >= MAX_ROUNDS) {
+        } else if (nodes.isEmpty()
+                || before != null && before.round() >= MAX_ROUNDS
+                || isOverdue(now, gang, state)) {
             waits.remove(key);
             return false;
         } else {
@@ -180,6 +182,15 @@ public final class ImageGate {
         }
         nodes.forEach(node -> orders.add(new Order.PullImage(node, image)));
         return !nodes.isEmpty();
+    }
+
+    /// Others would take the room that was kept for such a job, and its maximum wait would not
+    /// hold.
+    private static boolean isOverdue(long now, GangPlacement gang, ClusterState state) {
+        long after = state.policy().reserveAfterMillis();
+        return after > 0
+                && state.pendingCount() > 1
+                && now - state.pending().job(gang.jobId()).orElseThrow().queuedAt() >= after;
     }
 
     private SortedSet<Integer> lacking(long now, GangPlacement gang, String image) {
