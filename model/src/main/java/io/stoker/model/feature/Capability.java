@@ -25,8 +25,7 @@ public enum Capability {
     REPLICAS("replicas of services", FeatureLevel.SERVICES, true),
     UPLOADS("uploads", FeatureLevel.SEVENTH, false),
     PORTS("ports", FeatureLevel.SEVENTH, false),
-    IDLE_TIMEOUT("idleTimeout", FeatureLevel.SEVENTH, false),
-    INPUT("interactive jobs", FeatureLevel.SEVENTH, false);
+    IDLE_TIMEOUT("idleTimeout", FeatureLevel.SEVENTH, false);
 
     /// The label of a node that lacks something: `pod`, or `agent-` and the agent's feature level.
     /// Controllers set it from [FeatureLevel#RULES] on.

@@ -51,7 +51,8 @@ public enum JobFeature {
             "idleTimeout",
             label(Interactive.IDLE_SECONDS, job -> Interactive.of(job.labels()).idleMillis() > 0),
             Capability.IDLE_TIMEOUT),
-    INPUT("", label(Interactive.INPUT), Capability.INPUT),
+    // Every `stoker run` sets this, and also works where its input cannot be attached.
+    INPUT("", label(Interactive.INPUT)),
     READINESS("readiness", probe(ReplicaTemplate.READINESS), Capability.REPLICAS),
 
     RIGHT_SIZE("rightSize", label(WorkerSize.LABEL, JobFeature::isRightSized), InPods.IGNORED),
