@@ -7,6 +7,7 @@ import io.stoker.control.state.StateRestorer;
 import io.stoker.model.Allocation;
 import io.stoker.model.ArrayRules;
 import io.stoker.model.Command;
+import io.stoker.model.ElasticRules;
 import io.stoker.model.GangPlacement;
 import io.stoker.model.JobSpec;
 import io.stoker.model.Plan;
@@ -55,6 +56,19 @@ class QuotaPreemptionTest extends RulesCluster {
         submit(in("a", 2, 100));
 
         assertThat(nodesOf(submit(in("a", 4, 900)))).containsExactly(1);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"a,100", "b,900"})
+    void anElasticJobLargerThanItsQuotaGetsItsMinimum(String holder, int priority) {
+        policy(PolicySpec.DEFAULT.withPreemption("priority").withElastic(true));
+        submit(in("b", 4, 900));
+        submit(in(holder, 4, priority));
+
+        long elastic =
+                submit(in("a", 1, 500).withWorkers(8).withElastic(new ElasticRules(2, 8, 1, 0)));
+
+        assertThat(nodesOf(elastic)).hasSizeBetween(2, 4);
     }
 
     @Test

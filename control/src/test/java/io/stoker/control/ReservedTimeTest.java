@@ -14,6 +14,7 @@ import io.stoker.model.ReservationSpec;
 import io.stoker.model.TimeRules;
 import io.stoker.model.WorkerRequest;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -82,6 +83,43 @@ class ReservedTimeTest extends RulesCluster {
 
         assertThat(second.startAt()).isEqualTo(first.startAt());
         assertThat(third.startAt()).isBetween(first.endAt(), first.endAt() + MINUTE);
+    }
+
+    @Test
+    void aPromiseAvoidsLaterTimesOfRecurringMaintenance() {
+        submit(limited(14 * HOUR, job(2, 4)));
+        reserve("fans", t.now, "0 2,14 * * *", nodes("n0", "n1"));
+
+        assertThat(promise(submit(guaranteed(job(1, 1)))).startAt()).isEqualTo(16 * HOUR);
+    }
+
+    @Test
+    void aLaterJobLeavesTheLimitThatAPromiseNeeds() {
+        queue(new QueueSpec("default", false).withLimits(4_000, 0));
+        submit(limited(HOUR, job(1, 2)));
+        long promised = submit(guaranteed(job(1, 4)));
+
+        long endless = submit(job(1, 1));
+
+        assertThat(reason(endless)).isEqualTo("KeptForDeadline");
+        assertThat(nodesOf(submit(limited(MINUTE, job(1, 1))))).hasSize(1);
+        t.ask(new Command.CancelJob(t.now, promised, "ada", ""));
+        t.pass(10_000);
+        assertThat(nodesOf(endless)).hasSize(1);
+    }
+
+    @Test
+    void promisesAndLaterJobsShareABudget() {
+        queue(new QueueSpec("default", false).withBudget(9 * HOUR, 7 * DAY));
+        submit(on("n0", limited(HOUR, job(1, 4))));
+        submit(on("n0", guaranteed(job(1, 4))));
+
+        assertThat(reason(submit(limited(30 * MINUTE, job(1, 4))))).isEqualTo("KeptForDeadline");
+        assertThat(
+                        t.ask(
+                                new Command.SubmitJob(
+                                        t.now, on("n0", guaranteed(job(1, 4))), Optional.empty())))
+                .isInstanceOf(Outcome.Refused.class);
     }
 
     @Test

@@ -54,7 +54,14 @@ final class MadeRoom {
         List<Allocation> place = shrinks ? shrinksFor(head, whole) : List.of();
         // Who gives workers in this cycle is not looked at as a victim in the same one.
         if (place.isEmpty() && preemption.isPresent() && cycle.shrink.shrunk().isEmpty()) {
-            place = preemption.get().makeRoom(shape, whole).orElse(List.of());
+            place =
+                    preemption
+                            .get()
+                            .makeRoom(
+                                    shape,
+                                    whole,
+                                    cycle.sizes.smallest(head.job(), shape.key()).places())
+                            .orElse(List.of());
         }
         if (place.isEmpty()) {
             return false;

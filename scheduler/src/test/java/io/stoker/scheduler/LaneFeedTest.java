@@ -79,7 +79,8 @@ class LaneFeedTest {
             assertThat(indexed.plan()).as("seed %d", seed).isEqualTo(each.plan());
             assertThat(indexed.againAt()).as("seed %d", seed).isEqualTo(each.againAt());
             evictions += indexed.plan().evictions().size();
-            leftOut += indexed.report().work() < each.report().work() / 2 ? 1 : 0;
+            long turnsSaved = (each.report().work() - indexed.report().work()) / Cycle.TURN_WORK;
+            leftOut += turnsSaved > 200 ? 1 : 0;
         }
         assertThat(evictions).isGreaterThan(300);
         assertThat(leftOut).isGreaterThan(100);

@@ -3,6 +3,7 @@ package io.stoker.scheduler;
 import io.stoker.model.Allocation;
 import io.stoker.model.GpuRequest;
 import io.stoker.model.GpuSpec;
+import io.stoker.model.JobSpec;
 import io.stoker.model.MigProfile;
 import io.stoker.model.NodeSpec;
 import io.stoker.model.Realm;
@@ -210,29 +211,22 @@ public final class NaiveCluster {
         return count;
     }
 
-    /// {@return how many such workers the open nodes hold when nothing is held and no GPU is
-    /// faulty}
-    long workersWhenEmpty(GpuRequest gpus) {
-        return nodes.values().stream()
-                .filter(node -> node.open)
-                .mapToLong(node -> workersByGpus(new Node(node.spec), gpus))
-                .sum();
-    }
-
-    /// {@return whether an open node has GPUs for both, held or not}
-    boolean share(GpuRequest one, GpuRequest other) {
-        return nodes.values().stream()
-                .anyMatch(
-                        node -> node.open && hasKind(node.spec, one) && hasKind(node.spec, other));
-    }
-
-    private static boolean hasKind(NodeSpec spec, GpuRequest gpus) {
-        return gpus.count() == 0
-                || spec.gpus().stream()
-                        .anyMatch(gpu ->
-                                gpu.memoryMib() >= gpus.memoryMib()
-                                        && gpu.mig() == gpus.wantsMig()
-                                        && (gpus.types().isEmpty()
-                                                || gpus.types().contains(gpu.type())));
+    /// {@return the nodes that could take a worker if nothing were held; none if the gang would not
+    /// fit then}
+    List<Integer> nodesWhenEmpty(JobSpec job) {
+        var usable = new ArrayList<Integer>();
+        long total = 0;
+        for (var entry : nodes.entrySet()) {
+            var alone = new NaiveCluster();
+            alone.add(0, entry.getValue().spec);
+            alone.setOpen(0, entry.getValue().open);
+            alone.setFaulty(0, entry.getValue().faulty);
+            int workers = alone.workers(job.realm(), job.worker());
+            total += workers;
+            if (workers > 0) {
+                usable.add(entry.getKey());
+            }
+        }
+        return total < job.workers() ? List.of() : usable;
     }
 }

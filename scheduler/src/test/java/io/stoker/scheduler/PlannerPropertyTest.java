@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.stoker.model.Allocation;
 import io.stoker.model.Draws;
 import io.stoker.model.GangPlacement;
-import io.stoker.model.GpuRequest;
 import io.stoker.model.JobSpec;
 import io.stoker.model.Plan;
 import io.stoker.model.PolicySpec;
@@ -21,7 +20,6 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.TreeSet;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -102,18 +100,18 @@ class PlannerPropertyTest {
         return queue;
     }
 
-    /// Which jobs must start, by the definition: in order, everything that fits, until one blocks.
+    /// Which jobs must start, by the definition: in order, everything that fits, except on the
+    /// nodes that are kept for an overdue job.
     private List<Long> expected(PendingQueue queue, PolicySpec policy, Plan plan) {
         Map<Long, GangPlacement> chosen = new LinkedHashMap<>();
         plan.placements().forEach(gang -> chosen.put(gang.jobId(), gang));
         List<Long> started = new ArrayList<>();
         List<Allocation> taken = new ArrayList<>();
-        Optional<GpuRequest> head = Optional.empty();
+        List<Integer> kept = List.of();
         boolean first = true;
         for (PendingJob job : queue.inOrder()) {
-            GpuRequest gpus = job.spec().worker().gpus();
-            boolean behind = head.isPresent() && naive.share(head.get(), gpus);
-            if (paused.contains(job.spec().queue()) || behind) {
+
+            if (paused.contains(job.spec().queue())) {
                 continue;
             }
             if (naive.workers(SIMULATED, job.spec().worker()) < job.spec().workers()) {
@@ -123,10 +121,12 @@ class PlannerPropertyTest {
                 boolean late =
                         policy.reserveAfterMillis() > 0
                                 && now - job.queuedAt() >= policy.reserveAfterMillis();
-                if (first && late && naive.workersWhenEmpty(gpus) >= job.spec().workers()) {
-                    head = Optional.of(gpus);
+                List<Integer> usable = naive.nodesWhenEmpty(job.spec());
+                if (first && late) {
+                    kept = usable;
+                    kept.forEach(node -> naive.setOpen(node, false));
                 }
-                first = false;
+                first &= usable.isEmpty();
                 continue;
             }
             started.add(job.jobId());
@@ -138,6 +138,7 @@ class PlannerPropertyTest {
             }
         }
         taken.forEach(each -> naive.held(each.nodeId()).remove(each));
+        kept.forEach(node -> naive.setOpen(node, true));
         return started;
     }
 

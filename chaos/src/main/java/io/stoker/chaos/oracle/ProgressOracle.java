@@ -4,9 +4,11 @@ import io.stoker.control.state.Attempt;
 import io.stoker.control.state.Job;
 import io.stoker.control.state.Worker;
 import io.stoker.model.Allocation;
+import io.stoker.model.JobSpec;
 import io.stoker.model.JobState;
 import io.stoker.model.PolicySpec;
 import io.stoker.model.Promise;
+import io.stoker.model.QueueSpec;
 import io.stoker.model.ReservationImage;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -106,7 +108,30 @@ public final class ProgressOracle {
                 && new Quotas(room).allow(job.spec())
                 && quotas.borrowingAllowed(job, cluster.gpuMilli(job.spec()))
                 && queues.budgetSurelyAllows(job)
+                && !sharesLimitWithPromise(job)
                 && fitsBesideProtectedJobs(room, job);
+    }
+
+    /// A promised job may need what is left of a limit, budget or quota.
+    private boolean sharesLimitWithPromise(Job job) {
+        String queue = job.spec().queue();
+        var promised = new ArrayList<JobSpec>();
+        cluster.state()
+                .jobs()
+                .forEach(other -> {
+                    if (other != job
+                            && other.state() == JobState.PENDING
+                            && other.promise() != null
+                            && other.spec().queue().equals(queue)) {
+                        promised.add(other.spec());
+                    }
+                });
+        long gpuMilli =
+                cluster.gpuMilli(job.spec()) + promised.stream().mapToLong(cluster::gpuMilli).sum();
+        return !promised.isEmpty()
+                && (cluster.state().queues().values().stream().anyMatch(QueueSpec::hasQuota)
+                        || queues.hasBudget(job.spec())
+                        || !queues.withinLimits(job.spec(), 1 + promised.size(), gpuMilli));
     }
 
     /// Only a job that cannot start keeps nodes, so two idle jobs never excuse each other.

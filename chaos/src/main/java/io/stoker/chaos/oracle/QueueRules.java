@@ -51,6 +51,10 @@ public record QueueRules(Capacity cluster) {
                 array.spec().array().map(ArrayRules::throttle).orElse(0));
     }
 
+    boolean hasBudget(JobSpec job) {
+        return queue(job).hasBudget() || queue(job).limits().hasBudget();
+    }
+
     /// Judges only a queue that has spent nothing in this window, and at the highest price.
     public boolean budgetSurelyAllows(Job job) {
         QueueSpec queue = queue(job.spec());

@@ -21,7 +21,6 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -69,12 +68,7 @@ final class PromiseDecisions {
                     : Decision.done(events, id);
         }
         PromiseSearch search =
-                new PromiseSearch(
-                        state.scheduling(),
-                        state.policy(),
-                        state.featureLevel(),
-                        now,
-                        job -> job == id ? spec : specOf(state, job));
+                new PromiseSearch(state.scheduling(), state.policy(), state.featureLevel(), now);
         PromisedPlaces slots = state.scheduling().promised();
         Optional<Promise> found = search.earliest(slots, id, spec, 0, true).promise();
         if (found.isPresent()) {
@@ -269,12 +263,7 @@ final class PromiseDecisions {
     static Decision review(ClusterState state, long at) {
         long now = Math.max(at, state.lastAt());
         PromiseSearch search =
-                new PromiseSearch(
-                        state.scheduling(),
-                        state.policy(),
-                        state.featureLevel(),
-                        now,
-                        job -> specOf(state, job));
+                new PromiseSearch(state.scheduling(), state.policy(), state.featureLevel(), now);
         PromisedPlaces slots = state.scheduling().promised().copy();
         List<Job> broken = new ArrayList<>();
         for (PromisedPlace slot : state.scheduling().promised().all()) {
@@ -325,10 +314,6 @@ final class PromiseDecisions {
                 && (!job.heldBy().isEmpty()
                         || !job.spec().dependencies().isNone()
                         || state.queuePaused(job.spec().queue()));
-    }
-
-    private static JobSpec specOf(ClusterState state, long id) {
-        return Objects.requireNonNull(state.jobs().get(id)).spec();
     }
 
     private static long notBefore(ClusterState state, @Nullable Job job) {

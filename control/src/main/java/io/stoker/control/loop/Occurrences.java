@@ -31,6 +31,6 @@ record Occurrences(ReservationSpec spec, long startAt, Optional<CronRule> cron) 
     }
 
     private long firstEndingAfter(long at) {
-        return cron.map(rule -> rule.nextAfter(at - spec.durationMillis())).orElse(Long.MAX_VALUE);
+        return cron.isPresent() ? spec.firstEndingAfter(at) : Long.MAX_VALUE;
     }
 }

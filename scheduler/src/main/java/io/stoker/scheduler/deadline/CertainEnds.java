@@ -1,6 +1,5 @@
 package io.stoker.scheduler.deadline;
 
-import io.stoker.model.JobSpec;
 import io.stoker.model.Realm;
 import io.stoker.scheduler.job.RunningGang;
 import io.stoker.scheduler.reservation.PromisedPlace;
@@ -32,7 +31,7 @@ final class CertainEnds {
         List<End> ends = new ArrayList<>();
         for (RunningGang gang : running.byExpectedEnd()) {
             if (gang.job().spec().realm() == realm) {
-                long at = latest(gang, now);
+                long at = PromisedPlace.certainEnd(gang, now);
                 if (at < PromisedPlace.FOREVER) {
                     ends.add(new End(at, gang));
                 }
@@ -40,22 +39,5 @@ final class CertainEnds {
         }
         ends.sort(Comparator.comparingLong(End::at).thenComparingLong(end -> end.gang().epoch()));
         return ends;
-    }
-
-    /// {@return when a gang has given back its place at the latest; one that should have by now
-    /// will within the run-up}
-    static long latest(RunningGang gang, long now) {
-        JobSpec spec = gang.job().spec();
-        long end;
-        if (gang.endingAt() != 0) {
-            end = gang.endingAt() + spec.stop().graceMillis();
-        } else if (spec.time().limitMillis() == 0) {
-            return PromisedPlace.FOREVER;
-        } else if (gang.startedAt() == 0) {
-            end = gang.placedAt() + PromisedPlace.holdMillis(spec);
-        } else {
-            end = gang.startedAt() + spec.time().limitMillis() + spec.stop().graceMillis();
-        }
-        return end <= now ? now + PromisedPlace.RUN_UP_MILLIS : end;
     }
 }

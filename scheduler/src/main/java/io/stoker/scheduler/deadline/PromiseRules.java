@@ -3,7 +3,6 @@ package io.stoker.scheduler.deadline;
 import io.stoker.model.Allocation;
 import io.stoker.model.JobSpec;
 import io.stoker.model.PendingReason;
-import io.stoker.model.PreemptionRules;
 import io.stoker.scheduler.capacity.FreeIndex;
 import io.stoker.scheduler.job.RunningGang;
 import io.stoker.scheduler.placement.PlaceShape;
@@ -33,12 +32,7 @@ final class PromiseRules {
         this.all = all;
         this.jobId = jobId;
         this.workers = workers;
-        this.spec = asPromised(spec);
-    }
-
-    /// A promised job is never preempted.
-    static JobSpec asPromised(JobSpec spec) {
-        return spec.withPreemption(new PreemptionRules(false, 0));
+        this.spec = PromisedPlace.asPromised(spec);
     }
 
     private Run run(long at) {

@@ -13,14 +13,12 @@ import io.stoker.scheduler.reservation.Claims;
 import io.stoker.scheduler.reservation.PromisedPlace;
 import io.stoker.scheduler.reservation.PromisedPlaces;
 import io.stoker.scheduler.rule.Rules;
-import io.stoker.scheduler.rule.Run;
 import io.stoker.scheduler.running.Tenants;
 import io.stoker.scheduler.state.SchedulerState;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.function.LongFunction;
 
 /// Finds the earliest time and place at which a job could certainly run to its time limit: free
 /// capacity over time, by real room on real nodes, less what other promised jobs have coming.
@@ -55,21 +53,14 @@ public final class PromiseSearch {
     private final boolean elastic;
     private final PolicySpec policy;
     private final int featureLevel;
-    private final LongFunction<JobSpec> specs;
+
     private final Map<Realm, List<CertainEnds.End>> ends = new TreeMap<>();
 
     /// Searches from one moment on, for as many jobs as are asked for while the state stays as it
     /// is.
     ///
     /// @param now epoch ms
-    /// @param specs the spec of each job that has or gets a promise
-    public PromiseSearch(
-            SchedulerState state,
-            PolicySpec policy,
-            int featureLevel,
-            long now,
-            LongFunction<JobSpec> specs) {
-        this.specs = specs;
+    public PromiseSearch(SchedulerState state, PolicySpec policy, int featureLevel, long now) {
         this.policy = policy;
         this.featureLevel = featureLevel;
         this.state = state;
@@ -169,35 +160,15 @@ public final class PromiseSearch {
         return featureLevel >= FeatureLevel.RULES && (tenants.anyLimit() || tenants.anyQuota());
     }
 
-    /// {@return whether limits and quotas admit the job beside the other promises} Use only rises
-    /// when one of them starts, so only those times are checked.
+    /// {@return whether limits, budgets and quotas admit the job beside the other promises}
     private boolean fitsLimits(PromisedPlaces slots, PromiseRules own, JobSpec spec, long at) {
-        long until = at + PromisedPlace.holdMillis(spec);
-        List<PromisedPlace> others =
-                slots.all().stream().filter(slot -> slot.overlaps(at, until)).toList();
         for (long time :
-                others.stream()
-                        .mapToLong(slot -> Math.max(at, slot.startAt()))
-                        .distinct()
-                        .toArray()) {
+                PromisedPlace.peakTimes(slots.all(), at, at + PromisedPlace.holdMillis(spec))) {
             Rules then = newRules();
             ends(spec.realm()).stream()
                     .takeWhile(end -> end.at() <= time)
                     .forEach(end -> then.release(end.gang(), 1));
-            for (PromisedPlace slot : others) {
-                if (slot.overlaps(time, time + 1)) {
-                    JobSpec other = PromiseRules.asPromised(specs.apply(slot.jobId()));
-                    then.count(
-                            new Run(
-                                    Run.Kind.START,
-                                    slot.jobId(),
-                                    other,
-                                    slot.place().size(),
-                                    now,
-                                    0,
-                                    0));
-                }
-            }
+            then.countPromised(slots.all(), time);
             if (!own.admittedBy(then, at)) {
                 return false;
             }
@@ -251,15 +222,13 @@ public final class PromiseSearch {
         }
         long startAt = now;
         for (RunningGang gang : state.running().stopping()) {
-            startAt = Math.max(startAt, CertainEnds.latest(gang, now));
+            startAt = Math.max(startAt, PromisedPlace.certainEnd(gang, now));
         }
         PromisedPlaces all = slots.copy();
         for (Claims.Claim claim : state.claims().all()) {
             JobSpec spec = claim.job().spec();
             long until = startAt + PromisedPlace.holdMillis(spec);
-            all.put(
-                    new PromisedPlace(
-                            claim.job().jobId(), spec.realm(), now, until, claim.workers()));
+            all.put(new PromisedPlace(claim.job().jobId(), spec, now, until, claim.workers()));
         }
         return all;
     }

@@ -34,6 +34,17 @@ public record PendingJob(
         return new PendingJob(number, spec, priority, queuedAt, avoidNodes, progress);
     }
 
+    /// {@return the same job at a smaller size, without spares}
+    public PendingJob withWorkers(int workers) {
+        return new PendingJob(
+                jobId,
+                spec.withTopology(spec.topology().withSpares(0)).withWorkers(workers),
+                priority,
+                queuedAt,
+                avoidNodes,
+                progress);
+    }
+
     /// {@return how long its next attempt is expected to run, ms; 0 when nobody said}
     public long remainingMillis() {
         long estimate = spec.time().estimateMillis();

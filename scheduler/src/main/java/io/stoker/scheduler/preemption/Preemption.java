@@ -193,9 +193,25 @@ public final class Preemption {
 
     /// Looks for room for the head of a shape that was refused.
     ///
+    /// @param minWorkers an elastic job gets room for only so many when its queue is entitled to no
+    ///   whole gang
     /// @return the place that is kept for it from now on
-    public Optional<List<Allocation>> makeRoom(Shape shape, Run run) {
-        PendingJob wanted = shape.head().job();
+    public Optional<List<Allocation>> makeRoom(Shape shape, Run run, int minWorkers) {
+        PendingJob whole = shape.head().job();
+        if (minWorkers == run.places()) {
+            return makeRoom(shape, whole, run);
+        }
+        PendingJob smallest = whole.withWorkers(minWorkers);
+        if (rules.refuses(run).isPresent()) {
+            return makeRoomInQuota(whole, run)
+                    .or(() -> makeRoom(shape, smallest, run.withPlaces(minWorkers)));
+        }
+        return rivalry.mayReclaim(smallest) && !rivalry.mayReclaim(whole)
+                ? makeRoom(shape, smallest, run.withPlaces(minWorkers))
+                : makeRoom(shape, whole, run);
+    }
+
+    private Optional<List<Allocation>> makeRoom(Shape shape, PendingJob wanted, Run run) {
         if (rules.refuses(run).isPresent()) {
             return makeRoomInQuota(wanted, run);
         }

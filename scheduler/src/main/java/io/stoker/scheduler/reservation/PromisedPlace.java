@@ -2,11 +2,15 @@ package io.stoker.scheduler.reservation;
 
 import io.stoker.model.Allocation;
 import io.stoker.model.JobSpec;
+import io.stoker.model.PreemptionRules;
 import io.stoker.model.Promise;
 import io.stoker.model.Realm;
 import io.stoker.scheduler.capacity.FreeIndex;
 import io.stoker.scheduler.capacity.SetAside;
+import io.stoker.scheduler.job.RunningGang;
+import java.util.Collection;
 import java.util.List;
+import java.util.stream.LongStream;
 
 /// The place and time that are kept for a waiting job whose deadline was promised.
 ///
@@ -14,7 +18,7 @@ import java.util.List;
 /// @param untilAt until when, epoch ms: its time limit and its grace period are over by then
 /// @param place what each worker will hold; empty while no place is known
 public record PromisedPlace(
-        long jobId, Realm realm, long startAt, long untilAt, List<Allocation> place) {
+        long jobId, JobSpec spec, long startAt, long untilAt, List<Allocation> place) {
 
     /// Allowed for a gang to start, ms: orders reach nodes, workers start (assumed).
     public static final long RUN_UP_MILLIS = 10_000;
@@ -29,7 +33,8 @@ public record PromisedPlace(
     /// {@return the slot of a promise}
     public static PromisedPlace of(long jobId, JobSpec spec, Promise promise) {
         long until = promise.endAt() + spec.stop().graceMillis();
-        return new PromisedPlace(jobId, spec.realm(), promise.startAt(), until, promise.place());
+        return new PromisedPlace(
+                jobId, asPromised(spec), promise.startAt(), until, promise.place());
     }
 
     /// {@return how long a run of this job holds its place at the most, ms; [#FOREVER] without a
@@ -37,6 +42,27 @@ public record PromisedPlace(
     public static long holdMillis(JobSpec spec) {
         long limit = spec.time().limitMillis();
         return limit == 0 ? FOREVER : RUN_UP_MILLIS + limit + spec.stop().graceMillis();
+    }
+
+    /// A promised job is never preempted.
+    public static JobSpec asPromised(JobSpec spec) {
+        return spec.withPreemption(new PreemptionRules(false, 0));
+    }
+
+    public Realm realm() {
+        return spec.realm();
+    }
+
+    /// {@return the times within a span at which use can peak: its beginning, and the starts of
+    /// these slots}
+    public static long[] peakTimes(Collection<PromisedPlace> slots, long fromAt, long untilAt) {
+        return LongStream.concat(
+                        LongStream.of(fromAt),
+                        slots.stream()
+                                .filter(slot -> slot.overlaps(fromAt, untilAt))
+                                .mapToLong(slot -> Math.max(fromAt, slot.startAt())))
+                .distinct()
+                .toArray();
     }
 
     /// {@return thousandths of GPUs that are kept}
@@ -59,5 +85,22 @@ public record PromisedPlace(
         for (Allocation worker : place) {
             SetAside.of(free, worker, taken);
         }
+    }
+
+    /// {@return when a gang has given back its place at the latest; one that should have by now
+    /// will within the run-up}
+    public static long certainEnd(RunningGang gang, long now) {
+        JobSpec spec = gang.job().spec();
+        long end;
+        if (gang.endingAt() != 0) {
+            end = gang.endingAt() + spec.stop().graceMillis();
+        } else if (spec.time().limitMillis() == 0) {
+            return FOREVER;
+        } else if (gang.startedAt() == 0) {
+            end = gang.placedAt() + holdMillis(spec);
+        } else {
+            end = gang.startedAt() + spec.time().limitMillis() + spec.stop().graceMillis();
+        }
+        return end <= now ? now + RUN_UP_MILLIS : end;
     }
 }

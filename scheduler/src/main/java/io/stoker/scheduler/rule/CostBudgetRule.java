@@ -66,8 +66,14 @@ final class CostBudgetRule implements Rule {
     }
 
     @Override
+    public boolean isCumulative() {
+        return true;
+    }
+
+    @Override
     public void count(Run run) {
-        if (context.queue(run).limits().hasBudget()) {
+        QueueLimits limits = context.queue(run).limits();
+        if (limits.hasBudget() && run.fromAt() < limits.windowEnd(now)) {
             accounts.computeIfAbsent(run.spec().queue(), this::read).committed +=
                     cost(run, millis(run)).microDollars();
         }

@@ -46,9 +46,14 @@ final class GpuBudgetRule implements Rule {
     }
 
     @Override
+    public boolean isCumulative() {
+        return true;
+    }
+
+    @Override
     public void count(Run run) {
         QueueSpec queue = context.queue(run);
-        if (queue.hasBudget()) {
+        if (queue.hasBudget() && run.fromAt() < queue.windowEnd(now)) {
             committed.put(queue.name(), committed(queue) + wanted(run));
         }
     }

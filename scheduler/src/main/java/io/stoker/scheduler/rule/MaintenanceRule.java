@@ -14,7 +14,7 @@ record MaintenanceRule(RuleContext context) implements Rule {
 
     @Override
     public void exclude(Run run, Exclusions out) {
-        windows()
+        windows(run.fromAt())
                 .forEach(window -> {
                     var reason =
                             new PendingReason.MaintenanceWindow(
@@ -24,11 +24,11 @@ record MaintenanceRule(RuleContext context) implements Rule {
     }
 
     @Override
-    public void exclusionEnds(LongConsumer times) {
-        windows().mapToLong(ReservationImage::endAt).forEach(times);
+    public void exclusionEnds(long at, LongConsumer times) {
+        windows(at).mapToLong(ReservationImage::endAt).forEach(times);
     }
 
-    private Stream<ReservationImage> windows() {
-        return context.windows().all().stream().filter(window -> window.spec().maintenance());
+    private Stream<ReservationImage> windows(long at) {
+        return context.windowsAfter(at).stream().filter(window -> window.spec().maintenance());
     }
 }

@@ -77,7 +77,7 @@ final class PromiseRule implements Rule {
     }
 
     @Override
-    public void exclusionEnds(LongConsumer times) {
+    public void exclusionEnds(long at, LongConsumer times) {
         context.promised().all().forEach(slot -> times.accept(slot.untilAt()));
     }
 }

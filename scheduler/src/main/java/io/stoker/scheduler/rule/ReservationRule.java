@@ -40,7 +40,7 @@ record ReservationRule(RuleContext context) implements Rule {
     @Override
     public void exclude(Run run, Exclusions out) {
         refuses(run).ifPresent(reason -> out.nodes(allNodes(), reason));
-        for (ReservationImage window : context.windows().all()) {
+        for (ReservationImage window : context.windowsAfter(run.fromAt())) {
             String name = window.spec().name();
             if (name.equals(scope(run.spec()))) {
                 var reason = new ReservedNodesBusy(name);
@@ -88,8 +88,8 @@ record ReservationRule(RuleContext context) implements Rule {
     }
 
     @Override
-    public void exclusionEnds(LongConsumer times) {
-        for (ReservationImage window : context.windows().all()) {
+    public void exclusionEnds(long at, LongConsumer times) {
+        for (ReservationImage window : context.windowsAfter(at)) {
             if (!window.spec().maintenance()) {
                 times.accept(window.startAt());
                 times.accept(window.endAt());

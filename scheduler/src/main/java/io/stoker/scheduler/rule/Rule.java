@@ -29,6 +29,11 @@ interface Rule {
     /// Counts a run that is planned and not yet part of the state.
     default void count(Run run) {}
 
+    /// {@return whether a run still counts after it has ended}
+    default boolean isCumulative() {
+        return false;
+    }
+
     /// Assumes that a gang has ended (`sign` 1), or withdraws that assumption (-1).
     default void release(RunningGang gang, int sign) {}
 
@@ -47,8 +52,8 @@ interface Rule {
         return false;
     }
 
-    /// Adds the times at which an exclusion ends.
-    default void exclusionEnds(LongConsumer times) {}
+    /// Adds the next times after `at` at which an exclusion ends.
+    default void exclusionEnds(long at, LongConsumer times) {}
 
     /// {@return why these places, which the free index holds for the run, may not be taken} This is
     /// for conditions that the index applies to searches by itself.

@@ -2,11 +2,13 @@ package io.stoker.scheduler.rule;
 
 import io.stoker.model.FeatureLevel;
 import io.stoker.model.QueueSpec;
+import io.stoker.model.ReservationImage;
 import io.stoker.scheduler.capacity.FreeIndex;
 import io.stoker.scheduler.reservation.PromisedPlaces;
 import io.stoker.scheduler.reservation.Windows;
 import io.stoker.scheduler.running.RunningJobs;
 import io.stoker.scheduler.running.Tenants;
+import java.util.Collection;
 
 /// What rules read. All of it follows from the journal, so every replica gets the same answers.
 ///
@@ -26,6 +28,18 @@ public record RuleContext(
 
     QueueSpec queue(Run run) {
         return tenants().spec(run.spec().queue());
+    }
+
+    /// {@return each reservation at its first time that ends after `at`}
+    Collection<ReservationImage> windowsAfter(long at) {
+        return at <= now
+                ? windows.all()
+                : windows.all().stream().map(window -> window.endingAfter(at)).toList();
+    }
+
+    RuleContext withoutPromises() {
+        return new RuleContext(
+                free, running, windows, new PromisedPlaces(), preempts, featureLevel, now);
     }
 
     boolean isCurrentLevel() {

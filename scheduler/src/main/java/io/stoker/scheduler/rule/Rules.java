@@ -7,9 +7,11 @@ import io.stoker.scheduler.capacity.FreeIndex;
 import io.stoker.scheduler.capacity.SetAside;
 import io.stoker.scheduler.job.RunningGang;
 import io.stoker.scheduler.reservation.Claims;
+import io.stoker.scheduler.reservation.PromisedPlace;
 import io.stoker.scheduler.rule.RuleContext.When;
 import java.util.ArrayList;
 import java.util.BitSet;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
@@ -45,7 +47,8 @@ public final class Rules {
                     new Entry(CostBudgetRule::new, When.LIMITS, null),
                     new Entry(GpuBudgetRule::new, When.LIMITS, null),
                     new Entry(QuotaRule::new, When.QUOTAS, null),
-                    new Entry(BorrowRule::new, When.RECLAIM, BorrowRule::scope));
+                    new Entry(BorrowRule::new, When.RECLAIM, BorrowRule::scope),
+                    new Entry(PromisedLimitRule::new, When.PROMISES, null));
 
     private final RuleContext context;
     private final List<Rule> rules = new ArrayList<>(ALL.size());
@@ -123,6 +126,25 @@ public final class Rules {
         }
     }
 
+    /// Counts a run as of some time: against everything if it runs then, otherwise against budgets
+    /// alone.
+    void count(Run run, boolean runsThen) {
+        for (Rule rule : rules) {
+            if (runsThen || rule.isCumulative()) {
+                rule.count(run);
+            }
+        }
+    }
+
+    /// Counts promised jobs as of a future time.
+    public void countPromised(Collection<PromisedPlace> slots, long at) {
+        for (PromisedPlace slot : slots) {
+            if (!slot.place().isEmpty()) {
+                count(Run.promised(slot, context.now()), slot.overlaps(at, at + 1));
+            }
+        }
+    }
+
     /// Counts the places that earlier plans have claimed.
     public Rules counting(Claims claims) {
         for (Claims.Claim claim : claims.all()) {
@@ -170,7 +192,7 @@ public final class Rules {
     /// {@return the times after `at` at which an exclusion ends, in order}
     public long[] exclusionEndsAfter(long at) {
         LongStream.Builder times = LongStream.builder();
-        rules.forEach(rule -> rule.exclusionEnds(times));
+        rules.forEach(rule -> rule.exclusionEnds(at, times));
         return times.build().filter(end -> end > at && end != Long.MAX_VALUE).sorted().toArray();
     }
 

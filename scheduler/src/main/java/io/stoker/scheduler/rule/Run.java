@@ -4,6 +4,7 @@ import io.stoker.model.JobSpec;
 import io.stoker.model.WorkerRequest;
 import io.stoker.scheduler.job.PendingJob;
 import io.stoker.scheduler.job.RunningGang;
+import io.stoker.scheduler.reservation.PromisedPlace;
 import java.util.function.ToLongFunction;
 
 /// A use of the cluster that the rules judge.
@@ -63,6 +64,17 @@ public record Run(
                 saved.remainingMillis() > gang.job().remainingMillis() ? saved : gang.job(),
                 at,
                 delayMillis);
+    }
+
+    static Run promised(PromisedPlace slot, long now) {
+        return new Run(
+                Kind.START,
+                slot.jobId(),
+                slot.spec(),
+                slot.place().size(),
+                Math.max(now, slot.startAt()),
+                0,
+                slot.spec().time().estimateMillis());
     }
 
     public static Run growth(RunningGang gang, int workers, long at) {

@@ -28,7 +28,8 @@ class FreeOverTimeTest {
 
     private static PromisedPlace promise(long job, long from, long until, int gpus) {
         List<Allocation> place = List.of(Clusters.whole(0, 0, gpus));
-        return new PromisedPlace(job, Realm.SIMULATED, from, until, place);
+        return new PromisedPlace(
+                job, JobSpec.named("promised").withRealm(Realm.SIMULATED), from, until, place);
     }
 
     @Test

@@ -1,7 +1,6 @@
 package io.stoker.cli.verb.job;
 
 import io.stoker.api.job.Job;
-import io.stoker.chaos.journal.Group;
 import io.stoker.cli.core.Arguments;
 import io.stoker.cli.core.CliFailure;
 import io.stoker.cli.core.ExitCode;

@@ -1,0 +1,115 @@
+package io.stoker.scheduler.rule;
+
+import io.stoker.model.PendingReason;
+import io.stoker.scheduler.job.RunningGang;
+import io.stoker.scheduler.reservation.PromisedPlace;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+
+/// No job uses the part of its queue's limits, budgets and quota that a promised job of that queue
+/// will need. The other rules judge it as of the starts of those jobs.
+final class PromisedLimitRule implements Rule {
+
+    /// A promise can move or end without any change of its queue.
+    private static final long RETRY_MILLIS = 10_000;
+
+    private final RuleContext context;
+    private final List<Run> planned = new ArrayList<>();
+    private final Set<Long> plannedJobs = new TreeSet<>();
+    private final Set<Long> releasedEpochs = new TreeSet<>();
+
+    PromisedLimitRule(RuleContext context) {
+        this.context = context;
+    }
+
+    @Override
+    public Optional<PendingReason> refuses(Run run) {
+        String queue = run.spec().queue();
+        if (!context.isCurrentLevel() || context.tenants().isUnlimited(queue) || wasCounted(run)) {
+            return Optional.empty();
+        }
+        List<PromisedPlace> slots =
+                context.promised().all().stream()
+                        .filter(slot ->
+                                slot.spec().queue().equals(queue) && !slot.place().isEmpty())
+                        .filter(slot ->
+                                slot.jobId() != run.jobId() && !plannedJobs.contains(slot.jobId()))
+                        .toList();
+        if (slots.isEmpty()) {
+            return Optional.empty();
+        }
+        for (long time : PromisedPlace.peakTimes(slots, run.fromAt(), certainEnd(run))) {
+            Rules then = rulesAt(queue, time);
+            if (then.refuses(run).isEmpty()) {
+                then.countPromised(slots, time);
+                Optional<PendingReason> limit = then.refuses(run);
+                if (limit.isPresent()) {
+                    return limit.map(KeptForDeadline::new);
+                }
+            }
+        }
+        return Optional.empty();
+    }
+
+    /// Promises are made around claims and around each other.
+    private boolean wasCounted(Run run) {
+        return run.kind() == Run.Kind.CLAIMED_START
+                || context.promised()
+                        .of(run.jobId())
+                        .filter(own -> !own.place().isEmpty() && own.startAt() <= run.fromAt())
+                        .isPresent();
+    }
+
+    private static long certainEnd(Run run) {
+        return run.fromAt() + run.delayMillis() + PromisedPlace.holdMillis(run.spec());
+    }
+
+    private Rules rulesAt(String queue, long time) {
+        var then = new Rules(context.withoutPromises());
+        for (RunningGang gang : context.running().ofQueue(queue)) {
+            if (releasedEpochs.contains(gang.epoch())
+                    || PromisedPlace.certainEnd(gang, context.now()) <= time) {
+                then.release(gang, 1);
+            }
+        }
+        planned.forEach(run -> then.count(run, certainEnd(run) > time));
+        return then;
+    }
+
+    @Override
+    public long retryAt(PendingReason reason) {
+        return reason instanceof KeptForDeadline
+                ? (context.now() / RETRY_MILLIS + 1) * RETRY_MILLIS
+                : 0;
+    }
+
+    @Override
+    public void count(Run run) {
+        planned.add(run);
+        plannedJobs.add(run.jobId());
+    }
+
+    @Override
+    public void release(RunningGang gang, int sign) {
+        if (sign > 0) {
+            releasedEpochs.add(gang.epoch());
+        } else {
+            releasedEpochs.remove(gang.epoch());
+        }
+    }
+
+    record KeptForDeadline(PendingReason limit) implements PendingReason.Further {
+        @Override
+        public String code() {
+            return "KeptForDeadline";
+        }
+
+        @Override
+        public String message() {
+            return "counting the jobs with a promised deadline, " + limit.message();
+        }
+    }
+}
