@@ -18,6 +18,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Reservations, maintenance and promised deadlines together.
 class ReservedTimeTest extends RulesCluster {
@@ -85,10 +86,11 @@ class ReservedTimeTest extends RulesCluster {
         assertThat(third.startAt()).isBetween(first.endAt(), first.endAt() + MINUTE);
     }
 
-    @Test
-    void aPromiseAvoidsLaterTimesOfRecurringMaintenance() {
+    @ParameterizedTest
+    @ValueSource(strings = {"0 2,14 * * *", "30 7,19 * * * in Asia/Kolkata"})
+    void aPromiseAvoidsLaterTimesOfRecurringMaintenance(String cron) {
         submit(limited(14 * HOUR, job(2, 4)));
-        reserve("fans", t.now, "0 2,14 * * *", nodes("n0", "n1"));
+        reserve("fans", t.now, cron, nodes("n0", "n1"));
 
         assertThat(promise(submit(guaranteed(job(1, 1)))).startAt()).isEqualTo(16 * HOUR);
     }

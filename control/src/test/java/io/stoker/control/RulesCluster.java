@@ -69,8 +69,9 @@ abstract class RulesCluster {
 
     /// Reserves for two hours; the name `fans` is maintenance.
     Outcome reserve(String name, long startAt, String cron, ReservationSpec.Place place) {
+        String[] words = (cron + " in UTC").split(" in ");
         Optional<CronRule> rule =
-                cron.isEmpty() ? Optional.empty() : Optional.of(CronRule.utc(cron));
+                cron.isEmpty() ? Optional.empty() : Optional.of(new CronRule(words[0], words[1]));
         var spec =
                 new ReservationSpec(
                         name,

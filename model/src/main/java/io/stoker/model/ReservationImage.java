@@ -23,11 +23,4 @@ public record ReservationImage(
     public Subject subject() {
         return Subject.of(Subject.RESERVATION, spec.name());
     }
-
-    /// {@return the first time of it that ends after `at`, on the same nodes; this one if there is
-    /// no later one}
-    public ReservationImage endingAfter(long at) {
-        long next = endAt() > at ? Long.MAX_VALUE : spec.firstEndingAfter(at);
-        return next == Long.MAX_VALUE ? this : new ReservationImage(spec, next, false, nodes);
-    }
 }

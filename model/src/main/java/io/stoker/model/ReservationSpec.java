@@ -165,9 +165,4 @@ public record ReservationSpec(
     public long endOf(long begin) {
         return durationMillis == 0 ? Long.MAX_VALUE : begin + durationMillis;
     }
-
-    /// {@return the start of the first recurrence that ends after `at`; `Long.MAX_VALUE` for none}
-    public long firstEndingAfter(long at) {
-        return cron.map(rule -> rule.nextAfter(at - durationMillis)).orElse(Long.MAX_VALUE);
-    }
 }

@@ -76,11 +76,27 @@ final class StarvationCheck implements Check {
         ClusterState state = cluster.state();
         return state.policy().reserveAfterMillis() > 0
                 && state.scheduling().promised().isEmpty()
+                && !followsWindow(cluster, first)
                 && (!state.policy().strict()
                         || cluster.waiting().stream().allMatch(cluster.empty()::fits))
                 && state.queues().values().stream().noneMatch(QueueSpec::hasQuota)
                 && new QueueRules(cluster).budgetSurelyAllows(first)
                 && cluster.holders().stream()
                         .allMatch(one -> one.job().spec().time().limitMillis() > 0);
+    }
+
+    /// Backfilling keeps a start for an earlier job that waits for a window to end.
+    private static boolean followsWindow(Capacity cluster, Job first) {
+        ClusterState state = cluster.state();
+        return !state.policy().backfill().equals("none")
+                && state.reservations().values().stream()
+                        .filter(window -> window.endAt() < cluster.endAt(first))
+                        .anyMatch(window ->
+                                cluster.waiting().stream()
+                                        .anyMatch(other ->
+                                                new QueueRules(cluster).precedes(other, first)
+                                                        && cluster.empty()
+                                                                .at(window.endAt())
+                                                                .mayFit(other)));
     }
 }

@@ -30,6 +30,7 @@ import io.stoker.model.ReservationSpec;
 import io.stoker.model.SigningKey;
 import io.stoker.model.cost.Curve;
 import io.stoker.model.cost.Rate;
+import io.stoker.model.health.Finding;
 import io.stoker.simulator.shell.Scenario;
 import io.stoker.simulator.shell.SimulatedCluster;
 import java.util.List;
@@ -56,7 +57,7 @@ final class OperatorSteps {
 
     void run(Step step) {
         switch (step.word(0)) {
-            case "drain", "break", "foreign" ->
+            case "drain", "break", "foreign", "finding" ->
                     nodeId(step.word(1)).ifPresent(node -> onNode(step, node));
             case "decommission" -> decommission(step);
             case "maintain" -> nodeId(step.word(1)).ifPresent(_ -> maintain(step));
@@ -150,6 +151,13 @@ final class OperatorSteps {
                             step.number(2),
                             at -> new Command.DrainNode(at, node, BY, BY),
                             at -> new Command.UndrainNode(at, node, BY));
+            case "finding" -> {
+                var finding = new Finding(0, "", Finding.Kind.MISSING_READINGS, BY);
+                cluster.tell(new Input.HealthReported(node, List.of(finding)));
+                client.after(
+                        step.number(2),
+                        () -> cluster.tell(new Input.HealthReported(node, List.of())));
+            }
             case "foreign" -> {
                 // Only Kubernetes nodes report this, and they offer no MIG slices.
                 if (client.state().node(node) instanceof Node known

@@ -89,7 +89,7 @@ public record Capacity(
     }
 
     public long gpuMilli(JobSpec job) {
-        return job.gpuMilliOf(size(job));
+        return job.roles().isEmpty() ? job.gpuMilliOf(size(job)) : job.totalGpuMilli();
     }
 
     /// {@return when a job that starts now is expected to end}

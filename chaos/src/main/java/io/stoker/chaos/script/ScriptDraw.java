@@ -26,6 +26,7 @@ public final class ScriptDraw {
         for (int round = 0; round < 3; round++) {
             script.operations();
         }
+        script.risk();
         script.steps.stream()
                 .sorted(Comparator.comparingLong(Step::seconds))
                 .map(Step::line)
@@ -78,6 +79,19 @@ public final class ScriptDraw {
                 draw.busy && at < SPAN_SECONDS;
                 at += 1 + draw.below(760 / (draw.nodes * draw.gpus))) {
             steps.add(new Step(at, "submit s" + at + " " + JobDraw.small(draw)));
+        }
+    }
+
+    /// Failure risk asks only long jobs to save.
+    private void risk() {
+        if (draw.uses(Feature.CHECKPOINTS, 0.3)) {
+            String node = draw.fixedNode();
+            steps.add(new Step(1, "finding " + node + " 4800"));
+            steps.add(
+                    new Step(
+                            1,
+                            "submit exposed workload: {executor: compute, duration_ms: 4800000}; gpus: 1; checkpoint: {signal: USR1, resumes: true}; nodeSelector: hostname="
+                                    + node));
         }
     }
 

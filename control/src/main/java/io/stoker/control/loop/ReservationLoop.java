@@ -6,6 +6,7 @@ import io.stoker.model.Command;
 import io.stoker.model.Event;
 import io.stoker.model.FeatureLevel;
 import io.stoker.model.ReservationImage;
+import io.stoker.scheduler.reservation.Occurrences;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

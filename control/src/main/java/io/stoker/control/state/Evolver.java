@@ -116,6 +116,7 @@ public final class Evolver {
                 Job job = job(state, e.jobId());
                 state.waits.remove(job);
                 job.spec = job.spec.withDependencies(e.dependencies());
+                PromisesEvolver.keepPlace(state, job);
                 state.waits.add(state, job);
                 ArrayEvolver.dependenciesChanged(state, job, e);
                 reindex(state, job);
@@ -478,6 +479,7 @@ public final class Evolver {
         state.pending.remove(job.id);
         selections.count(job.spec, -1);
         job.spec = NodeSelector.with(job.spec, e.role(), e.selector());
+        PromisesEvolver.keepPlace(state, job);
         selections.count(job.spec, 1);
         PromisesEvolver.waitsAgain(state, job);
         reindex(state, job);
@@ -487,6 +489,7 @@ public final class Evolver {
     private static void respecify(ClusterState state, Job job, JobSpec spec) {
         state.pending.remove(job.id);
         job.spec = spec;
+        PromisesEvolver.keepPlace(state, job);
         Attempt attempt = job.liveAttempt();
         if (attempt != null) {
             state.scheduling.running().changed(attempt.epoch, job.pending());

@@ -185,12 +185,23 @@ final class ConservativeBackfill implements TimeGuard {
     public Room enter(QueuedJob job) {
         Timetable table = plan().table();
         Optional<Promise> own = promises.of(room.realm(), job.job().jobId());
-        boolean waits = own.isPresent() && !forward() && own.get().startAt() > room.now();
+        boolean waits =
+                own.isPresent()
+                        && !forward()
+                        && own.get().startAt() > room.now()
+                        && !isNextPlace(own.get());
         // A promise is for the whole gang under the rules of that time: it may fit earlier without
         // unforeseen room.
         return waits && room.view().isPlain() && !job.shape().key().elastic().active()
                 ? Room.NONE
                 : table.hold(job, own);
+    }
+
+    /// The earliest place may be taken before its time, since that delays no other. It can be free
+    /// early when a later job of the queue moved forward.
+    private boolean isNextPlace(Promise promise) {
+        return !promise.place().isEmpty()
+                && promise.startAt() == promises.all(room.realm()).getFirst().startAt();
     }
 
     @Override
@@ -201,7 +212,7 @@ final class ConservativeBackfill implements TimeGuard {
     @Override
     public List<Allocation> promisedPlace(QueuedJob job) {
         return promises.of(room.realm(), job.job().jobId())
-                .filter(promise -> promise.startAt() <= room.now())
+                .filter(promise -> promise.startAt() <= room.now() || isNextPlace(promise))
                 .map(Promise::place)
                 .orElse(List.of());
     }

@@ -151,7 +151,10 @@ final class EasyBackfill implements TimeGuard {
 
     @Override
     public Optional<QueuedJob> waitedFor() {
-        return head.or(() -> afterWindow.map(AfterWindow::job));
+        // A head that was not refused for lack of room waits for the other reservation.
+        return head.filter(job -> job.shape().rest() == Shape.Rest.REFUSED)
+                .or(() -> afterWindow.map(AfterWindow::job))
+                .or(() -> head);
     }
 
     @Override

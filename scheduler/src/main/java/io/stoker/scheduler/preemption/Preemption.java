@@ -201,7 +201,7 @@ public final class Preemption {
         if (minWorkers == run.places()) {
             return makeRoom(shape, whole, run);
         }
-        PendingJob smallest = whole.withWorkers(minWorkers);
+        PendingJob smallest = rivalry.smaller(whole, minWorkers);
         if (rules.refuses(run).isPresent()) {
             return makeRoomInQuota(whole, run)
                     .or(() -> makeRoom(shape, smallest, run.withPlaces(minWorkers)));

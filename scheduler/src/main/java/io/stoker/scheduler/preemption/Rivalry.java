@@ -62,6 +62,7 @@ final class Rivalry {
     private final Optional<ReclaimRule> quotas;
     private Set<Long> reclaimable = Collections.emptySet();
     private boolean read;
+    private final Map<Long, PendingJob> rankedAs = new TreeMap<>();
     private List<RunningGang> borrowers = List.of();
     private final Set<Long> inQueueRefused = new TreeSet<>();
 
@@ -129,7 +130,7 @@ final class Rivalry {
         reclaimable = mayReclaim ? reclaimable(running, wanted) : Collections.emptySet();
         return new Challenger(
                 holders,
-                wanted,
+                ranked(wanted),
                 new Challenger.Rule(
                         ranks,
                         mostPriority(wanted),
@@ -234,7 +235,18 @@ final class Rivalry {
         return (sameQueue || !insideQueue && quotas.isEmpty())
                 && !inQueueRefused.contains(one.jobId())
                 && mostPriority(one) >= mostPriority(other)
-                && !isAhead(other, one);
+                && !isAhead(ranked(other), ranked(one));
+    }
+
+    /// {@return the job at a smaller size} It keeps its rank, or two such jobs could preempt each
+    /// other without end under an order that prefers small jobs.
+    PendingJob smaller(PendingJob whole, int workers) {
+        rankedAs.put(whole.jobId(), whole);
+        return whole.withWorkers(workers);
+    }
+
+    private PendingJob ranked(PendingJob job) {
+        return rankedAs.getOrDefault(job.jobId(), job);
     }
 
     private boolean isAhead(PendingJob one, PendingJob other) {
@@ -266,7 +278,7 @@ final class Rivalry {
     boolean yieldsInQueue(RunningGang gang, PendingJob wanted) {
         return mayStop(gang)
                 && gang.job().priority() <= mostPriority(wanted)
-                && isAhead(wanted, order.moves() ? gang.asWaiting(now) : gang.job());
+                && isAhead(ranked(wanted), order.moves() ? gang.asWaiting(now) : gang.job());
     }
 
     /// A gang is stopped by the cycle at work.

@@ -3,6 +3,7 @@ package io.stoker.scheduler.reservation;
 import io.stoker.model.ReservationImage;
 import io.stoker.scheduler.capacity.FreeIndex;
 import java.util.Collection;
+import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -13,6 +14,7 @@ public final class Windows {
 
     private final TreeMap<String, ReservationImage> byName = new TreeMap<>();
     private final TreeMap<String, SortedMap<String, Long>> singleGpus = new TreeMap<>();
+    private final TreeMap<String, List<Occurrences>> later = new TreeMap<>();
     private final FreeIndex free;
     private final Selections selections;
     private long version;
@@ -31,6 +33,7 @@ public final class Windows {
     public void put(ReservationImage reservation) {
         version++;
         byName.put(reservation.spec().name(), reservation);
+        later.remove(reservation.spec().name());
         singleGpus.put(reservation.spec().name(), reservation.spec().place().singleGpus());
     }
 
@@ -38,6 +41,7 @@ public final class Windows {
     public void remove(String name) {
         version++;
         byName.remove(name);
+        later.remove(name);
         singleGpus.remove(name);
     }
 
@@ -54,6 +58,23 @@ public final class Windows {
     /// {@return all reservations by name; read only}
     public Collection<ReservationImage> all() {
         return byName.values();
+    }
+
+    /// {@return the first time of a reservation that ends after `at`, on the same nodes; the
+    /// present one if there is no later one}
+    public ReservationImage endingAfter(ReservationImage window, long at) {
+        if (window.endAt() > at || window.spec().cron().isEmpty()) {
+            return window;
+        }
+        long next =
+                later
+                        .computeIfAbsent(
+                                window.spec().name(), _ -> Occurrences.atFixedOffsets(window))
+                        .stream()
+                        .mapToLong(times -> times.firstEndingAfter(at))
+                        .min()
+                        .orElse(window.startAt());
+        return new ReservationImage(window.spec(), next, false, window.nodes());
     }
 
     /// {@return the reserved GPUs of each node that a reservation does not keep whole}

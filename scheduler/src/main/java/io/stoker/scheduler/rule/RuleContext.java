@@ -34,7 +34,7 @@ public record RuleContext(
     Collection<ReservationImage> windowsAfter(long at) {
         return at <= now
                 ? windows.all()
-                : windows.all().stream().map(window -> window.endingAfter(at)).toList();
+                : windows.all().stream().map(window -> windows.endingAfter(window, at)).toList();
     }
 
     RuleContext withoutPromises() {
