@@ -5,6 +5,7 @@ import io.stoker.chaos.oracle.ProgressOracle;
 import io.stoker.control.state.ClusterState;
 import io.stoker.control.state.StateRestorer;
 import io.stoker.model.GangPlacement;
+import io.stoker.model.PendingReason;
 import io.stoker.model.PolicySpec;
 import io.stoker.scheduler.Planner;
 import java.util.List;
@@ -47,7 +48,13 @@ final class RestartCheck implements Check {
                         .map(GangPlacement::jobId)
                         .toList();
         for (long job : startable) {
-            if (before.contains(job)) {
+            // Which of several equal places EASY keeps depends on the order in which GPUs came
+            // free.
+            boolean kept =
+                    policy.backfill().equals("easy")
+                            && state.pending().reasonFor(job).orElse(null)
+                                    instanceof PendingReason.Priority;
+            if (before.contains(job) && !kept) {
                 throw new Violation(
                         "starts-only-after-restart: job %d waits with %s"
                                 .formatted(job, state.pending().reasonFor(job)));

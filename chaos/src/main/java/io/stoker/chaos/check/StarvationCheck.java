@@ -90,7 +90,7 @@ final class StarvationCheck implements Check {
         ClusterState state = cluster.state();
         return !state.policy().backfill().equals("none")
                 && state.reservations().values().stream()
-                        .filter(window -> window.endAt() < cluster.endAt(first))
+                        .filter(window -> cluster.endsSoon(window, first))
                         .anyMatch(window ->
                                 cluster.waiting().stream()
                                         .anyMatch(other ->

@@ -11,6 +11,7 @@ import io.stoker.model.Level;
 import io.stoker.model.NodeSpec;
 import io.stoker.model.NodeState;
 import io.stoker.model.PowerBudget;
+import io.stoker.model.ReservationImage;
 import io.stoker.model.TopologyRules;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -96,6 +97,11 @@ public record Capacity(
     public long endAt(Job job) {
         long millis = job.pending().remainingMillis();
         return millis == 0 ? Long.MAX_VALUE : now + millis;
+    }
+
+    /// {@return whether a window ends within half an hour, and before this job would}
+    public boolean endsSoon(ReservationImage window, Job job) {
+        return window.endAt() < endAt(job) && window.endAt() <= now + 30 * 60_000;
     }
 
     /// {@return whether the gang has room even if it gets the GPUs that draw the most power}

@@ -180,7 +180,7 @@ public final class ProgressOracle {
     private List<String> reservedAfterWindows(Job job) {
         List<String> nodes = new ArrayList<>();
         for (ReservationImage window : cluster.state().reservations().values()) {
-            if (!policy.backfill().equals("none") && window.endAt() < cluster.endAt(job)) {
+            if (!policy.backfill().equals("none") && cluster.endsSoon(window, job)) {
                 Capacity later = cluster.empty().at(window.endAt());
                 cluster.waiting().stream()
                         .filter(other ->

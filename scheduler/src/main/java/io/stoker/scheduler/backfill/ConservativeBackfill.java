@@ -173,10 +173,11 @@ final class ConservativeBackfill implements TimeGuard {
         return switch (job.shape().rest()) {
             case READY, REFUSED ->
                     rules.isPlain()
-                            || rules.excludes(
-                                            Run.start(job.job(), promise.startAt()),
-                                            promise.place())
-                                    .isEmpty();
+                            || room.mayReserve(job, promise.startAt())
+                                    && rules.excludes(
+                                                    Run.start(job.job(), promise.startAt()),
+                                                    promise.place())
+                                            .isEmpty();
             case PAUSED, LIMITED -> false;
         };
     }
@@ -233,6 +234,7 @@ final class ConservativeBackfill implements TimeGuard {
         Optional<Promise> own = promises.of(room.realm(), job.job().jobId());
         if (own.isEmpty() || forward()) {
             table.soonest(job, own)
+                    .filter(found -> room.mayReserve(job, found.startAt()))
                     .ifPresent(sooner -> {
                         own.ifPresent(table::remove);
                         table.add(sooner);

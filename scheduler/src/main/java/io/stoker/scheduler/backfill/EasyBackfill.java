@@ -2,13 +2,10 @@ package io.stoker.scheduler.backfill;
 
 import io.stoker.model.Allocation;
 import io.stoker.scheduler.capacity.SetAside;
-import io.stoker.scheduler.placement.IdleFit;
 import io.stoker.scheduler.queue.Openings;
 import io.stoker.scheduler.queue.QueuedJob;
 import io.stoker.scheduler.queue.Reasons;
 import io.stoker.scheduler.queue.Shape;
-import io.stoker.scheduler.rule.Rules;
-import io.stoker.scheduler.rule.Run;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -123,12 +120,12 @@ final class EasyBackfill implements TimeGuard {
 
     @Override
     public void refused(QueuedJob job) {
-        if (asksForMore() && !(afterWindow.isPresent() && waitsForWindow(job))) {
+        if (asksForMore() && !(afterWindow.isPresent() && room.waitsForWindow(job))) {
             sought++;
-            if (!kept().keep(job)) {
+            if (!kept().keep(job) || !room.mayReserve(job, kept().startAt())) {
                 return;
             }
-            if (kept() instanceof KeptPlace found && waitsForWindow(job)) {
+            if (kept() instanceof KeptPlace found && room.waitsForWindow(job)) {
                 afterWindow = Optional.of(new AfterWindow(job, found.startAt(), found.place()));
 
             } else {
@@ -137,23 +134,13 @@ final class EasyBackfill implements TimeGuard {
         }
     }
 
-    private boolean waitsForWindow(QueuedJob job) {
-        Rules rules = room.view().rules();
-        return !rules.isPlain()
-                && IdleFit.nodes(
-                                room.free().idle(),
-                                rules,
-                                job.shape(),
-                                job.shape().key().at(job.job(), room.now()),
-                                rules.exclusions(Run.start(job.job(), room.now())))
-                        .isEmpty();
-    }
-
     @Override
     public Optional<QueuedJob> waitedFor() {
-        // A head that was not refused for lack of room waits for the other reservation.
-        return head.filter(job -> job.shape().rest() == Shape.Rest.REFUSED)
-                .or(() -> afterWindow.map(AfterWindow::job))
+        long headEndsAt =
+                head.map(job -> ConservativeBackfill.endOf(job, room.now())).orElse(Long.MAX_VALUE);
+        return afterWindow
+                .filter(first -> first.startAt() < headEndsAt)
+                .map(AfterWindow::job)
                 .or(() -> head);
     }
 

@@ -2,9 +2,13 @@ package io.stoker.scheduler.backfill;
 
 import io.stoker.model.Realm;
 import io.stoker.scheduler.capacity.FreeIndex;
+import io.stoker.scheduler.placement.IdleFit;
 import io.stoker.scheduler.placement.Placer;
 import io.stoker.scheduler.queue.PendingQueue;
+import io.stoker.scheduler.queue.QueuedJob;
 import io.stoker.scheduler.rule.RuleView;
+import io.stoker.scheduler.rule.Rules;
+import io.stoker.scheduler.rule.Run;
 import io.stoker.scheduler.running.RunningJobs;
 
 /// What a [TimeGuard] works with: one realm in one cycle.
@@ -25,4 +29,25 @@ public record GuardRoom(
         Placer placer,
         RuleView view,
         long rulesVersion,
-        long now) {}
+        long now) {
+    /// The maximum time that GPUs stay idle for a job that waits for a reservation or maintenance
+    /// to end.
+    private static final long MAX_WINDOW_WAIT_MILLIS = 30 * 60_000;
+
+    boolean mayReserve(QueuedJob job, long startAt) {
+        return startAt - now <= MAX_WINDOW_WAIT_MILLIS || !waitsForWindow(job);
+    }
+
+    /// {@return whether the job would not start now even if no other job ran}
+    boolean waitsForWindow(QueuedJob job) {
+        Rules rules = view.rules();
+        return !rules.isPlain()
+                && IdleFit.nodes(
+                                free.idle(),
+                                rules,
+                                job.shape(),
+                                job.shape().key().at(job.job(), now),
+                                rules.exclusions(Run.start(job.job(), now)))
+                        .isEmpty();
+    }
+}

@@ -107,7 +107,9 @@ public final class Rules {
 
     /// {@return the reason of every rule that refuses the run}
     public List<PendingReason> refusals(Run run) {
-        return rules.stream().flatMap(rule -> rule.refusals(run).stream()).toList();
+        return refuses(run).isEmpty()
+                ? List.of()
+                : rules.stream().flatMap(rule -> rule.refusals(run).stream()).toList();
     }
 
     /// {@return when a refusal may end although nothing happens; 0 for never}

@@ -61,6 +61,10 @@ final class Breakdowns {
 
     /// Breaks something on purpose.
     void inject(int index, int gpu, FaultKind kind, long durationMillis) {
+        SimulatedNode node = nodes.get(index);
+        if (gpu < 0 && !node.up) {
+            node.downUntil = Math.max(node.downUntil, timers.now() + durationMillis);
+        }
         breakIt(index, gpu, kind, durationMillis, true, describe(kind, gpu));
     }
 
@@ -244,7 +248,14 @@ final class Breakdowns {
         }
         switch (kind) {
             case NODE_DOWN -> lives.goDown(index, durationMillis);
-            case NODE_SILENT, NETWORK -> lives.fallSilent(index);
+            case NODE_SILENT, NETWORK -> {
+                // Without a lease nobody would notice the silence.
+                if (node.spec.leaseMillis() == 0) {
+                    lives.goDown(index, durationMillis);
+                } else {
+                    lives.fallSilent(index);
+                }
+            }
             case GPU_ERROR -> breakGpu(node, gpu);
             case GPU_SLOW -> workers.slow(node, gpu, true);
         }

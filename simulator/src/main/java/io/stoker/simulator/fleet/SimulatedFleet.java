@@ -465,6 +465,10 @@ public final class SimulatedFleet implements Fleet {
         if (life != (node.life & TimerCode.GENERATION_MASK) || node.up) {
             return;
         }
+        if (timers.now() < node.downUntil) {
+            timers.callAt(node.downUntil, TimerCode.of(TimerCode.RECOVER, node.life, index));
+            return;
+        }
         node.up = true;
         node.reachable = true;
         nodesAway--;

@@ -29,6 +29,9 @@ final class SimulatedNode {
     /// Whether what it says arrives, and what it is told reaches it.
     boolean reachable = true;
 
+    /// The end of an injected fault that found the node down already.
+    long downUntil;
+
     /// Whether the cluster knows this life of it.
     boolean registered;
 

@@ -198,6 +198,20 @@ class SimulatedFleetTest {
     }
 
     @Test
+    void anInjectedOutageLastsItsWholeTimeAlsoOnANodeThatIsDown() {
+        SimulatedFleet fleet = fleet(FleetModel.IDEAL, 0);
+        fleet.inject(1, -1, FaultKind.NODE_SILENT, 10_000);
+        assertThat(world.said(Command.LoseNode.class)).hasSize(1);
+
+        fleet.inject(1, -1, FaultKind.NODE_DOWN, 60_000);
+
+        world.runUntil(fleet, 50_000);
+        assertThat(fleet.nodesAway()).isOne();
+        world.runUntil(fleet, 70_000);
+        assertThat(fleet.nodesAway()).isZero();
+    }
+
+    @Test
     void tellsOfALostNodeItselfWhenTheNodeHasNoLease() {
         SimulatedFleet fleet = fleet(FleetModel.IDEAL, 0);
 
