@@ -212,6 +212,13 @@ public record StokerClient(ServerClient connection) {
         return connection.get(api("backup").path(), reader);
     }
 
+    /// Downloads a backup with or without the history and the certificate authority.
+    public <T> T backup(boolean history, boolean authority, ServerClient.BodyReader<T> reader) {
+        return connection.get(
+                api("backup").path() + "?history=" + history + (authority ? "&authority=true" : ""),
+                reader);
+    }
+
     /// Downloads a backup without the history, which also works while that database is away.
     public <T> T backupWithoutHistory(ServerClient.BodyReader<T> reader) {
         return connection.get(api("backup").path() + "?history=false", reader);

@@ -13,7 +13,6 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
-import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryStream;
@@ -25,6 +24,9 @@ import java.security.DigestOutputStream;
 import java.security.MessageDigest;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.UUID;
 import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.server.RaftServerConfigKeys;
@@ -37,11 +39,15 @@ import org.apache.ratis.server.storage.StorageImplUtils;
 /// The state of a whole cluster in one file, and a new cluster that begins with it.
 ///
 /// ```
-/// "stoker backup 1\n" | snapshot of SnapshotCodec | history, if any | SHA-256 of all before
+/// "stoker backup 2\n" | snapshot of SnapshotCodec | files | history, if any | SHA-256 of all before
 /// ```
+///
+/// Version 1 has no [files][BackupFiles].
 public final class Backup {
 
-    private static final byte[] MAGIC = "stoker backup 1\n".getBytes(StandardCharsets.US_ASCII);
+    private static final byte[] MAGIC = "stoker backup 2\n".getBytes(StandardCharsets.US_ASCII);
+    private static final byte[] WITHOUT_FILES =
+            "stoker backup 1\n".getBytes(StandardCharsets.US_ASCII);
     private static final int DIGEST_BYTES = 32;
 
     /// Numbers that the old cluster may have given after the backup was taken.
@@ -53,7 +59,7 @@ public final class Backup {
 
     /// Writes a backup.
     public static void write(StateImage image, OutputStream out) throws IOException {
-        write(image, _ -> {}, out);
+        write(image, BackupFiles.NONE, _ -> {}, out);
     }
 
     /// Writes what follows the snapshot, and leaves the stream open.
@@ -62,42 +68,54 @@ public final class Backup {
         void write(OutputStream out) throws IOException;
     }
 
-    /// Copies the history of a backup that [#read] has accepted into a new file.
+    /// @param files the size of each file, by its path within a data directory
+    public record Contents(SortedMap<String, Long> files, long historyBytes) {}
+
+    /// Lists a backup that [#read] has accepted.
     ///
-    /// @return false when the backup has none
-    public static boolean copyHistory(Path file, Path target) throws IOException, JournalException {
-        try (FileChannel source = FileChannel.open(file)) {
-            InputStream in = new BufferedInputStream(Channels.newInputStream(source), 1 << 16);
-            in.skipNBytes(MAGIC.length);
+    /// @param target gets its files, if present
+    public static Contents unpack(Path file, Optional<Path> target)
+            throws IOException, JournalException {
+        try (InputStream in = new BufferedInputStream(Files.newInputStream(file), 1 << 16)) {
+            boolean hasFiles = Arrays.equals(in.readNBytes(MAGIC.length), MAGIC);
             SnapshotCodec.read(in);
-            long length = in.transferTo(OutputStream.nullOutputStream()) - DIGEST_BYTES;
-            if (length == 0) {
-                return false;
-            }
-            Files.createDirectories(target.toAbsolutePath().getParent());
-            AtomicFile.secret(target)
-                    .writeDurably(unfinished -> {
-                        try (FileChannel copy =
-                                FileChannel.open(unfinished, StandardOpenOption.WRITE)) {
-                            long end = source.size() - DIGEST_BYTES;
-                            for (long at = end - length; at < end; ) {
-                                at += source.transferTo(at, end - at, copy);
-                            }
-                        }
-                    });
-            return true;
+            SortedMap<String, Long> files =
+                    hasFiles ? BackupFiles.read(in, target) : new TreeMap<>();
+            return new Contents(
+                    files, in.transferTo(OutputStream.nullOutputStream()) - DIGEST_BYTES);
         } catch (MalformedException unreadable) {
             throw new JournalException(
                     "%s cannot be read: %s".formatted(file, unreadable.getMessage()), unreadable);
         }
     }
 
+    /// Copies the history of a backup, if it has one, into a new file.
+    public static void copyHistory(Path file, Contents contents, Path target) throws IOException {
+        if (contents.historyBytes() == 0) {
+            return;
+        }
+        Files.createDirectories(target.toAbsolutePath().getParent());
+        AtomicFile.secret(target)
+                .writeDurably(unfinished -> {
+                    try (FileChannel source = FileChannel.open(file);
+                            FileChannel copy =
+                                    FileChannel.open(unfinished, StandardOpenOption.WRITE)) {
+                        long end = source.size() - DIGEST_BYTES;
+                        for (long at = end - contents.historyBytes(); at < end; ) {
+                            at += source.transferTo(at, end - at, copy);
+                        }
+                    }
+                });
+    }
+
     /// Writes a backup with the history of its cluster.
-    public static void write(StateImage image, HistorySource history, OutputStream out)
+    public static void write(
+            StateImage image, BackupFiles files, HistorySource history, OutputStream out)
             throws IOException {
         DigestOutputStream digested = new DigestOutputStream(out, SnapshotFiles.sha256());
         digested.write(MAGIC);
         SnapshotCodec.write(image, digested);
+        files.write(digested);
         history.write(digested);
         digested.on(false);
         digested.write(digested.getMessageDigest().digest());
@@ -124,8 +142,9 @@ public final class Backup {
             MessageDigest digest = SnapshotFiles.sha256();
             try (InputStream in = Files.newInputStream(file);
                     DigestInputStream digested = new DigestInputStream(in, digest)) {
+                byte[] magic = digested.readNBytes(MAGIC.length);
                 if (body < MAGIC.length
-                        || !Arrays.equals(digested.readNBytes(MAGIC.length), MAGIC)) {
+                        || !Arrays.equals(magic, MAGIC) && !Arrays.equals(magic, WITHOUT_FILES)) {
                     throw new JournalException(
                             "%s: expected a backup of `stoker backup`, found something else"
                                     .formatted(file));

@@ -26,6 +26,7 @@ import io.stoker.server.access.LocalTokens;
 import io.stoker.server.api.HttpFaces;
 import io.stoker.server.api.node.FaultInjector;
 import io.stoker.server.http.pipeline.HttpConfig;
+import io.stoker.server.http.pipeline.OtherControllers;
 import io.stoker.server.metrics.Metrics;
 import io.stoker.server.notify.Notifier;
 import io.stoker.server.pool.PoolRunner;
@@ -70,7 +71,12 @@ public final class ClusterProcess implements AutoCloseable {
                 parts.keep(controller(guard, member(raft, wanted, agents), agents));
         this.shell = controller.shell();
         this.agentsPort = controller.agentsPort();
-        Uploads uploads = parts.keep(new Uploads(plan.data().resolve("uploads"), shell));
+        Uploads uploads =
+                parts.keep(
+                        new Uploads(
+                                plan.data().resolve("uploads"),
+                                shell,
+                                new OtherControllers(guard.toOthers())));
         controller.endpoint().serve(uploads);
         Optional<DemoFleet> fleet =
                 plan.demo().map(demo -> parts.keep(DemoFleet.attach(shell, demo)));

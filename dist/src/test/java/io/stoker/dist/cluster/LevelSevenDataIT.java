@@ -49,7 +49,7 @@ class LevelSevenDataIT {
     @Test
     void theBackupRestores() throws Exception {
         assertThat(output(new Shell(folder), "restore", "cluster.backup", "--data-dir", "restored"))
-                .contains("Restored 2 jobs, 1 nodes and 1 queues");
+                .contains("Restored 2 jobs, 1 nodes and 1 queues", "1 MISSING");
         try (LiveProcess controller = start("controller", "--data-dir restored")) {
             assertRecordedState(admin(controller));
         }

@@ -94,5 +94,29 @@ class UploadFailoverIT {
                         Optional.empty())) {
             assertThat(shell.run("logs", submitted.out().strip(), "-f").out()).contains("ada");
         }
+
+        assertANewControllerFetchesUploads(shell);
+    }
+
+    private void assertANewControllerFetchesUploads(Shell shell) throws Exception {
+        Files.writeString(folder.resolve("held.yaml"), "{held: true, upload: code, run: work}");
+        assertThat(shell.run("submit", "held.yaml").code()).isZero();
+        controllers.add(
+                LiveProcess.start(
+                        "controller",
+                        folder,
+                        "--name",
+                        "c3",
+                        "--data-dir",
+                        folder + "/c3",
+                        "--join",
+                        controllers.getFirst().url()));
+        Path copy =
+                folder.resolve("c3")
+                        .resolve(folder.resolve("c1").relativize(uploads(1).getFirst()));
+        while (!Files.exists(copy)) {
+            Thread.sleep(100);
+        }
+        assertThat(copy).hasSameBinaryContentAs(uploads(1).getFirst());
     }
 }

@@ -17,6 +17,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -72,6 +73,10 @@ public final class UploadStore {
         this.needed = needed;
     }
 
+    public Path root() {
+        return root;
+    }
+
     Limits limits() {
         return limits;
     }
@@ -113,6 +118,16 @@ public final class UploadStore {
         } catch (NoSuchFileException absent) {
             return false;
         }
+    }
+
+    /// {@return the files of an upload, its list last; none unless all are here}
+    public List<Path> filesOf(Key key) throws IOException {
+        if (!Files.exists(list(key))) {
+            return List.of();
+        }
+        var files = new ArrayList<>(chunks(list(key)));
+        files.add(list(key));
+        return files.stream().allMatch(Files::exists) ? files : List.of();
     }
 
     /// Sends an upload to another store.
@@ -238,7 +253,8 @@ public final class UploadStore {
         return root.resolve(hash(user.getBytes(StandardCharsets.UTF_8)));
     }
 
-    private Path list(Key key) {
+    /// {@return the file that lists the chunks of an upload}
+    public Path list(Key key) {
         return folder(key.user())
                 .resolve(HexFormat.of().formatHex(HexFormat.of().parseHex(key.id())) + LIST);
     }

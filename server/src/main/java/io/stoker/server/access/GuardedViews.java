@@ -20,14 +20,11 @@ import io.stoker.model.PoolEvent;
 import io.stoker.model.PowerBudget;
 import io.stoker.model.PriceEvent;
 import io.stoker.model.QueueSpec;
-import io.stoker.model.ReplicaTemplate;
 import io.stoker.model.Resource;
 import io.stoker.model.ScheduleImage;
-import io.stoker.model.ScheduleSpec;
 import io.stoker.model.Service;
 import io.stoker.model.ServiceEvent;
 import io.stoker.model.Subject;
-import io.stoker.model.Workload;
 import io.stoker.scheduler.CycleReport;
 import io.stoker.scheduler.running.QueueUse;
 import io.stoker.server.history.HistoryReader;
@@ -38,6 +35,7 @@ import io.stoker.server.view.EventJobs;
 import io.stoker.server.view.JobProgress;
 import io.stoker.server.view.PlanRecord;
 import io.stoker.server.view.Views;
+import io.stoker.server.view.Views.Recorded;
 import io.stoker.server.view.WorkerUse;
 import java.util.AbstractCollection;
 import java.util.Collection;
@@ -53,9 +51,6 @@ import java.util.stream.Stream;
 /// Who is bound to queues sees their jobs only. What a job runs, with its environment, is for its
 /// own user and for operators; everybody else sees that it is there, whose it is and how it does.
 final class GuardedViews implements Views {
-
-    private static final Workload HIDDEN =
-            new Workload.Exec(List.of("(only its user and operators see this)"));
 
     private final Views all;
     private final Caller caller;
@@ -73,35 +68,41 @@ final class GuardedViews implements Views {
         return caller.identity().everywhere() || all.job(jobId).filter(this::sees).isPresent();
     }
 
-    /// {@return the collection itself for who may see all, so that nothing is looked at twice}
-    private <T> Collection<T> seen(
-            Collection<T> everything, java.util.function.Predicate<T> visible) {
-        if (caller.identity().everywhere()) {
-            return everything;
-        }
-        return new AbstractCollection<>() {
-            @Override
-            public Iterator<T> iterator() {
-                return everything.stream().filter(visible).iterator();
-            }
-
-            @Override
-            public int size() {
-                return (int) everything.stream().filter(visible).count();
-            }
-        };
+    @Override
+    public JobImage shown(JobImage job) {
+        return caller.identity().reads(job) ? job : PrivateFields.hidden(job);
     }
 
     @Override
-    public JobImage shown(JobImage job) {
-        return caller.identity().reads(job) ? job : job.withSpec(hidden(job.spec()));
+    public Recorded shown(Recorded recorded) {
+        boolean reads =
+                caller.identity().role().includes(AccessRole.OPERATOR)
+                        || switch (recorded.event()) {
+                            case ServiceEvent e -> reads(e.service().spec().template().job());
+                            case Event.ScheduleChanged e -> reads(e.schedule().job());
+                            default ->
+                                    all.job(EventJobs.of(recorded.event()))
+                                            .filter(caller.identity()::reads)
+                                            .isPresent();
+                        };
+        return reads
+                ? recorded
+                : new Recorded(
+                        recorded.sequence(),
+                        recorded.index(),
+                        recorded.at(),
+                        PrivateFields.hidden(recorded.event()));
     }
 
-    private static JobSpec hidden(JobSpec spec) {
-        return spec.toBuilder()
-                .workload(spec.workload() instanceof Workload.Builtin own ? own : HIDDEN)
-                .environment(Collections.emptySortedMap())
-                .build();
+    @Override
+    public HistoryReader.Attempt shown(JobImage job, HistoryReader.Attempt attempt) {
+        return caller.identity().reads(job) ? attempt : PrivateFields.hidden(attempt);
+    }
+
+    private boolean reads(JobSpec template) {
+        Identity who = caller.identity();
+        return who.role().includes(AccessRole.OPERATOR)
+                || template.user().equals(who.user()) && who.jobId() == 0;
     }
 
     // No default branch: the author of a new family of events decides here who sees it.
@@ -151,17 +152,39 @@ final class GuardedViews implements Views {
 
     @Override
     public Collection<JobImage> jobs() {
-        return seen(all.jobs(), this::sees);
+        Identity who = caller.identity();
+        Collection<JobImage> jobs = all.jobs();
+        if (who.everywhere() && who.role().includes(AccessRole.OPERATOR)) {
+            return jobs;
+        }
+        return new AbstractCollection<>() {
+            @Override
+            public Stream<JobImage> stream() {
+                return jobs.stream().filter(job -> sees(job)).map(job -> shown(job));
+            }
+
+            @Override
+            public Iterator<JobImage> iterator() {
+                return stream().iterator();
+            }
+
+            @Override
+            public int size() {
+                return who.everywhere()
+                        ? jobs.size()
+                        : (int) jobs.stream().filter(job -> sees(job)).count();
+            }
+        };
     }
 
     @Override
     public Stream<JobImage> jobsAfter(long id, boolean descending) {
-        return all.jobsAfter(id, descending).filter(this::sees);
+        return all.jobsAfter(id, descending).filter(this::sees).map(this::shown);
     }
 
     @Override
     public Collection<QueueSpec> queues() {
-        return seen(all.queues(), queue -> caller.identity().uses(queue.name()));
+        return all.queues().stream().filter(queue -> caller.identity().uses(queue.name())).toList();
     }
 
     @Override
@@ -181,27 +204,7 @@ final class GuardedViews implements Views {
     }
 
     private Service shown(Service service) {
-        Identity who = caller.identity();
-        ReplicaTemplate template = service.spec().template();
-        if (who.role().includes(AccessRole.OPERATOR)
-                || template.job().user().equals(who.user()) && who.jobId() == 0) {
-            return service;
-        }
-        return new Service(
-                service.spec().withTemplate(hidden(template)),
-                service.version(),
-                service.revisions().stream()
-                        .map(one ->
-                                new Service.Revision(
-                                        one.number(), one.createdAt(), hidden(one.template())))
-                        .toList(),
-                service.desired(),
-                service.decisions(),
-                service.status());
-    }
-
-    private static ReplicaTemplate hidden(ReplicaTemplate template) {
-        return template.withJob(hidden(template.job()));
+        return reads(service.spec().template().job()) ? service : PrivateFields.hidden(service);
     }
 
     @Override
@@ -212,29 +215,25 @@ final class GuardedViews implements Views {
         }
         return all.schedules().stream()
                 .filter(one -> who.uses(one.spec().job().queue()))
-                .map(one -> shown(who, one))
+                .map(this::shown)
                 .toList();
     }
 
-    private static ScheduleImage shown(Identity who, ScheduleImage image) {
-        ScheduleSpec spec = image.spec();
-        if (who.role().includes(AccessRole.OPERATOR) || spec.job().user().equals(who.user())) {
-            return image;
-        }
-        var shown =
-                new ScheduleSpec(
-                        spec.name(),
-                        spec.cron(),
-                        spec.overlap(),
-                        spec.paused(),
-                        hidden(spec.job()));
-        return new ScheduleImage(shown, image.nextAt(), image.waitingDueAt(), image.runs());
+    private ScheduleImage shown(ScheduleImage image) {
+        return reads(image.spec().job())
+                ? image
+                : new ScheduleImage(
+                        PrivateFields.hidden(image.spec()),
+                        image.nextAt(),
+                        image.waitingDueAt(),
+                        image.runs());
     }
 
     @Override
     public List<Recorded> eventsAfter(long afterSequence, int most) {
         return all.eventsAfter(afterSequence, most).stream()
                 .filter(one -> shows(one.event()))
+                .map(this::shown)
                 .toList();
     }
 
@@ -332,7 +331,8 @@ final class GuardedViews implements Views {
 
     @Override
     public PendingReason reason(JobImage pendingJob) {
-        return all.reason(pendingJob);
+        // The reason depends on hidden fields too.
+        return all.reason(all.job(pendingJob.id()).orElse(pendingJob));
     }
 
     @Override

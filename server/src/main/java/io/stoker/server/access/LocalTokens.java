@@ -20,7 +20,21 @@ public final class LocalTokens {
             Pattern.compile(PREFIX + "((?:[0-9a-f]{2}){1,64})_(\\d{1,18})_[0-9a-f]{64}");
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9_][A-Za-z0-9._@-]{0,63}");
 
+    /// No account can have this name.
+    private static final String CONTROLLER = "(controller)";
+
     private LocalTokens() {}
+
+    /// {@return the token with which one controller asks another}
+    public static String ofController(AccessBook book, long now) {
+        return book.signingKey()
+                .map(key -> text(key, CONTROLLER, now + LIFETIME_MILLIS))
+                .orElse("");
+    }
+
+    public static boolean isController(Identity who) {
+        return who.user().equals(CONTROLLER) && who.tokenId().isEmpty() && who.jobId() == 0;
+    }
 
     /// {@return a submitter's token}
     ///

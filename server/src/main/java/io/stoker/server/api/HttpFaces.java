@@ -75,6 +75,7 @@ public final class HttpFaces implements AutoCloseable {
     private final Pulse pulse = new Pulse();
     private final Tokens tokens;
     private final UploadRoutes uploads;
+    private final Optional<Path> data;
     private final GatewayHub gateways;
     private final Optional<AuditLog> audit;
     private final Stream stream;
@@ -116,6 +117,7 @@ public final class HttpFaces implements AutoCloseable {
             Optional<UploadStore> uploads)
             throws IOException {
         this.whole = whole;
+        this.data = uploads.map(store -> store.root().resolveSibling(""));
         this.uploads = new UploadRoutes(uploads, whole, new OtherControllers(config.others()));
         this.tokens = new Tokens(whole, config.access().issuer());
         this.gateways = new GatewayHub(whole, tokens, config.access().open());
@@ -192,7 +194,7 @@ public final class HttpFaces implements AutoCloseable {
                         new HealthRoutes(guarded.views()),
                         new ClusterRoutes(guarded, cluster, events, config.version()),
                         series,
-                        new StateRoutes(guarded),
+                        new StateRoutes(guarded, data),
                         new ControllerRoutes(whole),
                         new MetricsRoutes(whole, metrics),
                         generator,

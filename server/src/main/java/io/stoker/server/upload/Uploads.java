@@ -1,35 +1,39 @@
 package io.stoker.server.upload;
 
-import io.stoker.model.JobImage;
 import io.stoker.model.JobSpec;
 import io.stoker.model.WorkerImage;
 import io.stoker.model.edge.Duplex;
 import io.stoker.model.edge.Frames;
-import io.stoker.model.files.JobFiles;
 import io.stoker.protocol.files.ArchiveReader;
 import io.stoker.protocol.files.ChunkSender;
 import io.stoker.protocol.files.UploadStore;
+import io.stoker.raft.api.JournalStatus;
+import io.stoker.server.access.LocalTokens;
+import io.stoker.server.http.pipeline.OtherControllers;
 import io.stoker.server.port.Controller;
 import io.stoker.server.port.Members;
 import io.stoker.server.view.Views;
 import java.io.IOException;
-import java.io.UncheckedIOException;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// A controller's store of uploads: knows which ones are needed, and serves them to nodes.
 public final class Uploads implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Uploads.class);
-    private static final long SWEEP_MINUTES = 5;
+    private static final long CHECK_SECONDS = 10;
+    private static final int CHECKS_PER_SWEEP = 30;
     private static final long MAX_VIEW_AGE_MILLIS = 10_000;
 
     /// Each holds about 3 MiB of heap; further nodes wait.
@@ -38,10 +42,14 @@ public final class Uploads implements AutoCloseable {
     private final Controller controller;
     private final UploadStore store;
     private final Thread sweeper;
+    private final UploadOwner owner;
+    private final OtherControllers others;
     private final Semaphore sending = new Semaphore(MAX_SENDING, true);
 
-    public Uploads(Path folder, Controller controller) {
+    public Uploads(Path folder, Controller controller, OtherControllers others) {
         this.controller = controller;
+        this.others = others;
+        this.owner = new UploadOwner(folder);
         this.store = new UploadStore(folder, UploadStore.Limits.DEFAULT, this::needed);
         this.sweeper = Thread.startVirtualThread(this::sweep);
     }
@@ -60,35 +68,84 @@ public final class Uploads implements AutoCloseable {
                         || members.heardMillis() > MAX_VIEW_AGE_MILLIS)) {
             return Optional.empty();
         }
-        return Optional.of(
-                Stream.of(
-                                views.jobs().stream()
-                                        .filter(job -> !job.state().terminal())
-                                        .map(JobImage::spec),
-                                views.schedules().stream().map(one -> one.spec().job()),
-                                views.services().stream()
-                                        .flatMap(one -> one.revisions().stream())
-                                        .map(one -> one.template().job()))
-                        .flatMap(specs -> specs)
-                        .flatMap(spec -> key(spec).stream())
-                        .collect(Collectors.toSet()));
-    }
-
-    private static Optional<UploadStore.Key> key(JobSpec job) {
-        return JobFiles.upload(job).map(id -> new UploadStore.Key(job.user(), id));
+        try {
+            owner.check(members.status().cluster(), views.index(), views.ready());
+        } catch (IOException failed) {
+            LOG.warn(
+                    "no uploads are deleted, because their cluster cannot be checked: {}",
+                    failed.toString());
+            return Optional.empty();
+        }
+        return Optional.of(NeededUploads.of(views));
     }
 
     private void sweep() {
-        while (true) {
+        var unavailable = new HashSet<UploadStore.Key>();
+        long checkedIndex = -1;
+        for (long check = 1; !Thread.currentThread().isInterrupted(); check++) {
             try {
-                TimeUnit.MINUTES.sleep(SWEEP_MINUTES);
-                store.sweep(UploadStore.KEEP_MILLIS);
-            } catch (IOException | UncheckedIOException failed) {
-                LOG.warn("old uploads could not be deleted: {}", failed.toString());
-            } catch (InterruptedException closed) {
-                return;
+                if (check % CHECKS_PER_SWEEP == 0) {
+                    unavailable.clear();
+                    checkedIndex = -1;
+                    store.sweep(UploadStore.KEEP_MILLIS);
+                }
+                long index = controller.views().index();
+                if (index != checkedIndex
+                        && (Files.exists(store.root()) || controller.members().several())
+                        && fetchMissing(unavailable)) {
+                    checkedIndex = index;
+                }
+            } catch (IOException | RuntimeException failed) {
+                LOG.warn("uploads could not be checked: {}", failed.toString());
+            }
+            LockSupport.parkNanos(TimeUnit.SECONDS.toNanos(CHECK_SECONDS));
+        }
+    }
+
+    /// Gets the uploads that were made while this controller was away or not yet a member.
+    ///
+    /// @param unavailable those that every other controller has said it lacks
+    /// @return false when it must be repeated
+    private boolean fetchMissing(Set<UploadStore.Key> unavailable) {
+        Optional<Set<UploadStore.Key>> needed = needed();
+        boolean done = needed.isPresent();
+        for (UploadStore.Key key : needed.orElse(Set.of())) {
+            if (!Files.exists(store.list(key)) && !unavailable.contains(key)) {
+                done &= fetch(key, unavailable);
             }
         }
+        return done;
+    }
+
+    private boolean fetch(UploadStore.Key key, Set<UploadStore.Key> unavailable) {
+        Members members = controller.members();
+        boolean allAnswered = true;
+        String path =
+                "/api/v1/uploads/%s?user=%s"
+                        .formatted(key.id(), URLEncoder.encode(key.user(), StandardCharsets.UTF_8));
+        for (JournalStatus.Seen other : members.status().members()) {
+            if (other.member().name().equals(members.self()) || other.member().http().isEmpty()) {
+                continue;
+            }
+            String token = LocalTokens.ofController(controller.views().access(), controller.now());
+            try (Frames frames = Frames.over(others.tunnel(path, token, other.member()))) {
+                frames.closeAfter(UploadStore.MAX_TRANSFER);
+                if (frames.read().type() == Frames.Type.READY
+                        && store.receive(key.user(), frames).equals(key)) {
+                    return true;
+                }
+            } catch (IOException failed) {
+                LOG.debug(
+                        "controller {} did not send an upload: {}",
+                        other.member().name(),
+                        failed.toString());
+                allAnswered = false;
+            }
+        }
+        if (allAnswered) {
+            unavailable.add(key);
+        }
+        return allAnswered;
     }
 
     /// Answers a node's `START` with a job's number: by `READY` and the chunks, or by `END` with
@@ -99,7 +156,8 @@ public final class Uploads implements AutoCloseable {
         try (Frames frames = Frames.over(connection)) {
             try {
                 Optional<UploadStore.Key> key =
-                        key(job(ChunkSender.expect(frames, Frames.Type.START).text(), node));
+                        NeededUploads.key(
+                                job(ChunkSender.expect(frames, Frames.Type.START).text(), node));
                 if (key.isPresent() && store.touch(key.get())) {
                     frames.write(Frames.Type.READY);
                     send(key.get(), frames);

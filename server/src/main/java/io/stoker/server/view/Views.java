@@ -70,6 +70,16 @@ public interface Views {
         return job;
     }
 
+    /// {@return a past attempt of a job without what the reader may not see}
+    default HistoryReader.Attempt shown(JobImage job, HistoryReader.Attempt attempt) {
+        return attempt;
+    }
+
+    /// {@return an event without what the reader may not see}
+    default Recorded shown(Recorded event) {
+        return event;
+    }
+
     /// {@return whether who asks may know of an event}
     default boolean shows(Event event) {
         return true;

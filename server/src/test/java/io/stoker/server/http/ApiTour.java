@@ -83,6 +83,7 @@ final class ApiTour {
                 GET /api/v1/jobs/1/files
                 GET /api/v1/jobs/1/outputs
                 GET /api/v1/uploads
+                GET /api/v1/uploads/0f3a
                 GET /api/v1/jobs/1/port?port=web
                 POST /api/v1/jobs {'run':'x','held':true} => /metadata/id
                 POST /api/v1/jobs/18/node-selector {'nodeSelector':'!nvme'} => /spec/nodeSelector

@@ -60,7 +60,7 @@ class HistoryApiTest {
             cluster.untilRunning(good);
             cluster.logs.put(good + "/0", "hello\n");
             cluster.exit(good, 0, 0);
-            sweep(cluster);
+            sweep(cluster, 2);
             assertThat(cluster.controller().views().job(good)).isEmpty();
 
             assertThat(server.get("/api/v1/jobs/1").json().at("/status/state").asText())
@@ -174,10 +174,10 @@ class HistoryApiTest {
                 .toList();
     }
 
-    private static void sweep(TestCluster cluster) {
+    static void sweep(TestCluster cluster, long firstId) {
         JobSpec held = JobSpec.builder("sweep").user("bob").held(true).build();
         List<CompletableFuture<Outcome>> asked = new ArrayList<>();
-        for (long id = 2; id <= 10_010; id++) {
+        for (long id = firstId; id <= firstId + 10_008; id++) {
             long job = id;
             cluster.controller().propose(at -> new Command.SubmitJob(at, held, Optional.empty()));
             asked.add(

@@ -11,8 +11,10 @@ import io.stoker.cli.verb.Servers;
 import io.stoker.model.StateImage;
 import io.stoker.model.edge.AtomicFile;
 import io.stoker.raft.Backup;
+import io.stoker.raft.BackupFiles;
 import io.stoker.raft.JournalReplay;
 import io.stoker.raft.api.JournalException;
+import io.stoker.server.api.cluster.BackupParts;
 import io.stoker.server.history.HistoryConfig;
 import io.stoker.server.history.HistoryDump;
 import io.stoker.server.history.HistoryUnavailableException;
@@ -36,7 +38,7 @@ public final class BackupVerb extends NamedVerb {
         super(
                 "backup",
                 Group.CLUSTER,
-                "Save the state of the cluster into a file, while it runs or from a stopped controller.",
+                "Save the cluster's state, history, uploads and audit log into a file, while it runs or from a stopped controller.",
                 List.of(
                         "stoker backup cluster.backup",
                         "stoker backup cluster.backup --data-dir ~/.local/share/stoker   # of a stopped controller"));
@@ -55,6 +57,10 @@ public final class BackupVerb extends NamedVerb {
                 "URL",
                 "off leaves the history out. With --data-dir: its database, if that is not SQLite in the directory.",
                 "--history");
+        Options.flag(
+                spec,
+                "Add the certificate authority with its private key, and the first administrator's token.",
+                "--authority");
         Options.server(spec);
     }
 
@@ -72,19 +78,20 @@ public final class BackupVerb extends NamedVerb {
         }
         Optional<String> data = arguments.text("--data-dir");
         String history = arguments.text("--history").orElse("");
+        boolean authority = arguments.has("--authority");
         AtomicReference<StateImage> checked = new AtomicReference<>();
         try {
             // Secret, because a backup holds hashes of tokens.
             AtomicFile.secret(file)
                     .writeDurably(unfinished -> {
                         if (data.isPresent()) {
-                            fromJournal(session.path(data.get()), history, unfinished);
-                        } else if (history.equals("off")) {
-                            Servers.client(arguments, session)
-                                    .backupWithoutHistory(body -> fill(unfinished, body));
+                            fromJournal(session.path(data.get()), history, authority, unfinished);
                         } else {
                             Servers.client(arguments, session)
-                                    .backup(body -> fill(unfinished, body));
+                                    .backup(
+                                            !history.equals("off"),
+                                            authority,
+                                            body -> fill(unfinished, body));
                         }
                         checked.set(Backup.read(unfinished));
                     });
@@ -97,6 +104,8 @@ public final class BackupVerb extends NamedVerb {
                             image.queues().size(),
                             time(image),
                             file);
+            BackupParts.describe(image, Backup.unpack(file, Optional.empty()))
+                    .forEach(session.out()::println);
             return ExitCode.OK;
         } catch (JournalException refused) {
             throw new CliFailure(ExitCode.FAILURE, String.valueOf(refused.getMessage()));
@@ -108,7 +117,7 @@ public final class BackupVerb extends NamedVerb {
                 Instant.ofEpochMilli(image.lastAt()), Instant.now(), ZoneId.systemDefault());
     }
 
-    private static void fromJournal(Path data, String history, Path file)
+    private static void fromJournal(Path data, String history, boolean authority, Path file)
             throws IOException, JournalException {
         JournalReplay replay = JournalReplay.of(data, (_, _, _) -> {});
         if (!replay.same()) {
@@ -118,15 +127,16 @@ public final class BackupVerb extends NamedVerb {
                             .formatted(data, data));
         }
         StateImage image = replay.state().image();
+        BackupFiles files = BackupParts.of(data, image, authority);
         try (OutputStream out = new java.io.BufferedOutputStream(Files.newOutputStream(file))) {
             if (history.equals("off")
                     || history.isEmpty() && !Files.exists(data.resolve("history/history.db"))) {
-                Backup.write(image, out);
+                Backup.write(image, files, _ -> {}, out);
                 return;
             }
             try (HistoryDump dump =
                     HistoryDump.of(image, HistoryConfig.of(history, data, Long.MAX_VALUE))) {
-                Backup.write(image, dump::write, out);
+                Backup.write(image, files, dump::write, out);
             } catch (HistoryUnavailableException | IllegalArgumentException refused) {
                 throw new CliFailure(
                         ExitCode.FAILURE,

@@ -10,12 +10,14 @@ import io.stoker.dist.logging.Logging;
 import io.stoker.model.StateImage;
 import io.stoker.raft.Backup;
 import io.stoker.raft.api.JournalException;
+import io.stoker.server.api.cluster.BackupParts;
 import io.stoker.server.history.HistoryConfig;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import picocli.CommandLine.Model.CommandSpec;
 
 /// `stoker restore`: makes the data directory of a new cluster that begins with a backup.
@@ -52,17 +54,21 @@ public final class RestoreVerb extends NamedVerb {
         Logging.quiet();
         try {
             StateImage image = Backup.read(file);
-            Backup.copyHistory(file, HistoryConfig.of("", data, Long.MAX_VALUE).restoreFile());
+            Files.createDirectories(data);
+            Backup.Contents contents = Backup.unpack(file, Optional.of(data));
+            Backup.copyHistory(
+                    file, contents, HistoryConfig.of("", data, Long.MAX_VALUE).restoreFile());
             Backup.restore(image, data.resolve("journal"), System.currentTimeMillis());
             session.out()
                     .printf(
-                            "Restored %d jobs, %d nodes and %d queues, as of %s.%n"
+                            "Restored %d jobs, %d nodes and %d queues, as of %s.%n%s%n"
                                     + "Stop what is left of the old cluster, then start the first controller:%n"
                                     + "  stoker controller --data-dir %s%n",
                             image.jobs().size(),
                             image.nodes().size(),
                             image.queues().size(),
                             BackupVerb.time(image),
+                            String.join("\n", BackupParts.describe(image, contents)),
                             data);
             return ExitCode.OK;
         } catch (JournalException refused) {

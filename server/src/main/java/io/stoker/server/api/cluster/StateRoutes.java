@@ -4,6 +4,7 @@ import io.stoker.model.AccessRole;
 import io.stoker.model.StateImage;
 import io.stoker.protocol.SnapshotCodec;
 import io.stoker.raft.Backup;
+import io.stoker.raft.BackupFiles;
 import io.stoker.server.api.resource.ResourceApi;
 import io.stoker.server.history.HistoryDump;
 import io.stoker.server.history.HistoryReader;
@@ -15,12 +16,12 @@ import io.stoker.server.http.Reply;
 import io.stoker.server.http.Request;
 import io.stoker.server.http.Route;
 import io.stoker.server.port.Controller;
-import java.io.OutputStream;
+import java.io.BufferedOutputStream;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.Function;
 import java.util.function.Supplier;
 
 /// The whole state in one piece: `/api/v1/state` for who runs it ahead on a machine of their own,
@@ -32,9 +33,12 @@ public final class StateRoutes implements ResourceApi {
     static final int MOST_JOBS = 500_000;
 
     private final Controller controller;
+    private final Optional<Path> data;
     private final AtomicBoolean busy = new AtomicBoolean();
 
-    public StateRoutes(Controller controller) {
+    /// @param data the data directory; absent where the controller keeps no files
+    public StateRoutes(Controller controller, Optional<Path> data) {
+        this.data = data;
         this.controller = controller;
     }
 
@@ -45,7 +49,7 @@ public final class StateRoutes implements ResourceApi {
                                 "/api/v1/state",
                                 "cluster",
                                 "The whole state as planning sees it, as a snapshot of the journal, without programs, environments or keys; one at a time, at most 500,000 jobs",
-                                _ -> copy(image -> SnapshotCodec.encode(image.forPlanning())))
+                                _ -> oneAtATime(this::forPlanning))
                         .needsClusterWide(AccessRole.VIEWER),
                 Route.get(
                                 "/api/v1/backup",
@@ -53,6 +57,10 @@ public final class StateRoutes implements ResourceApi {
                                 "A backup of the cluster with all its secrets, for `stoker restore`",
                                 this::backup)
                         .query("history", "boolean", "false leaves the history out")
+                        .query(
+                                "authority",
+                                "boolean",
+                                "true adds the certificate authority with its private key")
                         .needsClusterWide(AccessRole.ADMIN)
                         .audited());
     }
@@ -60,29 +68,41 @@ public final class StateRoutes implements ResourceApi {
     private Reply backup(Request request) {
         boolean without = request.query().value("history").filter("false"::equals).isPresent();
         Optional<HistoryReader> history = controller.views().history().filter(_ -> !without);
-        if (history.isEmpty()) {
-            return copy(Backup::encode);
-        }
-        HistoryDump dump = oneAtATime(history.get()::dump);
+        boolean authority = request.query().flag("authority");
+        Optional<HistoryDump> dump = history.map(reader -> oneAtATime(reader::dump));
+        StateImage image =
+                dump.map(HistoryDump::image)
+                        .orElseGet(() -> oneAtATime(() -> Asking.await(controller.image())));
         return new Reply.Live(
                 200,
                 "application/octet-stream",
                 Map.of(),
                 out -> {
-                    try (dump) {
-                        OutputStream buffered = new java.io.BufferedOutputStream(out, 1 << 16);
-                        Backup.write(dump.image(), dump::write, buffered);
+                    try {
+                        BackupFiles files =
+                                data.isEmpty()
+                                        ? BackupFiles.NONE
+                                        : BackupParts.of(data.get(), image, authority);
+                        Backup.write(
+                                image,
+                                files,
+                                dump.isPresent() ? dump.get()::write : _ -> {},
+                                new BufferedOutputStream(out, 1 << 16));
+                    } finally {
+                        dump.ifPresent(HistoryDump::close);
                     }
                 });
     }
 
-    private Reply copy(Function<StateImage, byte[]> form) {
-        return oneAtATime(() ->
-                new Reply.Full(
-                        200,
-                        "application/octet-stream",
-                        form.apply(Asking.await(controller.image())),
-                        Map.of()));
+    private Reply forPlanning() {
+        StateImage image = Asking.await(controller.image());
+        StateImage shown =
+                image.withJobs(image.jobs().stream().map(controller.views()::shown).toList());
+        return new Reply.Full(
+                200,
+                "application/octet-stream",
+                SnapshotCodec.encode(shown.forPlanning()),
+                Map.of());
     }
 
     private <T> T oneAtATime(Supplier<T> copy) {

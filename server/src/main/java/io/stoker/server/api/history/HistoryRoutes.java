@@ -88,7 +88,9 @@ public record HistoryRoutes(Controller controller) implements ResourceApi {
                 .page(
                         "PastAttemptList",
                         controller.views().index(),
-                        history().attempts(job, MAX_ATTEMPTS),
+                        history().attempts(job, MAX_ATTEMPTS).stream()
+                                .map(one -> controller.views().shown(job, one))
+                                .toList(),
                         one ->
                                 new PastAttempt(
                                         one.number(),

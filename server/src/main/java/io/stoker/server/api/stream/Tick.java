@@ -87,7 +87,7 @@ final class Tick {
             }
             last = one.sequence();
             if (views.shows(one.event())) {
-                events.add(one);
+                events.add(views.shown(one));
             }
         }
         return new Span(events, lost, last);

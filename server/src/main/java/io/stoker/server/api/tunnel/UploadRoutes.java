@@ -6,6 +6,8 @@ import io.stoker.model.edge.Frames;
 import io.stoker.protocol.files.ArchiveReader;
 import io.stoker.protocol.files.UploadStore;
 import io.stoker.raft.api.JournalStatus;
+import io.stoker.server.access.LocalTokens;
+import io.stoker.server.access.NotAllowedException;
 import io.stoker.server.api.resource.ResourceApi;
 import io.stoker.server.http.Callers;
 import io.stoker.server.http.Problem;
@@ -66,17 +68,54 @@ public final class UploadRoutes implements ResourceApi {
                         .query(
                                 "user",
                                 "string",
-                                "whose jobs will use it; only administrators name another"));
+                                "whose jobs will use it; only administrators name another"),
+                Route.get(
+                                "/api/v1/uploads/{id}",
+                                "jobs",
+                                "With `Upgrade: stoker-tunnel`: sends an upload to a controller that lacks it",
+                                this::send)
+                        .needs(AccessRole.SUBMITTER)
+                        .from(Route.Source.SELF)
+                        .query("user", "string", "whose upload it is"));
+    }
+
+    private UploadStore store() {
+        return store.orElseThrow(() ->
+                new ProblemException(
+                        Problem.of(ProblemCode.UNKNOWN_PATH, "this controller keeps no uploads")));
+    }
+
+    private Reply send(Request request) {
+        TunnelRoutes.requireUpgrade(request);
+        if (!LocalTokens.isController(request.caller()) && !request.caller().unlimited()) {
+            throw new NotAllowedException(
+                    "only controllers and administrators of the cluster may read uploads");
+        }
+        var key =
+                new UploadStore.Key(
+                        request.query().value("user").orElse(""), request.pathValue("id"));
+        if (!key.id().matches("[0-9a-f]{64}")) {
+            throw Problem.parameter("id", "expected 64 hexadecimal digits, found " + key.id());
+        }
+        UploadStore kept = store();
+        return new Reply.Served(client -> {
+            try (Frames frames = Frames.over(client)) {
+                frames.closeAfter(UploadStore.MAX_TRANSFER);
+                boolean here = kept.touch(key);
+                frames.write(here ? Frames.Type.READY : Frames.Type.END);
+                if (here) {
+                    kept.send(key, frames);
+                }
+                frames.drain();
+            } catch (IOException closed) {
+                // The receiver closes the connection when it is done, and otherwise asks again.
+            }
+        });
     }
 
     private Reply open(Request request) {
         TunnelRoutes.requireUpgrade(request);
-        UploadStore kept =
-                store.orElseThrow(() ->
-                        new ProblemException(
-                                Problem.of(
-                                        ProblemCode.UNKNOWN_PATH,
-                                        "this controller keeps no uploads")));
+        UploadStore kept = store();
         String user = Callers.submitter(request);
         Semaphore own = ofUser.computeIfAbsent(user, _ -> new Semaphore(MAX_OF_USER, true));
         if (own.getQueueLength() >= MAX_WAITING) {

@@ -5,6 +5,7 @@ import io.stoker.raft.api.JournalMember;
 import io.stoker.server.http.Reply;
 import io.stoker.server.http.Request;
 import java.io.IOException;
+import java.net.URI;
 import java.net.http.HttpRequest;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -22,13 +23,27 @@ public record OtherControllers(Optional<SSLContext> tls) {
 
     /// {@return what opens the tunnel, on any thread}
     public Callable<Duplex> tunnel(Request request, JournalMember other) {
-        HttpRequest out = Relay.outgoing(tls.isPresent() ? "https://" : "http://", request, other);
-        return () -> {
-            Reply reply = new TunnelRelay(tls).passOn(out);
-            if (reply instanceof Reply.Tunnel(Duplex duplex)) {
-                return duplex;
-            }
-            throw new IOException("it answered with status " + reply.status());
-        };
+        HttpRequest out = Relay.outgoing(scheme(), request, other);
+        return () -> open(out);
+    }
+
+    /// Opens a tunnel on this controller's own behalf.
+    public Duplex tunnel(String path, String token, JournalMember other) throws IOException {
+        return open(
+                HttpRequest.newBuilder(URI.create(scheme() + other.http() + path))
+                        .header("authorization", "Bearer " + token)
+                        .build());
+    }
+
+    private Duplex open(HttpRequest out) throws IOException {
+        Reply reply = new TunnelRelay(tls).passOn(out);
+        if (reply instanceof Reply.Tunnel(Duplex duplex)) {
+            return duplex;
+        }
+        throw new IOException("it answered with status " + reply.status());
+    }
+
+    private String scheme() {
+        return tls.isPresent() ? "https://" : "http://";
     }
 }

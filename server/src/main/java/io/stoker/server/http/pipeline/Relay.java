@@ -18,6 +18,7 @@ import java.net.ConnectException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpConnectTimeoutException;
+import java.net.http.HttpHeaders;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
@@ -292,10 +293,18 @@ final class Relay implements Filter, AutoCloseable {
     /// An answer counts as given when it is whole, so one that stops half way is silence like any
     /// other. Only a stream of events has no end to wait for.
     private static HttpResponse.BodySubscriber<InputStream> body(HttpResponse.ResponseInfo head) {
-        return head.headers().firstValue("content-type").orElse("").startsWith(EVENTS)
+        return isStreamed(head.headers())
                 ? HttpResponse.BodySubscribers.ofInputStream()
                 : HttpResponse.BodySubscribers.mapping(
                         HttpResponse.BodySubscribers.ofByteArray(), ByteArrayInputStream::new);
+    }
+
+    /// A backup may be larger than the heap.
+    private static boolean isStreamed(HttpHeaders headers) {
+        String type = headers.firstValue("content-type").orElse("");
+        return type.startsWith(EVENTS)
+                || type.equals("application/octet-stream")
+                        && headers.firstValue("content-length").isEmpty();
     }
 
     private static ProblemException uncertain(JournalMember leader) {
@@ -340,7 +349,7 @@ final class Relay implements Filter, AutoCloseable {
                     }
                 });
         String type = answer.headers().firstValue("content-type").orElse("");
-        if (type.startsWith(EVENTS)) {
+        if (isStreamed(answer.headers())) {
             return new Passed.Answered(
                     new Reply.Live(
                             answer.statusCode(),

@@ -1,0 +1,182 @@
+package io.stoker.dist.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.stoker.cli.config.Setting;
+import io.stoker.cli.config.Settings;
+import io.stoker.cli.config.SettingsLoader;
+import io.stoker.dist.Shell;
+import io.stoker.dist.assembly.AgentProcess;
+import io.stoker.dist.assembly.ClusterPlan;
+import io.stoker.dist.assembly.ClusterProcess;
+import io.stoker.dist.assembly.DataDirectory;
+import io.stoker.protocol.net.FreePorts;
+import io.stoker.spec.json.JsonReader;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Backs up a cluster with TLS and tokens, deletes the controller's directory, and restores it
+/// while the node keeps running.
+@Timeout(240)
+@Tag("system")
+class RestoreIT {
+
+    /// What must print the same before and after.
+    private static final List<String> LISTS =
+            List.of(
+                    "queue list",
+                    "prices",
+                    "policy",
+                    "reservation list",
+                    "schedule list",
+                    "pools",
+                    "services",
+                    "power list");
+
+    @TempDir private Path folder;
+    private Settings common;
+    private String url;
+
+    @Test
+    void aRestoredClusterHasEverything() throws Exception {
+        common =
+                SettingsLoader.builtIn(TwoNodes.session(folder))
+                        .with(Setting.HTTP, FreePorts.nextAddress(), "test")
+                        .with(Setting.RAFT, FreePorts.nextAddress(), "test")
+                        .with(Setting.AGENTS, FreePorts.nextAddress(), "test")
+                        .with(Setting.GPUS, "2", "test")
+                        .with(Setting.LEASE, "120s", "test");
+        ClusterProcess first = controller();
+        String join =
+                run(admin(), "certs join --address 127.0.0.1:" + first.agentsPort())
+                        .split("\\s+")[3];
+        try (var _ =
+                AgentProcess.start(
+                        common.with(Setting.DATA_DIR, folder + "/n1", "test")
+                                .with(Setting.NODE_NAME, "n1", "test"),
+                        Optional.of(join))) {
+            Shell ada;
+            List<String> before;
+            try (first) {
+                ada = useEverything();
+                before = lists();
+                assertThat(run(admin(), "backup plain")).contains("authority  not included");
+                assertThat(run(admin(), "backup whole --authority"))
+                        .contains("uploads    2 (")
+                        .doesNotContain("not included", "MISSING");
+            }
+            assertThat(run(admin(), "backup stopped --authority --data-dir c1"))
+                    .doesNotContain("not included", "MISSING");
+            assertThat(Files.readString(folder.resolve("plain"), StandardCharsets.ISO_8859_1))
+                    .doesNotContain("PRIVATE KEY");
+            DataDirectory.deleteAll(folder.resolve("c1"));
+
+            assertThat(run(admin(), "restore whole --data-dir c1"))
+                    .doesNotContain("not included", "MISSING");
+
+            try (var _ = controller()) {
+                assertThat(lists()).isEqualTo(before);
+                assertJobsGoOn(ada);
+                assertThat(run(ada, "logs 1")).contains("first");
+                assertThat(run(admin(), "certs list")).contains("n1");
+                assertThat(run(admin(), "usage --by user")).contains("ada");
+                assertThat(Files.readString(folder.resolve("c1/audit/audit.log")))
+                        .contains("/api/v1/prices", "/release");
+                run(admin(), "audit verify c1");
+            }
+        }
+    }
+
+    private ClusterProcess controller() {
+        Path data = folder.resolve("c1");
+        ClusterProcess cluster =
+                ClusterProcess.start(
+                        new ClusterPlan(
+                                common.with(Setting.TLS, "on", "test")
+                                        .with(Setting.DATA_DIR, data.toString(), "test"),
+                                data,
+                                false,
+                                Optional.empty()));
+        url = cluster.url();
+        return cluster;
+    }
+
+    /// {@return an ordinary user, whose job 1 has ended, 2 runs, and 3 is held}
+    private Shell useEverything() throws Exception {
+        for (String line :
+                List.of(
+                        "queue create research --quota 1",
+                        "price set virtual 2.5",
+                        "policy order=priority preemption=priority",
+                        "power set cluster 9000",
+                        "pool create cloud --max 2 --gpus 4 --gpu-type A100 --resume true --suspend true")) {
+            run(admin(), line);
+        }
+        Shell ada =
+                admin().set(
+                                "STOKER_TOKEN",
+                                JsonReader.read(run(admin(), "token create ada -o json"))
+                                        .at("secret")
+                                        .text());
+        submit(ada, "gpus: 1, run: echo first");
+        assertThat(run(ada, "logs 1 -f")).contains("first");
+        submit(
+                ada,
+                "run: 'echo $$ >>%1$s/starts; for i in $(seq 2400); do test -e %1$s/go && break; sleep 0.1; done; echo survived'"
+                        .formatted(folder));
+        while (!Files.exists(folder.resolve("starts"))) {
+            Thread.sleep(50);
+        }
+        Path name =
+                Files.writeString(
+                        Files.createDirectory(folder.resolve("code")).resolve("name"), "held code");
+        submit(
+                ada,
+                "held: true, time: {limit: 1h}, upload: code, env: {KEY: private}, run: 'cat name; echo $KEY'");
+        Files.writeString(name, "service code");
+        submit(ada, "kind: Service, name: chat, replicas: 0, upload: code, run: serve");
+        submit(ada, "name: leap, schedule: '0 0 29 2 *', upload: code, run: report");
+        run(
+                admin(),
+                "reservation create demo --nodes n1 --start 2036-01-01T00:00:00Z --duration 1h");
+        return ada;
+    }
+
+    private void assertJobsGoOn(Shell ada) throws IOException {
+        run(ada, "release 3");
+        assertThat(run(ada, "logs 3 -f")).contains("held codeprivate");
+        Files.createFile(folder.resolve("go"));
+        assertThat(run(ada, "logs 2 -f")).contains("survived");
+        assertThat(Files.readAllLines(folder.resolve("starts"))).hasSize(1);
+    }
+
+    /// Ages differ between two calls.
+    private List<String> lists() {
+        return LISTS.stream()
+                .map(line -> run(admin(), line).replaceAll("\\b(\\d+m)?\\d+m?s\\b| +", ""))
+                .toList();
+    }
+
+    private void submit(Shell user, String keys) throws IOException {
+        Files.writeString(folder.resolve("job.yaml"), "{" + keys + "}");
+        run(user, "submit job.yaml");
+    }
+
+    private Shell admin() {
+        return new Shell(folder).set("STOKER_SERVER", url).set("STOKER_DATA_DIR", folder + "/c1");
+    }
+
+    private static String run(Shell shell, String line) {
+        Shell.Ran ran = shell.run(line.split(" "));
+        assertThat(ran.code()).as("%s: %s", line, ran.err()).isZero();
+        return ran.out();
+    }
+}

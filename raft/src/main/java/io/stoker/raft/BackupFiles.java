@@ -1,0 +1,96 @@
+package io.stoker.raft;
+
+import io.stoker.model.edge.AtomicFile;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.EOFException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+
+/// Files of a data directory within a backup: `( path:UTF size:long bytes )* ""`.
+public record BackupFiles(Path data, List<Path> files) {
+
+    public static final BackupFiles NONE = new BackupFiles(Path.of(""), List.of());
+
+    /// A path stays within the data directory.
+    private static final Pattern PATH =
+            Pattern.compile("\\w[\\w.-]{0,199}(/\\w[\\w.-]{0,199}){0,3}");
+
+    public BackupFiles {
+        files =
+                files.stream()
+                        .filter(file -> PATH.matcher(data.relativize(file).toString()).matches())
+                        .distinct()
+                        .toList();
+    }
+
+    /// A file that grows meanwhile is saved up to its size at the opening.
+    void write(OutputStream target) throws IOException {
+        var out = new DataOutputStream(target);
+        for (Path file : files) {
+            try (FileChannel in = FileChannel.open(file)) {
+                long size = in.size();
+                out.writeUTF(data.relativize(file).toString());
+                out.writeLong(size);
+                copy(Channels.newInputStream(in), size, out);
+            }
+        }
+        out.writeUTF("");
+    }
+
+    /// {@return the sizes by path} With a target, it also writes the files there, closed to other
+    /// accounts.
+    static SortedMap<String, Long> read(InputStream source, Optional<Path> target)
+            throws IOException {
+        var in = new DataInputStream(source);
+        var sizes = new TreeMap<String, Long>();
+        for (String path = in.readUTF(); !path.isEmpty(); path = in.readUTF()) {
+            long size = in.readLong();
+            if (!PATH.matcher(path).matches() || size < 0) {
+                throw new IOException(
+                        "backup: expected a file of a data directory, found %.200s of %d bytes; take another backup"
+                                .formatted(path, size));
+            }
+            sizes.put(path, size);
+            if (target.isEmpty()) {
+                in.skipNBytes(size);
+                continue;
+            }
+            Path file = target.get().resolve(path);
+            Files.createDirectories(
+                    file.resolveSibling(""),
+                    PosixFilePermissions.asFileAttribute(
+                            PosixFilePermissions.fromString("rwx------")));
+            AtomicFile.secret(file)
+                    .writeDurably(unfinished -> {
+                        try (OutputStream out = Files.newOutputStream(unfinished)) {
+                            copy(in, size, out);
+                        }
+                    });
+        }
+        return sizes;
+    }
+
+    private static void copy(InputStream in, long size, OutputStream out) throws IOException {
+        for (long left = size; left > 0; ) {
+            byte[] piece = in.readNBytes((int) Math.min(left, 1 << 16));
+            if (piece.length == 0) {
+                throw new EOFException(
+                        "backup: a file ends %d bytes early; take another backup".formatted(left));
+            }
+            out.write(piece);
+            left -= piece.length;
+        }
+    }
+}

@@ -1,0 +1,55 @@
+package io.stoker.server.upload;
+
+import io.stoker.model.JobImage;
+import io.stoker.model.JobSpec;
+import io.stoker.model.ScheduleImage;
+import io.stoker.model.Service;
+import io.stoker.model.StateImage;
+import io.stoker.model.files.JobFiles;
+import io.stoker.protocol.files.UploadStore;
+import io.stoker.server.view.Views;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/// The uploads that unfinished jobs, schedules and the revisions of services name.
+public final class NeededUploads {
+
+    private NeededUploads() {}
+
+    public static Set<UploadStore.Key> of(StateImage image) {
+        return of(
+                image.jobs(),
+                image.schedules(),
+                image.resources().stream()
+                        .filter(Service.class::isInstance)
+                        .map(Service.class::cast)
+                        .toList());
+    }
+
+    static Set<UploadStore.Key> of(Views views) {
+        return of(views.jobs(), views.schedules(), views.services());
+    }
+
+    private static Set<UploadStore.Key> of(
+            Collection<JobImage> jobs,
+            Collection<ScheduleImage> schedules,
+            List<Service> services) {
+        return Stream.of(
+                        jobs.stream().filter(job -> !job.state().terminal()).map(JobImage::spec),
+                        schedules.stream().map(one -> one.spec().job()),
+                        services.stream()
+                                .flatMap(one -> one.revisions().stream())
+                                .map(one -> one.template().job()))
+                .flatMap(specs -> specs)
+                .flatMap(spec -> key(spec).stream())
+                .collect(Collectors.toSet());
+    }
+
+    static Optional<UploadStore.Key> key(JobSpec job) {
+        return JobFiles.upload(job).map(id -> new UploadStore.Key(job.user(), id));
+    }
+}
