@@ -161,7 +161,9 @@ final class JobTrial {
 
     private boolean seek(Demand demand, QueuedJob head) {
         Shape shape = head.shape();
-        boolean tooLong = head.runMillis() >= shape.placed().tooLongMillis();
+        boolean tooLong =
+                head.runMillis() >= shape.placed().tooLongMillis()
+                        && guard.promisedPlace(head).isEmpty();
         TimeGuard.Room room = tooLong ? TimeGuard.Room.NONE : guard.enter(head);
         if (room == TimeGuard.Room.NONE) {
             leaveOut(demand, head);

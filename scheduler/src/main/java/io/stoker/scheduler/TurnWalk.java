@@ -159,7 +159,8 @@ final class TurnWalk {
             passResting(shape);
             return;
         }
-        if (trial.waitsBehind(demand)) {
+        // A reserved start goes before a protected job, which may be waiting for just that place.
+        if (trial.waitsBehind(demand) && guard.promisedPlace(shape.head()).isEmpty()) {
             line.leaves(shape);
             return;
         }

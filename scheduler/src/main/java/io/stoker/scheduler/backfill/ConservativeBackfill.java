@@ -173,7 +173,7 @@ final class ConservativeBackfill implements TimeGuard {
         return switch (job.shape().rest()) {
             case READY, REFUSED ->
                     rules.isPlain()
-                            || room.mayReserve(job, promise.startAt())
+                            || room.mayReserve(job, promise.startAt(), promise.place())
                                     && rules.excludes(
                                                     Run.start(job.job(), promise.startAt()),
                                                     promise.place())
@@ -234,7 +234,7 @@ final class ConservativeBackfill implements TimeGuard {
         Optional<Promise> own = promises.of(room.realm(), job.job().jobId());
         if (own.isEmpty() || forward()) {
             table.soonest(job, own)
-                    .filter(found -> room.mayReserve(job, found.startAt()))
+                    .filter(found -> room.mayReserve(job, found.startAt(), found.place()))
                     .ifPresent(sooner -> {
                         own.ifPresent(table::remove);
                         table.add(sooner);

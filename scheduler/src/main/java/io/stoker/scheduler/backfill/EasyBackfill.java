@@ -122,7 +122,11 @@ final class EasyBackfill implements TimeGuard {
     public void refused(QueuedJob job) {
         if (asksForMore() && !(afterWindow.isPresent() && room.waitsForWindow(job))) {
             sought++;
-            if (!kept().keep(job) || !room.mayReserve(job, kept().startAt())) {
+            if (!kept().keep(job)
+                    || !room.mayReserve(
+                            job,
+                            kept().startAt(),
+                            kept() instanceof KeptPlace chosen ? chosen.place() : List.of())) {
                 return;
             }
             if (kept() instanceof KeptPlace found && room.waitsForWindow(job)) {

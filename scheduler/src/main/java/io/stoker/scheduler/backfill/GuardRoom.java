@@ -1,5 +1,7 @@
 package io.stoker.scheduler.backfill;
 
+import io.stoker.model.Allocation;
+import io.stoker.model.PendingReason;
 import io.stoker.model.Realm;
 import io.stoker.scheduler.capacity.FreeIndex;
 import io.stoker.scheduler.placement.IdleFit;
@@ -10,6 +12,7 @@ import io.stoker.scheduler.rule.RuleView;
 import io.stoker.scheduler.rule.Rules;
 import io.stoker.scheduler.rule.Run;
 import io.stoker.scheduler.running.RunningJobs;
+import java.util.List;
 
 /// What a [TimeGuard] works with: one realm in one cycle.
 ///
@@ -34,8 +37,15 @@ public record GuardRoom(
     /// to end.
     private static final long MAX_WINDOW_WAIT_MILLIS = 30 * 60_000;
 
-    boolean mayReserve(QueuedJob job, long startAt) {
-        return startAt - now <= MAX_WINDOW_WAIT_MILLIS || !waitsForWindow(job);
+    /// A later start on nodes that are reserved now would keep the reservation's own jobs off them.
+    boolean mayReserve(QueuedJob job, long startAt, List<Allocation> place) {
+        return startAt - now <= MAX_WINDOW_WAIT_MILLIS
+                || view.rules().isPlain()
+                || !waitsForWindow(job)
+                        && view.rules()
+                                .excludes(Run.start(job.job(), now), place)
+                                .filter(PendingReason.ReservedForOthers.class::isInstance)
+                                .isEmpty();
     }
 
     /// {@return whether the job would not start now even if no other job ran}

@@ -12,6 +12,7 @@ import io.stoker.scheduler.queue.Shape;
 import io.stoker.scheduler.rule.RuleView;
 import io.stoker.scheduler.rule.Run;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -255,7 +256,11 @@ final class PlaceTimetable implements Timetable {
             return holdInGaps(job, own.orElse(null), index.get());
         }
         holdOverlapping(job, now, holding);
-        return holding.isEmpty() ? TimeGuard.Room.OPEN : TimeGuard.Room.GUARDED;
+        // What is held on nodes that the job may not use does not keep it from preempting.
+        BitSet excluded = view.rules().exclusions(Run.start(job.job(), now)).nodesOf("");
+        return holding.stream().allMatch(held -> excluded.get(held.nodeId()))
+                ? TimeGuard.Room.OPEN
+                : TimeGuard.Room.GUARDED;
     }
 
     /// Promises on nodes without GPUs for the job cannot change where it is placed.
