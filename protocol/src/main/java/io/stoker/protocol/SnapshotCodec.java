@@ -12,6 +12,7 @@ import io.stoker.model.GeneratorSpec;
 import io.stoker.model.GpuTime;
 import io.stoker.model.IssuerUser;
 import io.stoker.model.JobImage;
+import io.stoker.model.JobSpec;
 import io.stoker.model.LoadHistory;
 import io.stoker.model.NodeImage;
 import io.stoker.model.NodeLease;
@@ -453,6 +454,18 @@ public final class SnapshotCodec {
                     new AccessImage(tokens, signingKey),
                     header.getFormat(),
                     resources);
+        }
+    }
+
+    public static byte[] encodeSpec(JobSpec spec) {
+        return WordsCodec.encode(spec).toByteArray();
+    }
+
+    public static JobSpec decodeSpec(byte[] bytes) throws MalformedException {
+        try {
+            return WordsCodec.decode(io.stoker.protocol.proto.JobSpec.parseFrom(bytes));
+        } catch (InvalidProtocolBufferException garbage) {
+            throw new MalformedException("job", "found " + CommandCodec.reason(garbage), garbage);
         }
     }
 }

@@ -22,12 +22,14 @@ import io.stoker.server.shell.JournalLink;
 import io.stoker.server.shell.LiveShell;
 import io.stoker.server.shell.ShellConfig;
 import io.stoker.server.shell.StartForecasts;
+import io.stoker.server.shell.StepFilter;
 import io.stoker.server.slurm.SlurmCommands;
 import io.stoker.server.trust.Doorkeeper;
 import io.stoker.server.trust.OwnUser;
 import io.stoker.server.trust.Refusals;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
@@ -118,7 +120,10 @@ public final class ControllerProcess implements AutoCloseable {
     /// @throws IOException when the agents' port cannot be used; the message says which setting
     ///   moves it
     public static ControllerProcess start(Config config) throws JournalException, IOException {
-        var clock = new AgreedClock(System::currentTimeMillis, System::nanoTime);
+        var clock =
+                new AgreedClock(
+                        new StepFilter(InstantSource.system(), System::nanoTime)::millis,
+                        System::nanoTime);
         LiveShell shell = LiveShell.start(config.shell(), clock);
         var endpoint =
                 new AgentsEndpoint(

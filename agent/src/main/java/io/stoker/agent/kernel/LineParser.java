@@ -19,7 +19,7 @@ final class LineParser {
     private static final int MAX_UUIDS = 256;
     private static final String MONTHS = "JanFebMarAprMayJunJulAugSepOctNovDec";
     private static final String PCI = "(\\p{XDigit}{4,8}:\\p{XDigit}{2}:\\p{XDigit}{2})";
-    private static final String DATE =
+    static final String DATE =
             "(?:\\w{3} +\\d{1,2} |\\d{4}-\\d\\d-\\d\\d[T ])\\d\\d:\\d\\d:\\d\\d\\S*";
     private static final Pattern PREFIX =
             Pattern.compile(
@@ -58,6 +58,10 @@ final class LineParser {
     /// {@return the UUID that the log last gave for an address; empty when it gave none}
     String uuid(String pci) {
         return uuids.getOrDefault(pci, "");
+    }
+
+    static boolean knowsPrefix(String line) {
+        return PREFIX.matcher(line).lookingAt();
     }
 
     Optional<KernelEvent> parse(String line) {

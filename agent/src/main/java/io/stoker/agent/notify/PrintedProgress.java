@@ -47,6 +47,7 @@ final class PrintedProgress {
     private long readTo;
     private long lookedAt;
     private boolean hopeless;
+    private boolean ended;
 
     /// @param log what the worker prints
     /// @param pattern how it prints its progress, as its job says; empty for the usual ways
@@ -60,7 +61,7 @@ final class PrintedProgress {
     /// @param now epoch milliseconds
     /// @throws IllegalArgumentException once, for a pattern that only an older version took
     List<Said> news(long now) {
-        if (hopeless || now - lookedAt < PAUSE_MILLIS) {
+        if (hopeless || !ended && now - lookedAt < PAUSE_MILLIS) {
             return List.of();
         }
         lookedAt = now;
@@ -78,6 +79,11 @@ final class PrintedProgress {
         return all;
     }
 
+    /// The next look reads the rest at once, also a last line without its line break.
+    void end() {
+        ended = true;
+    }
+
     /// {@return whole lines that are new, at most the last few}
     private String newestLines() {
         try (FileChannel file = FileChannel.open(log, StandardOpenOption.READ)) {
@@ -92,7 +98,7 @@ final class PrintedProgress {
                 // Until the buffer is full; a worker may cut its file meanwhile.
             }
             int end = bytes.position();
-            while (end > 0 && !isBreak(bytes.get(end - 1))) {
+            while (!ended && end > 0 && !isBreak(bytes.get(end - 1))) {
                 end--;
             }
             int start = 0;

@@ -270,6 +270,10 @@ final class Voice {
 
     /// The worker is gone.
     void end() {
+        if (!reports) {
+            printed.end();
+            readPrinted(0);
+        }
         if (badLines > MOST_EXPLAINED) {
             explain("%d notifications were not understood".formatted(badLines));
         }

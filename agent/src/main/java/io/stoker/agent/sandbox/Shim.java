@@ -40,7 +40,7 @@ public final class Shim {
             if [ -n "$_stop" ] || [ -e "$_dir/stopped" ]; then
               printf '%s\\n' "$code" > "$_dir/code" && while :; do kill -STOP $$; done
             fi
-            printf '%s\\n' "$code" > "$_dir/exit"
+            printf '%s\\n' "$code" > "$_dir/exit" || command -p ln -s "$code" "$_dir/exit-link"
             kill -KILL 0
             """;
 

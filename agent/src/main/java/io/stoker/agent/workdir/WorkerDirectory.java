@@ -234,7 +234,21 @@ public record WorkerDirectory(Path path) {
 
     /// {@return the exit code, once the shim has written all of it}
     public Optional<Integer> exitCode() {
-        return code("exit");
+        return code("exit").or(this::linkedCode);
+    }
+
+    /// A short link needs no block, so the shim can make one on a full disk.
+    private Optional<Integer> linkedCode() {
+        Path link = path().resolve("exit-link");
+        try {
+            return Files.isSymbolicLink(link)
+                    ? Optional.of(Files.readSymbolicLink(link).toString())
+                            .filter(text -> text.matches("\\d{1,3}"))
+                            .map(Integer::parseInt)
+                    : Optional.empty();
+        } catch (IOException gone) {
+            return Optional.empty();
+        }
     }
 
     /// {@return the program's exit code, also while the shim waits for other processes}

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.stoker.agent.gpu.Xids;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,6 +19,7 @@ import java.util.SplittableRandom;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -26,7 +28,7 @@ class KernelLogTest {
 
     private static List<String> scan(String log) throws IOException {
         List<Incident> found = new ArrayList<>();
-        Incidents.scan(
+        readAsAgent(
                 new ByteArrayInputStream(log.getBytes(StandardCharsets.ISO_8859_1)), found::add);
         return found.stream()
                 .map(one -> one.first().code() + " " + one.first().pci() + " " + one.action())
@@ -235,5 +237,20 @@ class KernelLogTest {
                 assertThat(codes.poll(30, TimeUnit.SECONDS)).isEqualTo(code);
             }
         }
+    }
+
+    private static void readAsAgent(InputStream log, Consumer<Incident> found) throws IOException {
+        Incidents incidents =
+                new Incidents((_, incident) -> {
+                    if (incident.lines() == 1) {
+                        found.accept(incident);
+                    }
+                });
+        Lines lines = new Lines(incidents::add);
+        byte[] bytes = new byte[1 << 16];
+        for (int count = log.read(bytes); count >= 0; count = log.read(bytes)) {
+            lines.add(bytes, count);
+        }
+        lines.end();
     }
 }

@@ -68,6 +68,11 @@ public enum Setting {
             "400d",
             Kind.RETENTION,
             "how long the history keeps ended jobs, faults and hourly sums; daily sums stay"),
+    HISTORY_MAX_SIZE(
+            "historyMaxSize",
+            "64GiB",
+            Kind.SIZE,
+            "size of the history's jobs beyond which the oldest are deleted; usage sums stay"),
     SERVER(
             "server",
             "",

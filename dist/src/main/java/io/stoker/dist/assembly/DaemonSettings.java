@@ -109,9 +109,18 @@ public final class DaemonSettings {
                 ? Optional.empty()
                 : Optional.of(
                         HistoryConfig.of(
-                                url,
-                                data,
-                                Quantities.durationMillis(settings.text(Setting.HISTORY_RETENTION))
-                                        .orElseThrow()));
+                                        url,
+                                        data,
+                                        Quantities.durationMillis(
+                                                        settings.text(Setting.HISTORY_RETENTION))
+                                                .orElseThrow())
+                                .withMaxBytes(
+                                        Quantities.memoryMib(
+                                                        settings.text(Setting.HISTORY_MAX_SIZE))
+                                                .stream()
+                                                .filter(mib -> mib > 0)
+                                                .map(mib -> mib << 20)
+                                                .findFirst()
+                                                .orElse(Long.MAX_VALUE)));
     }
 }

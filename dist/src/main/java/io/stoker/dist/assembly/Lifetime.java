@@ -6,6 +6,8 @@ import io.stoker.dist.logging.Logging;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.regex.Pattern;
+import org.slf4j.LoggerFactory;
 
 /// Keeps a process alive until somebody stops it (Ctrl-C, TERM) or a part of it breaks.
 public final class Lifetime {
@@ -14,7 +16,25 @@ public final class Lifetime {
     /// whoever starts it again waits for its end.
     private static final Duration PATIENCE = Duration.ofSeconds(10);
 
+    /// Threads that nothing restarts.
+    private static final Pattern VITAL =
+            Pattern.compile(
+                    "gateway-(poll|report)|kubernetes-(tick|watch)|certificate-renewal|stoker-(agent|audit|brain|history|notify|pools|stream|sign-in)");
+
     private Lifetime() {}
+
+    /// After a full heap any thread may be gone. The process exits, so that its service manager
+    /// restarts it.
+    static void threadFailed(Thread thread, Throwable cause, CompletableFuture<Throwable> broken) {
+        try {
+            LoggerFactory.getLogger(Lifetime.class)
+                    .error("thread {} failed", thread.getName(), cause);
+        } finally {
+            if (cause instanceof OutOfMemoryError || VITAL.matcher(thread.getName()).matches()) {
+                broken.complete(cause);
+            }
+        }
+    }
 
     /// Waits, then closes.
     ///
@@ -27,6 +47,8 @@ public final class Lifetime {
             AutoCloseable process,
             String farewell,
             Session session) {
+        Thread.setDefaultUncaughtExceptionHandler(
+                (thread, cause) -> threadFailed(thread, cause, broken));
         return last(broken, process, farewell, session, PATIENCE);
     }
 
@@ -55,7 +77,7 @@ public final class Lifetime {
         if (closed.compareAndSet(false, true)) {
             session.say(
                     session.errInk().red("error: ")
-                            + "the controller cannot go on: "
+                            + "the process cannot go on: "
                             + why.getMessage());
             Thread closing =
                     Thread.ofPlatform().daemon().name("close").start(() -> close(process, session));

@@ -15,6 +15,8 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class LifetimeTest {
 
@@ -38,7 +40,20 @@ class LifetimeTest {
 
         assertThat(code).isEqualTo(ExitCode.FAILURE);
         assertThat(said.toString(StandardCharsets.UTF_8))
-                .contains("the controller cannot go on: a bug")
+                .contains("the process cannot go on: a bug")
                 .contains("it did not stop cleanly within");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"request,false,false", "request,true,true", "gateway-poll,false,true"})
+    void aFullHeapOrALostVitalThreadEndsTheProcess(String name, boolean heap, boolean ends) {
+        var broken = new CompletableFuture<Throwable>();
+
+        Lifetime.threadFailed(
+                new Thread(name),
+                heap ? new OutOfMemoryError("planted") : new IllegalStateException("planted"),
+                broken);
+
+        assertThat(broken.isDone()).isEqualTo(ends);
     }
 }

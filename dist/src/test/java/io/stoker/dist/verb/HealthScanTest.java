@@ -6,10 +6,16 @@ import io.stoker.dist.Shell;
 import io.stoker.spec.json.Json;
 import io.stoker.spec.json.JsonReader;
 import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class HealthScanTest {
     @TempDir private Path folder;
@@ -36,5 +42,42 @@ class HealthScanTest {
         assertThat(shell.run("health", "scan", "clean.log").out()).contains("No GPU incident");
         assertThat(shell.run("health", "scan", "gone.log").err())
                 .contains("gone.log is not a regular file");
+    }
+
+    private static final String XID = "NVRM: Xid (PCI:0000:9B:00): 79, x\n";
+
+    private Shell.Ran scan(String text, Charset charset) throws IOException {
+        try (OutputStream out =
+                new GZIPOutputStream(Files.newOutputStream(folder.resolve("log")))) {
+            out.write(text.getBytes(charset));
+        }
+        return new Shell(folder).run("health", "scan", "log");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "[Mon Mar  2 10:00:01 2026] ",
+                "n7: [ 5.0] ",
+                "kern.log.1:12:Mar  2 10:00:01 n7 kernel: ",
+                "1772445601.25 n7 kernel: ",
+                "[  5.0 <    0.1>] "
+            })
+    void anyPrefixEncodingAndCompressionIsRead(String prefix) throws IOException {
+        assertThat(scan(prefix + XID, StandardCharsets.UTF_16).out()).contains("reboot_node");
+    }
+
+    @Test
+    void hostsAreToldApart() throws IOException {
+        assertThat(scan("n1: [5.0] " + XID + "n2: [5.0] " + XID, StandardCharsets.UTF_8).out())
+                .contains("n1", "n2");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"{\"MESSAGE\":\"" + XID, "NVRM: Xid (new form)", "\1\2\3\4\5"})
+    void whatIsNotUnderstoodIsNoAllClear(String text) throws IOException {
+        Shell.Ran ran = scan(text, StandardCharsets.UTF_8);
+        assertThat(ran.code()).isNotZero();
+        assertThat(ran.out()).doesNotContain("No GPU incident");
     }
 }

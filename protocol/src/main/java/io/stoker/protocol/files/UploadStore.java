@@ -286,7 +286,8 @@ public final class UploadStore {
         }
     }
 
-    static String hash(byte[] bytes) {
+    /// {@return the SHA-256, in hexadecimal digits}
+    public static String hash(byte[] bytes) {
         try {
             return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(bytes));
         } catch (NoSuchAlgorithmException absent) {

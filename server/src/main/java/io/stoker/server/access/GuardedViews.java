@@ -142,7 +142,8 @@ final class GuardedViews implements Views {
 
     @Override
     public Optional<HistoryReader> history() {
-        return all.history().map(reader -> reader.within(caller.identity().queues()));
+        return all.history()
+                .map(reader -> reader.within(caller.identity().queues()).showing(this::shown));
     }
 
     @Override

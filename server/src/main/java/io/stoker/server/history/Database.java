@@ -8,12 +8,15 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.util.List;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.flywaydb.core.Flyway;
 import org.flywaydb.core.api.FlywayException;
 import org.postgresql.ds.PGSimpleDataSource;
+import org.sqlite.ProgressHandler;
 import org.sqlite.SQLiteConfig;
 import org.sqlite.SQLiteDataSource;
 import org.sqlite.SQLiteJDBCLoader;
@@ -22,7 +25,9 @@ import org.sqlite.SQLiteJDBCLoader;
 final class Database {
 
     /// The newest migration.
-    static final int VERSION = 1;
+    static final int VERSION = 2;
+
+    static final int READ_SECONDS = 15;
 
     private static final String NATIVE_DIRECTORY = "org.sqlite.tmpdir";
 
@@ -42,7 +47,10 @@ final class Database {
             loadSqlite();
         }
         int found;
-        try (Connection first = source().getConnection()) {
+        try (Connection first = source(60).getConnection()) {
+            if (!config.shared()) {
+                closeToOthers(first);
+            }
             found = version(first);
         }
         if (found > VERSION) {
@@ -53,7 +61,7 @@ final class Database {
         if (found < VERSION) {
             try {
                 Flyway.configure(Database.class.getClassLoader())
-                        .dataSource(source())
+                        .dataSource(source(0))
                         .locations("classpath:history")
                         .failOnMissingLocations(true)
                         .placeholders(
@@ -72,14 +80,63 @@ final class Database {
     }
 
     Connection connect() throws SQLException {
-        Connection connection = source().getConnection();
-        connection.setAutoCommit(false);
-        return connection;
+        return connect("30s");
+    }
+
+    /// PostgreSQL would otherwise keep the locks of a lost connection for hours.
+    private Connection connect(String maxIdle) throws SQLException {
+        Connection connection = source(60).getConnection();
+        try {
+            if (config.shared()) {
+                new Sql(
+                                "select set_config('idle_in_transaction_session_timeout', ?, false), set_config('lock_timeout', '10s', false), set_config('statement_timeout', '60s', false)",
+                                maxIdle)
+                        .rows(connection, _ -> true);
+            }
+            connection.setAutoCommit(false);
+            return connection;
+        } catch (SQLException failed) {
+            close(connection);
+            throw failed;
+        }
+    }
+
+    /// Makes the next read fail after [#READ_SECONDS].
+    void limitRead(Connection connection) throws SQLException {
+        if (config.shared()) {
+            connection.setNetworkTimeout(Runnable::run, READ_SECONDS * 1_000);
+            return;
+        }
+        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(READ_SECONDS);
+        ProgressHandler.setHandler(
+                connection,
+                100_000,
+                new ProgressHandler() {
+                    @Override
+                    protected int progress() {
+                        return System.nanoTime() - deadline > 0 ? 1 : 0;
+                    }
+                });
+    }
+
+    /// SQLite gives later side files the permissions of the database.
+    private static void closeToOthers(Connection connection) throws SQLException, IOException {
+        String name =
+                new Sql("pragma database_list")
+                        .rows(connection, row -> row.getString("file"))
+                        .getFirst();
+        for (String suffix : List.of("", "-wal", "-shm")) {
+            Path file = Path.of(name + suffix);
+            if (Files.isRegularFile(file)) {
+                Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-------"));
+            }
+        }
     }
 
     /// {@return a connection that sees the database as it is now, whatever is written later}
     Connection snapshot() throws SQLException {
-        Connection connection = connect();
+        // A backup pauses for as long as its download does.
+        Connection connection = connect("0");
         try {
             if (config.shared()) {
                 connection.setTransactionIsolation(Connection.TRANSACTION_REPEATABLE_READ);
@@ -106,11 +163,12 @@ final class Database {
                         .number(connection);
     }
 
-    private DataSource source() throws SQLException {
+    private DataSource source(int timeoutSeconds) throws SQLException {
         if (config.shared()) {
             PGSimpleDataSource postgres = new PGSimpleDataSource();
             postgres.setConnectTimeout(5);
-            postgres.setSocketTimeout(60);
+            postgres.setSocketTimeout(timeoutSeconds);
+            postgres.setLoginTimeout(10);
             postgres.setReWriteBatchedInserts(true);
             postgres.setApplicationName("stoker");
             try {
@@ -125,6 +183,7 @@ final class Database {
         options.setJournalMode(SQLiteConfig.JournalMode.WAL);
         options.setSynchronous(SQLiteConfig.SynchronousMode.FULL);
         options.setBusyTimeout(2_000);
+        options.setJournalSizeLimit(16 << 20);
         options.setGetGeneratedKeys(false);
         SQLiteDataSource sqlite = new SQLiteDataSource(options);
         sqlite.setUrl(config.url());

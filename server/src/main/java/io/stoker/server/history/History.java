@@ -19,6 +19,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /// A controller's history. Recording begins at once; the database is opened by [#start].
@@ -80,7 +81,7 @@ public final class History implements AutoCloseable {
     }
 
     public HistoryReader reader() {
-        return new HistoryReader(this, List.of());
+        return new HistoryReader(this, List.of(), UnaryOperator.identity());
     }
 
     /// {@return whether the last write succeeded}
@@ -145,13 +146,14 @@ public final class History implements AutoCloseable {
 
     <T> T read(Work<T> work) {
         requireOpen();
-        readers.acquireUninterruptibly();
+        awaitTurn();
+        long began = System.nanoTime();
         try {
             Connection kept = idle.poll();
             try {
                 return read(kept == null ? database.connect() : kept, work);
             } catch (SQLException failed) {
-                if (kept == null) {
+                if (kept == null || System.nanoTime() - began > TimeUnit.SECONDS.toNanos(1)) {
                     throw failed;
                 }
                 // The server may have restarted since that connection was used.
@@ -166,6 +168,7 @@ public final class History implements AutoCloseable {
 
     private <T> T read(Connection connection, Work<T> work) throws SQLException {
         try {
+            database.limitRead(connection);
             T result = work.on(connection);
             connection.rollback();
             idle.add(connection);
@@ -173,6 +176,18 @@ public final class History implements AutoCloseable {
         } catch (SQLException | RuntimeException failed) {
             Database.close(connection);
             throw failed;
+        }
+    }
+
+    private void awaitTurn() {
+        try {
+            if (!readers.tryAcquire(FLUSH_MILLIS, TimeUnit.MILLISECONDS)) {
+                throw new HistoryUnavailableException(
+                        "%d other reads have not ended; try again".formatted(MAX_READERS));
+            }
+        } catch (InterruptedException stopped) {
+            Thread.currentThread().interrupt();
+            throw new HistoryUnavailableException("the request was interrupted");
         }
     }
 

@@ -8,7 +8,8 @@ import java.nio.file.Path;
 /// @param url a JDBC URL of SQLite or PostgreSQL
 /// @param directory for SQLite's native library and a backup that waits to be restored
 /// @param retentionMillis of jobs, attempts, faults and hourly sums; daily sums are kept for good
-public record HistoryConfig(String url, Path directory, long retentionMillis) {
+/// @param maxBytes of jobs; beyond it the oldest are deleted
+public record HistoryConfig(String url, Path directory, long retentionMillis, long maxBytes) {
 
     private static final String POSTGRESQL = "jdbc:postgresql:";
     private static final String SQLITE = "jdbc:sqlite:";
@@ -28,7 +29,12 @@ public record HistoryConfig(String url, Path directory, long retentionMillis) {
         return new HistoryConfig(
                 url.isEmpty() ? SQLITE + directory.resolve("history.db").toUri() : url,
                 directory,
-                retentionMillis);
+                retentionMillis,
+                Long.MAX_VALUE);
+    }
+
+    public HistoryConfig withMaxBytes(long bytes) {
+        return new HistoryConfig(url, directory, retentionMillis, bytes);
     }
 
     /// {@return whether other controllers write to the same database}

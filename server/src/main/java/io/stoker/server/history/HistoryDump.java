@@ -1,6 +1,7 @@
 package io.stoker.server.history;
 
 import io.stoker.model.StateImage;
+import io.stoker.model.edge.AtomicFile;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
 import java.io.DataInputStream;
@@ -35,8 +36,9 @@ public final class HistoryDump implements AutoCloseable {
                     "faults",
                     "removed_nodes",
                     "usage_sums",
-                    "gaps");
-    private static final int ROWS_AT_ONCE = 2_000;
+                    "gaps",
+                    "job_texts");
+    private static final int ROWS_AT_ONCE = 200;
     private static final int NUMBER = 0;
     private static final int TEXT = 1;
     private static final int BYTES = 2;
@@ -67,6 +69,34 @@ public final class HistoryDump implements AutoCloseable {
 
     /// Writes all tables, and leaves the stream open.
     public void write(OutputStream target) throws IOException {
+        write(connection, image.appliedIndex(), target);
+    }
+
+    /// Prepares the move of this cluster's SQLite history, if there is one, into the configured
+    /// database. The SQLite file stays.
+    static void exportSqlite(HistoryConfig config, String cluster)
+            throws SQLException, IOException {
+        if (!Files.exists(config.directory().resolve("history.db"))) {
+            return;
+        }
+        try (Connection old =
+                new Database(
+                                HistoryConfig.of(
+                                        "", config.directory().resolveSibling(""), Long.MAX_VALUE))
+                        .migrate()) {
+            if (Tables.progress(old).cluster().equals(cluster)) {
+                AtomicFile.secret(config.restoreFile())
+                        .writeDurably(file -> {
+                            try (OutputStream out = Files.newOutputStream(file)) {
+                                write(old, Long.MAX_VALUE, out);
+                            }
+                        });
+            }
+        }
+    }
+
+    private static void write(Connection connection, long maxIndex, OutputStream target)
+            throws IOException {
         GZIPOutputStream zipped = new GZIPOutputStream(target, 1 << 16);
         DataOutputStream out = new DataOutputStream(new BufferedOutputStream(zipped, 1 << 16));
         out.writeInt(Database.VERSION);
@@ -78,7 +108,7 @@ public final class HistoryDump implements AutoCloseable {
                 String query =
                         table.equals("progress")
                                 ? "select cluster, case when journal_index < %1$d then journal_index else %1$d end, journal_at from progress"
-                                        .formatted(image.appliedIndex())
+                                        .formatted(maxIndex)
                                 : "select * from " + table;
                 write(statement.executeQuery(query), out);
             } catch (SQLException failed) {
@@ -124,13 +154,14 @@ public final class HistoryDump implements AutoCloseable {
                                     new GZIPInputStream(Files.newInputStream(file), 1 << 16),
                                     1 << 16))) {
                 int version = in.readInt();
-                if (version != Database.VERSION) {
+                if (version > Database.VERSION) {
                     throw new SQLException(
                             "%s has version %d; restore it with the Stoker that wrote it, or a later one"
                                     .formatted(file, version));
                 }
                 new Sql("delete from progress").run(connection);
-                for (String table : TABLES) {
+                for (String table :
+                        version == 1 ? TABLES.subList(0, TABLES.indexOf("job_texts")) : TABLES) {
                     load(in, table, connection);
                 }
             }
@@ -156,6 +187,9 @@ public final class HistoryDump implements AutoCloseable {
                                     new String(in.readNBytes(in.readInt()), StandardCharsets.UTF_8);
                             default -> in.readNBytes(in.readInt());
                         });
+            }
+            if (table.equals("job_records") && columns == 2) {
+                row.add("");
             }
             rows.add(row);
             if (rows.size() == ROWS_AT_ONCE) {

@@ -5,11 +5,12 @@ import io.stoker.model.JobImage;
 import io.stoker.protocol.MalformedException;
 import io.stoker.protocol.SnapshotCodec;
 import java.sql.Connection;
-import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.function.Function;
+import java.util.function.UnaryOperator;
 
 /// Reads the history for one caller, on the caller's thread. Every method may throw
 /// [HistoryUnavailableException].
@@ -17,8 +18,10 @@ public final class HistoryReader {
 
     private final History history;
     private final List<String> queues;
+    private final UnaryOperator<JobImage> shown;
 
-    HistoryReader(History history, List<String> queues) {
+    HistoryReader(History history, List<String> queues, UnaryOperator<JobImage> shown) {
+        this.shown = shown;
         this.history = history;
         this.queues = queues;
     }
@@ -35,7 +38,12 @@ public final class HistoryReader {
 
     /// {@return a reader that sees these queues and those below them; all queues if there are none}
     public HistoryReader within(List<String> visible) {
-        return new HistoryReader(history, visible);
+        return new HistoryReader(history, visible, shown);
+    }
+
+    /// {@return a reader that passes each job through a filter of private fields}
+    public HistoryReader showing(UnaryOperator<JobImage> filter) {
+        return new HistoryReader(history, queues, filter);
     }
 
     static boolean within(List<String> queues, String queue) {
@@ -68,11 +76,14 @@ public final class HistoryReader {
                 .or(() ->
                         history
                                 .read(connection ->
-                                        new Sql("select record from job_records where id = ?", id)
-                                                .rows(connection, HistoryReader::jobOf))
+                                        new Sql(
+                                                        "select record, text_hash from job_records where id = ?",
+                                                        id)
+                                                .rows(connection, JobRecords.whole(connection)))
                                 .stream()
                                 .findFirst())
-                .filter(job -> within(queues, job.spec().queue()));
+                .filter(job -> within(queues, job.spec().queue()))
+                .map(shown);
     }
 
     /// {@return the newest ended job that a submitter's own id names}
@@ -82,6 +93,21 @@ public final class HistoryReader {
 
     /// {@return the first jobs in an order; equal ones by ascending id}
     public List<JobImage> jobs(JobQuery query, JobColumn order, boolean descending, int limit) {
+        return jobs(query, order, descending, limit, JobRecords::whole);
+    }
+
+    /// {@return the same without programs and variables}
+    public List<JobImage> summaries(
+            JobQuery query, JobColumn order, boolean descending, int limit) {
+        return jobs(query, order, descending, limit, _ -> JobRecords::summary);
+    }
+
+    private List<JobImage> jobs(
+            JobQuery query,
+            JobColumn order,
+            boolean descending,
+            int limit,
+            Function<Connection, Sql.Row<JobImage>> reader) {
         history.awaitJobs();
         String sorted =
                 "order by "
@@ -90,12 +116,14 @@ public final class HistoryReader {
                         + (order == JobColumn.ID ? "" : ", id");
         Sql sql =
                 new Sql(
-                                "select record from job_records join (select id"
+                                "select record, text_hash from job_records join (select id"
                                         + (order == JobColumn.ID ? "" : ", " + order)
                                         + " from jobs where")
                         .then(query.within(queues).where())
                         .then(sorted + " limit ?) page using (id) " + sorted, limit);
-        return history.read(connection -> sql.rows(connection, HistoryReader::jobOf));
+        return history.read(connection -> sql.rows(connection, reader.apply(connection))).stream()
+                .map(shown)
+                .toList();
     }
 
     public long count(JobQuery query) {
@@ -189,13 +217,5 @@ public final class HistoryReader {
     /// {@return the state with the history of the same moment} The caller closes it.
     public HistoryDump dump() {
         return history.dump();
-    }
-
-    private static JobImage jobOf(ResultSet row) throws SQLException {
-        try {
-            return SnapshotCodec.decodeJob(row.getBytes(1));
-        } catch (MalformedException damaged) {
-            throw new SQLException(damaged.getMessage(), damaged);
-        }
     }
 }

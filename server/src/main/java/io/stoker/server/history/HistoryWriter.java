@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.time.Instant;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -19,6 +20,8 @@ final class HistoryWriter implements Runnable {
     private static final long BATCH_MILLIS = 250;
     private static final long RETRY_MILLIS = 1_000;
     private static final long PRUNE_MILLIS = 60_000;
+    private static final long MEASURE_MILLIS = 600_000;
+    private static final String SET_ASIDE = "set aside: ";
     private static final int MAX_REMOVED_NODES = 100_000;
 
     private final HistoryConfig config;
@@ -33,6 +36,13 @@ final class HistoryWriter implements Runnable {
     private volatile String failure = "";
     private long storedIndex;
     private long pruneAt;
+    private long measureAt;
+    private long cutOffAt;
+    private boolean hasOldRecords = true;
+    private final long startedAt;
+
+    /// How far the database was when it was opened.
+    private Tables.Position found = new Tables.Position(0, 0);
 
     HistoryWriter(
             HistoryConfig config,
@@ -46,6 +56,7 @@ final class HistoryWriter implements Runnable {
         this.backlog = backlog;
         this.recorder = recorder;
         this.clock = clock;
+        this.startedAt = clock.getAsLong();
         this.cluster = cluster;
     }
 
@@ -70,10 +81,16 @@ final class HistoryWriter implements Runnable {
     private Connection open() throws SQLException, IOException {
         Connection connection = database.migrate();
         try {
+            boolean empty = Tables.progress(connection).cluster().isEmpty();
+            connection.commit();
+            if (empty && config.shared() && !Files.exists(config.restoreFile())) {
+                HistoryDump.exportSqlite(config, cluster);
+            }
             if (Files.exists(config.restoreFile())) {
                 HistoryDump.restore(config.restoreFile(), connection, cluster);
             }
-            storedIndex = position(Tables.progress(connection)).index();
+            found = position(Tables.progress(connection));
+            storedIndex = found.index();
             new Sql(
                             "select id, name from removed_nodes order by id desc limit ?",
                             MAX_REMOVED_NODES)
@@ -91,6 +108,10 @@ final class HistoryWriter implements Runnable {
     }
 
     private Tables.Position position(Tables.Progress progress) throws SQLException {
+        if (progress.cluster().startsWith(SET_ASIDE)) {
+            throw new SQLException(
+                    "it is newer than the journal, which came back from an older copy, and is kept as it is; name an empty database in the setting history");
+        }
         if (!progress.cluster().isEmpty() && !progress.cluster().equals(cluster)) {
             throw new SQLException(
                     "it belongs to another cluster; name an empty database in the setting history");
@@ -107,6 +128,7 @@ final class HistoryWriter implements Runnable {
         if (batch.isEmpty()) {
             return false;
         }
+        requireSameJournal(connection);
         if (batch.get().until().index() > storedIndex) {
             storedIndex =
                     writes
@@ -114,10 +136,8 @@ final class HistoryWriter implements Runnable {
                             : position(Tables.progress(connection)).index();
             connection.commit();
         }
-        if (writes && clock.getAsLong() >= pruneAt) {
-            boolean more = Tables.prune(connection, clock.getAsLong() - config.retentionMillis());
-            connection.commit();
-            pruneAt = more ? 0 : clock.getAsLong() + PRUNE_MILLIS;
+        if (writes) {
+            maintain(connection);
         }
         if (!failure.isEmpty()) {
             LOG.info("the history database {} works again", config);
@@ -127,6 +147,44 @@ final class HistoryWriter implements Runnable {
             finish(task, connection);
         }
         return writes;
+    }
+
+    /// A new command with an index that the database has already shows that the journal went back.
+    /// Job numbers would be used twice.
+    private void requireSameJournal(Connection connection) throws SQLException {
+        Tables.Position last = backlog.last();
+        if (recorder.leads()
+                && last.index() <= found.index()
+                && last.at() > Math.max(found.at(), startedAt)
+                && found.at() > 0) {
+            new Sql("update progress set cluster = ?", SET_ASIDE + cluster).run(connection);
+            connection.commit();
+            opened = false;
+            position(Tables.progress(connection));
+        }
+    }
+
+    private void maintain(Connection connection) throws SQLException {
+        long now = clock.getAsLong();
+        if (hasOldRecords) {
+            hasOldRecords = JobRecords.splitOld(connection);
+            connection.commit();
+        }
+        if (now >= measureAt && !hasOldRecords) {
+            measureAt = now + MEASURE_MILLIS;
+            cutOffAt = Tables.cutOffForSize(connection, config.maxBytes());
+            connection.commit();
+            if (cutOffAt > 0) {
+                LOG.warn(
+                        "the history exceeds historyMaxSize: jobs that ended before {} are deleted; usage sums stay",
+                        Instant.ofEpochMilli(cutOffAt));
+            }
+        }
+        if (now >= pruneAt) {
+            boolean more = Tables.prune(connection, now - config.retentionMillis(), cutOffAt);
+            connection.commit();
+            pruneAt = more ? 0 : now + PRUNE_MILLIS;
+        }
     }
 
     /// {@return the index that the database has reached}

@@ -1,5 +1,8 @@
 package io.stoker.server.history;
 
+import java.nio.charset.Charset;
+import java.nio.charset.CharsetEncoder;
+import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -7,7 +10,10 @@ import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.postgresql.PGConnection;
 
 /// A statement or a part of one, with the values of its `?`. Users' text is always a value.
 record Sql(String text, List<Object> values) {
@@ -33,15 +39,20 @@ record Sql(String text, List<Object> values) {
     }
 
     <T> List<T> rows(Connection connection, Row<T> reader) throws SQLException {
+        List<T> all = new ArrayList<>();
+        forEach(connection, reader, all::add);
+        return all;
+    }
+
+    <T> void forEach(Connection connection, Row<T> reader, Consumer<T> action) throws SQLException {
         try (PreparedStatement statement = connection.prepareStatement(text)) {
             bind(statement, values);
-            List<T> all = new ArrayList<>();
+            statement.setFetchSize(200);
             try (ResultSet rows = statement.executeQuery()) {
                 while (rows.next()) {
-                    all.add(reader.read(rows));
+                    action.accept(reader.read(rows));
                 }
             }
-            return all;
         }
     }
 
@@ -87,8 +98,28 @@ record Sql(String text, List<Object> values) {
             statement.setObject(
                     i + 1,
                     values.get(i) instanceof String text
-                            ? text.replace('\0', '\uFFFD')
+                            ? storable(statement, text.replace('\0', '\uFFFD'))
                             : values.get(i));
         }
+    }
+
+    /// Escapes what the database's encoding may lack. A job's record keeps the original.
+    private static String storable(PreparedStatement statement, String text) throws SQLException {
+        String encoding =
+                statement.getConnection() instanceof PGConnection postgres
+                        ? String.valueOf(postgres.getParameterStatus("server_encoding"))
+                        : "UTF8";
+        if (encoding.equals("UTF8") || encoding.equals("SQL_ASCII")) {
+            return text;
+        }
+        CharsetEncoder encoder =
+                Charset.forName(encoding.replace("WIN", "windows-"), StandardCharsets.US_ASCII)
+                        .newEncoder();
+        return text.chars()
+                .mapToObj(one ->
+                        encoder.canEncode((char) one)
+                                ? Character.toString(one)
+                                : "U+%04X".formatted(one))
+                .collect(Collectors.joining());
     }
 }

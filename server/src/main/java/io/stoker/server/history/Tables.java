@@ -18,8 +18,11 @@ final class Tables {
     private static final String KEEP = "on conflict do nothing";
     private static final int DELETED_AT_ONCE = 5_000;
 
+    /// What a job takes in the tables `jobs` and `attempts` and in indexes (assumed).
+    private static final int ROW_BYTES = 400;
+
     private final List<List<Object>> jobs = new ArrayList<>();
-    private final List<List<Object>> records = new ArrayList<>();
+    private final JobRecords records = new JobRecords();
     private final List<List<Object>> attempts = new ArrayList<>();
     private final Map<Long, List<Object>> faults = new LinkedHashMap<>();
     private final List<List<Object>> nodes = new ArrayList<>();
@@ -60,7 +63,7 @@ final class Tables {
             case Entry.Booked e -> usage.add(e.booking(), e.prices());
             case Entry.JobOver(JobImage job) -> {
                 jobs.add(JobColumn.row(job));
-                records.add(List.of(job.id(), SnapshotCodec.encodeJob(job)));
+                records.add(job);
             }
             case Entry.AttemptEnded(long jobId, AttemptImage one) ->
                     attempts.add(
@@ -92,7 +95,7 @@ final class Tables {
 
     void write(Connection connection, String cluster, Position until) throws SQLException {
         Sql.insert(connection, "jobs", KEEP, jobs);
-        Sql.insert(connection, "job_records", KEEP, records);
+        records.write(connection, KEEP);
         Sql.insert(connection, "attempts", KEEP, attempts);
         Sql.insert(
                 connection,
@@ -113,11 +116,12 @@ final class Tables {
     /// Deletes some of what ended before a time.
     ///
     /// @return whether more is left
-    static boolean prune(Connection connection, long beforeAt) throws SQLException {
+    static boolean prune(Connection connection, long beforeAt, long jobsBeforeAt)
+            throws SQLException {
         Sql old =
                 new Sql(
                         "in (select id from jobs where finished_at < ? order by finished_at, id limit ?)",
-                        beforeAt,
+                        Math.max(beforeAt, jobsBeforeAt),
                         DELETED_AT_ONCE);
         new Sql("delete from attempts where job_id").then(old).run(connection);
         new Sql("delete from job_records where id").then(old).run(connection);
@@ -127,6 +131,28 @@ final class Tables {
                         "delete from usage_sums where span = 'HOUR' and start_at < ?",
                         Span.DAY.floor(beforeAt))
                 .run(connection);
+        if (deleted > 0) {
+            JobRecords.deleteUnusedTexts(connection);
+        }
         return deleted == DELETED_AT_ONCE;
+    }
+
+    /// {@return the time before which jobs must go for the rest to fit; 0 when all fit} It counts
+    /// rows, because a database's files do not shrink.
+    static long cutOffForSize(Connection connection, long maxBytes) throws SQLException {
+        long jobs = new Sql("select count(*) from jobs").number(connection);
+        long bytes =
+                jobs * ROW_BYTES
+                        + new Sql("select sum(length(record)) from job_records").number(connection)
+                        + new Sql("select sum(length(spec)) from job_texts").number(connection);
+        if (bytes <= maxBytes) {
+            return 0;
+        }
+        long surplus = (long) Math.ceil(jobs * (1 - (double) maxBytes / bytes));
+        return 1
+                + new Sql(
+                                "select max(finished_at) from (select finished_at from jobs order by finished_at limit ?) oldest",
+                                surplus)
+                        .number(connection);
     }
 }

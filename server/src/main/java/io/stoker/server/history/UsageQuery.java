@@ -13,6 +13,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BiConsumer;
 
 /// Usage between two times, in groups.
 ///
@@ -49,7 +50,19 @@ public record UsageQuery(
             throws SQLException {
         long from = (sinceAt < hoursFrom ? Span.DAY : Span.HOUR).floor(sinceAt);
         long until = (untilAt < hoursFrom ? Span.DAY : Span.HOUR).ceiling(untilAt);
-        Map<UsageSums.Key, Usage> sums = new HashMap<>();
+        Map<List<String>, Usage> rows = new HashMap<>();
+        BiConsumer<UsageSums.Key, Usage> sums =
+                (key, usage) -> {
+                    rows.merge(
+                            by.stream().map(group -> name(group, key, hoursFrom)).toList(),
+                            usage,
+                            Usage::plus);
+                    if (rows.size() > MAX_ROWS) {
+                        throw new IllegalArgumentException(
+                                "expected at most %d sums, found more; ask for a shorter time or fewer groups"
+                                        .formatted(MAX_ROWS));
+                    }
+                };
         boolean timed =
                 by.contains(Group.HOUR) || by.contains(Group.DAY) || by.contains(Group.MONTH);
         if (by.contains(Group.HOUR) || timed && !zone.normalized().equals(ZoneOffset.UTC)) {
@@ -68,15 +81,9 @@ public record UsageQuery(
         open.hours()
                 .forEach((key, usage) -> {
                     if (key.startAt() >= from && key.startAt() < until && wanted(key, queues)) {
-                        sums.merge(key, usage, Usage::plus);
+                        sums.accept(key, usage);
                     }
                 });
-        Map<List<String>, Usage> rows = new HashMap<>();
-        sums.forEach((key, usage) ->
-                rows.merge(
-                        by.stream().map(group -> name(group, key, hoursFrom)).toList(),
-                        usage,
-                        Usage::plus));
         return new Report(from, until, rows, HistoryReader.gaps(connection, from, until));
     }
 
@@ -88,7 +95,7 @@ public record UsageQuery(
             long until,
             boolean timed,
             List<String> queues,
-            Map<UsageSums.Key, Usage> sums)
+            BiConsumer<UsageSums.Key, Usage> sums)
             throws SQLException {
         long start = Math.min(until, span.ceiling(from));
         long end = Math.max(start, span.floor(until));
@@ -107,7 +114,7 @@ public record UsageQuery(
             long until,
             boolean timed,
             List<String> queues,
-            Map<UsageSums.Key, Usage> sums)
+            BiConsumer<UsageSums.Key, Usage> sums)
             throws SQLException {
         if (from >= until) {
             return;
@@ -123,31 +130,26 @@ public record UsageQuery(
         JobQuery filter = JobQuery.ALL.within(queues).within(queue.stream().toList());
         filter = user.isPresent() ? filter.in(JobColumn.USER_NAME, List.of(user.get())) : filter;
         int key = Usage.COLUMNS.size();
-        List<Map.Entry<UsageSums.Key, Usage>> rows =
-                new Sql("select " + String.join(", ", selected))
-                        .then(
-                                "from usage_sums where span = ? and start_at >= ? and start_at < ? and",
-                                span.name(),
-                                from,
-                                until)
-                        .then(filter.where())
-                        .then("group by " + String.join(", ", groups) + " limit ?", MAX_ROWS + 1)
-                        .rows(
-                                connection,
-                                row ->
-                                        Map.entry(
-                                                new UsageSums.Key(
-                                                        row.getLong(key + 1),
-                                                        row.getString(key + 2),
-                                                        row.getString(key + 3),
-                                                        row.getString(key + 4)),
-                                                Usage.of(row)));
-        if (rows.size() > MAX_ROWS) {
-            throw new IllegalArgumentException(
-                    "expected at most %d sums, found more; ask for a shorter time or fewer groups"
-                            .formatted(MAX_ROWS));
-        }
-        rows.forEach(row -> sums.merge(row.getKey(), row.getValue(), Usage::plus));
+
+        new Sql("select " + String.join(", ", selected))
+                .then(
+                        "from usage_sums where span = ? and start_at >= ? and start_at < ? and",
+                        span.name(),
+                        from,
+                        until)
+                .then(filter.where())
+                .then("group by " + String.join(", ", groups))
+                .forEach(
+                        connection,
+                        row ->
+                                Map.entry(
+                                        new UsageSums.Key(
+                                                row.getLong(key + 1),
+                                                row.getString(key + 2),
+                                                row.getString(key + 3),
+                                                row.getString(key + 4)),
+                                        Usage.of(row)),
+                        sum -> sums.accept(sum.getKey(), sum.getValue()));
     }
 
     private static void select(

@@ -15,10 +15,12 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -91,11 +93,17 @@ public final class Notifier implements AutoCloseable {
         if (asked.isPresent() && job.spec().task().isEmpty()) {
             Message.of(event, job)
                     .filter(message -> asked.get().wants(message.event()))
-                    .ifPresent(message -> enqueue(asked.get(), message));
+                    .ifPresent(message ->
+                            enqueue(
+                                    asked.get(),
+                                    message,
+                                    job.spec()
+                                            .environment()
+                                            .getOrDefault(Delivery.KEY_VARIABLE, "")));
         }
     }
 
-    private void enqueue(Notification asked, Message message) {
+    private void enqueue(Notification asked, Message message, String key) {
         users.computeIfAbsent(
                         message.user(),
                         user ->
@@ -111,10 +119,10 @@ public final class Notifier implements AutoCloseable {
                                                         "a notification of {} is dropped: {} are waiting",
                                                         user,
                                                         MAX_WAITING_OF_USER)))
-                .execute(() -> deliver(asked, message));
+                .execute(() -> deliver(asked, message, key));
     }
 
-    private void deliver(Notification asked, Message message) {
+    private void deliver(Notification asked, Message message, String key) {
         try {
             if (!asked.webhook().isEmpty()) {
                 warn(
@@ -122,7 +130,12 @@ public final class Notifier implements AutoCloseable {
                         "webhook",
                         rules.refuses(asked.webhook()).isPresent()
                                 ? "its host is not in notifyHosts"
-                                : post(URI.create(asked.webhook()), message));
+                                : post(
+                                        new Delivery(
+                                                UUID.randomUUID().toString(),
+                                                URI.create(asked.webhook()),
+                                                key,
+                                                Json.bytes(message))));
             }
             if (asked.webhook().isEmpty() || !asked.to().isEmpty()) {
                 warn(
@@ -149,20 +162,22 @@ public final class Notifier implements AutoCloseable {
     }
 
     /// {@return why it failed; empty when it did not} The URL stays out of the log.
-    private String post(URI webhook, Message message) throws InterruptedException {
-        HttpRequest request =
-                HttpRequest.newBuilder(webhook)
-                        .timeout(TIMEOUT)
-                        .header("Content-Type", "application/json")
-                        .POST(HttpRequest.BodyPublishers.ofByteArray(Json.bytes(message)))
-                        .build();
+    private String post(Delivery delivery) throws InterruptedException {
         for (int attempt = 1; ; attempt++) {
+            long waitSeconds = (long) attempt * attempt;
+            HttpRequest request = delivery.request(Instant.now()).timeout(TIMEOUT).build();
             String failure;
             try {
                 // The body is not read, so it cannot be endless.
                 HttpResponse<InputStream> response =
                         http.send(request, HttpResponse.BodyHandlers.ofInputStream());
                 response.body().close();
+                waitSeconds =
+                        Math.max(
+                                waitSeconds,
+                                Delivery.waitSeconds(
+                                        response.headers().firstValue("Retry-After").orElse(""),
+                                        Instant.now()));
                 failure = response.statusCode() / 100 == 2 ? "" : "status " + response.statusCode();
                 if (response.statusCode() < 500 && response.statusCode() != 429) {
                     return failure;
@@ -173,7 +188,7 @@ public final class Notifier implements AutoCloseable {
             if (attempt == ATTEMPTS) {
                 return failure;
             }
-            Thread.sleep(1_000L * attempt * attempt);
+            Thread.sleep(1_000 * waitSeconds);
         }
     }
 

@@ -14,6 +14,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.LongFunction;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
@@ -34,6 +35,8 @@ record JobIds(Views views, boolean old) {
 
     /// Tasks that one command may name or list one by one.
     static final int MAX_TASKS = 100_000;
+
+    private static final int PAGE_JOBS = 1_000;
 
     /// {@return the ids in words that separate them by spaces or commas; commas in brackets stay}
     static List<String> split(List<String> words) {
@@ -81,6 +84,10 @@ record JobIds(Views views, boolean old) {
     /// {@return the rows of a listing for these ids: of an array, its tasks with records and the
     /// rest}
     List<JobImage> rows(List<String> ids) {
+        return streamRows(ids).toList();
+    }
+
+    private Stream<JobImage> streamRows(List<String> ids) {
         Map<Long, JobImage> rows = new TreeMap<>();
         Set<Long> arrays = new TreeSet<>();
         for (String id : ids) {
@@ -90,14 +97,14 @@ record JobIds(Views views, boolean old) {
             }
         }
         if (!arrays.isEmpty()) {
-            (old
-                            ? withHistory(views.jobs(), JobQuery.ALL.in(JobColumn.ARRAY_ID, arrays))
-                            : views.jobs())
-                    .stream()
-                            .filter(job -> arrays.contains(SlurmWords.arrayId(job)))
-                            .forEach(job -> rows.put(job.id(), job));
+            views.jobs().stream()
+                    .filter(job -> arrays.contains(SlurmWords.arrayId(job)))
+                    .forEach(job -> rows.put(job.id(), job));
         }
-        return rows.values().stream().filter(SlurmWords::stillOne).toList();
+        return (old && !arrays.isEmpty()
+                        ? withHistory(rows.values(), JobQuery.ALL.in(JobColumn.ARRAY_ID, arrays))
+                        : rows.values().stream())
+                .filter(SlurmWords::stillOne);
     }
 
     /// {@return a row as its single tasks, if it stands for waiting tasks of an array}
@@ -116,16 +123,16 @@ record JobIds(Views views, boolean old) {
     }
 
     /// {@return the same as [#rows], with jobs that only the history has}
-    List<JobImage> rowsWithHistory(List<String> ids) {
-        return new JobIds(views, true).rows(ids);
+    Stream<JobImage> rowsWithHistory(List<String> ids) {
+        return new JobIds(views, true).streamRows(ids);
     }
 
     /// {@return these jobs and those that the history has for a query, by id}
-    Collection<JobImage> withHistory(Collection<JobImage> jobs, JobQuery query) {
+    Stream<JobImage> withHistory(Collection<JobImage> jobs, JobQuery query) {
         if (views.olderJobs().isEmpty()) {
-            return jobs;
+            return jobs.stream();
         }
-        Map<Long, JobImage> all = new TreeMap<>();
+        TreeMap<Long, JobImage> all = new TreeMap<>();
         jobs.forEach(job -> all.put(job.id(), job));
         HistoryReader history = views.olderJobs().get();
         long count = history.count(query);
@@ -134,9 +141,25 @@ record JobIds(Views views, boolean old) {
                     "expected at most %d ended jobs, found %d; narrow the list with --starttime, --endtime or --user"
                             .formatted(MAX_TASKS, count));
         }
-        history.jobs(query, JobColumn.ID, false, MAX_TASKS)
-                .forEach(job -> all.putIfAbsent(job.id(), job));
-        return all.values();
+        // One page of the history is in memory at a time.
+        LongFunction<TreeMap<Long, JobImage>> pageAfter =
+                id -> {
+                    var page = new TreeMap<Long, JobImage>();
+                    history.summaries(query.after(id, false), JobColumn.ID, false, PAGE_JOBS)
+                            .forEach(job -> page.put(job.id(), job));
+                    page.putAll(
+                            all.subMap(
+                                    id,
+                                    false,
+                                    page.size() == PAGE_JOBS ? page.lastKey() : Long.MAX_VALUE,
+                                    true));
+                    return page;
+                };
+        return Stream.iterate(
+                        pageAfter.apply(0),
+                        page -> !page.isEmpty(),
+                        page -> pageAfter.apply(page.lastKey()))
+                .flatMap(page -> page.values().stream());
     }
 
     private static void requireFew(int count) {

@@ -24,6 +24,7 @@ import java.util.stream.Stream;
 /// @param now epoch milliseconds
 record PastJobs(Views views, long now) {
     private static final String USUAL = "JobID,JobName,Partition,Account,AllocCPUS,State,ExitCode";
+    private static final int MAX_CHARS = 32 << 20;
     private static final String BRIEF = "JobID,State,ExitCode";
     private static final String LONG =
             "JobID,JobIDRaw,JobName,Partition,MaxRSS,AveRSS,AveCPU,NTasks,AllocCPUS,Elapsed,State,ExitCode,ReqMem,ReqTRES,AllocTRES";
@@ -69,14 +70,15 @@ record PastJobs(Views views, long now) {
                                 ? BRIEF
                                 : options.containsKey("long") ? LONG : USUAL);
         List<Column> columns = columns(format, List.copyOf(fields.keySet()));
-        List<List<String>> lines = new ArrayList<>();
-        for (JobImage job : chosen(options, user)) {
-            lines.add(
-                    columns.stream()
-                            .map(column -> fields.getOrDefault(column.name(), _ -> "").apply(job))
-                            .map(SlurmWords::printable)
-                            .toList());
-        }
+        Stream<List<String>> lines =
+                chosen(options, user)
+                        .map(job ->
+                                columns.stream()
+                                        .map(column ->
+                                                fields.getOrDefault(column.name(), _ -> "")
+                                                        .apply(job))
+                                        .map(SlurmWords::printable)
+                                        .toList());
         boolean header = !options.containsKey("noheader");
         boolean parsable = options.containsKey("parsable") || options.containsKey("parsable2");
         return parsable ? parsable(options, columns, lines, header) : table(columns, lines, header);
@@ -85,7 +87,7 @@ record PastJobs(Views views, long now) {
     private static String parsable(
             Map<String, String> options,
             List<Column> columns,
-            List<List<String>> lines,
+            Stream<List<String>> lines,
             boolean header) {
         String between = options.getOrDefault("delimiter", "|");
         String end = options.containsKey("parsable") ? between + "\n" : "\n";
@@ -94,11 +96,11 @@ record PastJobs(Views views, long now) {
             text.append(String.join(between, columns.stream().map(Column::name).toList()))
                     .append(end);
         }
-        lines.forEach(line -> text.append(String.join(between, line)).append(end));
+        lines.forEach(line -> withRoom(text).append(String.join(between, line)).append(end));
         return text.toString();
     }
 
-    private static String table(List<Column> columns, List<List<String>> lines, boolean header) {
+    private static String table(List<Column> columns, Stream<List<String>> lines, boolean header) {
         StringBuilder text = new StringBuilder();
         if (header) {
             line(columns, columns.stream().map(Column::name).toList(), text);
@@ -118,7 +120,7 @@ record PastJobs(Views views, long now) {
             // What does not fit ends with a plus.
             String cut = value.length() > width ? value.substring(0, width - 1) + "+" : value;
             String pad = " ".repeat(width - cut.length());
-            text.append(columns.get(i).left() ? cut + pad : pad + cut).append(' ');
+            withRoom(text).append(columns.get(i).left() ? cut + pad : pad + cut).append(' ');
         }
         text.append('\n');
     }
@@ -168,7 +170,7 @@ record PastJobs(Views views, long now) {
         return columns;
     }
 
-    private List<JobImage> chosen(Map<String, String> options, String user) {
+    private Stream<JobImage> chosen(Map<String, String> options, String user) {
         boolean named = options.containsKey("jobs");
         long from = time(options, "starttime").orElse(named ? 0 : midnight());
         long to = time(options, "endtime").orElse(now);
@@ -180,22 +182,18 @@ record PastJobs(Views views, long now) {
         var ids = new JobIds(views);
         Stream<JobImage> jobs =
                 named
-                        ? ids
-                                .rowsWithHistory(
-                                        JobIds.split(List.of(options.getOrDefault("jobs", ""))))
-                                .stream()
-                        : ids
-                                .withHistory(
+                        ? ids.rowsWithHistory(
+                                JobIds.split(List.of(options.getOrDefault("jobs", ""))))
+                        : ids.withHistory(
                                         views.jobs(),
                                         stored(options, anyUser ? "" : user).since(from).until(to))
-                                .stream()
                                 .filter(SlurmWords::stillOne);
         jobs =
                 jobs.filter(job -> anyUser || job.spec().user().equalsIgnoreCase(user))
                         .filter(job -> job.submittedAt() <= to)
                         .filter(job -> job.finishedAt() == 0 || job.finishedAt() >= from)
                         .filter(filter(options, user, from, to));
-        return (options.containsKey("array") ? jobs.flatMap(ids::tasks) : jobs).toList();
+        return options.containsKey("array") ? jobs.flatMap(ids::tasks) : jobs;
     }
 
     /// Narrows what is read from the history; the filters below decide.
@@ -250,5 +248,13 @@ record PastJobs(Views views, long now) {
                 .atStartOfDay(zone)
                 .toInstant()
                 .toEpochMilli();
+    }
+
+    private static StringBuilder withRoom(StringBuilder text) {
+        if (text.length() > MAX_CHARS) {
+            throw new IllegalArgumentException(
+                    "expected at most 32 MiB of output, found more; narrow the list with --starttime, --user or --format");
+        }
+        return text;
     }
 }

@@ -11,6 +11,7 @@ import io.stoker.model.JobSpec;
 import io.stoker.model.StateImage;
 import io.stoker.model.cost.Cost;
 import io.stoker.model.cost.Curve;
+import io.stoker.protocol.SnapshotCodec;
 import io.stoker.server.history.UsageQuery.Group;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -21,11 +22,13 @@ import java.sql.SQLException;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SplittableRandom;
+import java.util.TreeMap;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -358,6 +361,97 @@ abstract class HistoryContract {
                 assertThat(replica.history.reader().job(newest.id())).contains(newest);
             }
             assertAgreesWithState(replica.written());
+        }
+    }
+
+    static List<Command> cancelled(JobSpec job, int count, long at) {
+        var journal = new ArrayList<Command>();
+        for (int id = 1; id <= count; id++) {
+            journal.add(new Command.SubmitJob(at + id, job, Optional.empty()));
+            journal.add(new Command.CancelJob(at + id, id, "ada", ""));
+        }
+        return journal;
+    }
+
+    @Test
+    void aLongTextIsStoredOnceAlsoAfterVersionOne() throws SQLException {
+        JobSpec job =
+                JobSpec.named("task")
+                        .withEnvironment(new TreeMap<>(Map.of("LONG", "x".repeat(25_000))));
+        StateImage image;
+        try (Replica replica =
+                new Replica(config("a")).apply(cancelled(job, 40, 1_000), 80).written()) {
+            image = replica.state.image();
+            assertStoredOnce(replica);
+        }
+        try (Connection connection = new Database(config("a")).connect()) {
+            for (String undo :
+                    List.of(
+                            "drop table job_texts",
+                            "drop index job_records_by_text",
+                            "delete from job_records",
+                            "alter table job_records drop column text_hash",
+                            "delete from flyway_schema_history where version = '2'")) {
+                new Sql(undo).run(connection);
+            }
+            for (JobImage one : image.jobs()) {
+                new Sql(
+                                "insert into job_records values (?, ?)",
+                                one.id(),
+                                SnapshotCodec.encodeJob(one))
+                        .run(connection);
+            }
+            connection.commit();
+        }
+        try (Replica replica = new Replica(config("a"), image).written()) {
+            assertStoredOnce(replica);
+        }
+    }
+
+    private static void assertStoredOnce(Replica replica) {
+        assertThat(stored(replica)).isEqualTo(replica.state.image().jobs()).hasSize(40);
+        long cutOffAt =
+                replica.history.read(connection -> Tables.cutOffForSize(connection, 60_000));
+        assertThat(cutOffAt).isZero();
+        assertThat(
+                        replica.history
+                                .reader()
+                                .summaries(JobQuery.ALL, JobColumn.ID, false, 1)
+                                .getFirst()
+                                .spec()
+                                .environment())
+                .isEmpty();
+    }
+
+    @Test
+    void beyondItsSizeTheOldestJobsGo() throws SQLException {
+        StateImage image;
+        try (Replica replica =
+                new Replica(config("a"))
+                        .apply(cancelled(JobSpec.named("task"), 100, 1_000), 200)
+                        .written()) {
+            image = replica.state.image();
+        }
+        try (Replica replica = new Replica(config("a").withMaxBytes(20_000), image).written()) {
+            assertThat(stored(replica)).hasSizeBetween(20, 50).endsWith(image.jobs().getLast());
+        }
+    }
+
+    @Test
+    void aDatabaseThatIsNewerThanTheJournalIsKeptAndNamed() throws SQLException {
+        new Replica(config("a"))
+                .apply(cancelled(JobSpec.named("before"), 5, 1_000), 10)
+                .written()
+                .close();
+        try (Replica older =
+                new Replica(config("a")).apply(cancelled(JobSpec.named("after"), 1, 9_000), 2)) {
+            assertThatThrownBy(older::usage).hasMessageContaining("older copy");
+        }
+        try (Connection connection = new Database(config("a")).connect()) {
+            assertThat(
+                            new Sql("select count(*) from jobs where name = 'before'")
+                                    .number(connection))
+                    .isEqualTo(5);
         }
     }
 }

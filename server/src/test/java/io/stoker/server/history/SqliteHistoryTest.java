@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.sql.SQLException;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -40,10 +41,25 @@ class SqliteHistoryTest extends HistoryContract {
                                     connection,
                                     "job_records",
                                     "",
-                                    List.of(List.of(1L, new byte[1 << 20]))))
+                                    List.of(List.of(1L, new byte[1 << 20], "-"))))
                     .isInstanceOfSatisfying(
                             SQLException.class,
                             full -> assertThat(database.explain(full)).contains("free space"));
+        }
+    }
+
+    @Test
+    void aFileElsewhereIsClosedToOtherAccounts() throws IOException {
+        try (var _ =
+                new Replica(HistoryConfig.of("jdbc:sqlite:" + data.resolve("own.db"), data, YEAR))
+                        .apply(JOURNAL, 100)
+                        .written()) {
+            for (String name : List.of("own.db", "own.db-wal")) {
+                assertThat(
+                                PosixFilePermissions.toString(
+                                        Files.getPosixFilePermissions(data.resolve(name))))
+                        .isEqualTo("rw-------");
+            }
         }
     }
 }

@@ -134,15 +134,19 @@ public final class LocalFiles {
         }
         try (Frames frames = client.get().upload(user)) {
             Path folder = session.path(name).toRealPath();
+            var selection = new GitSelection(folder);
             ChunkSender sender = new ChunkSender(frames);
             ChunkOutput chunks = new ChunkOutput(sender);
             new ArchiveWriter(
                             chunks,
                             FileRights.OWN,
-                            new GitIgnore(folder),
+                            selection,
                             path -> session.say(CpVerb.skipped(path)))
                     .write(folder, "");
             String id = chunks.finish();
+            selection
+                    .leftOut()
+                    .ifPresent(note -> session.say("upload %s: %s".formatted(name, note)));
             session.say(
                     session.errInk()
                             .dim(

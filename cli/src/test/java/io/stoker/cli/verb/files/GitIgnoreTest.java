@@ -71,7 +71,8 @@ class GitIgnoreTest {
                         folder.resolve(file),
                         all.getLast() + (file.equals(".gitignore") ? "!/a\n" : ""));
             }
-            GitIgnore ignore = new GitIgnore(root);
+            ArchiveWriter.Filter ignore =
+                    seed % 3 == 0 ? new GitSelection(root) : new GitIgnore(root);
             List<String> files = new ArrayList<>();
             new ArchiveWriter(
                             OutputStream.nullOutputStream(),
@@ -86,6 +87,42 @@ class GitIgnoreTest {
                     .containsExactlyInAnyOrderElementsOf(
                             git(root, "ls-files", "-o", "--exclude-standard").lines().toList());
         }
+    }
+
+    @Test
+    void eachRepositoryHasItsOwnRulesAndTrackedFilesAreSent() throws IOException {
+        assumeTrue(Files.exists(Path.of("/usr/bin/git")), "there is no git");
+        Path root = folder.resolve("project");
+        for (String name :
+                List.of(
+                        "data/set",
+                        "kept.log",
+                        "logs/old.log",
+                        "lib/data/loader.py",
+                        "lib/local")) {
+            Files.createDirectories(root.resolve(name).getParent());
+            Files.createFile(root.resolve(name));
+        }
+        Files.writeString(root.resolve(".gitignore"), "data/\n*.log\n");
+        git(root, "init", "-q");
+        git(root, "add", "-f", "kept.log");
+        git(root.resolve("lib"), "init", "-q", "--separate-git-dir", folder + "/lib.git");
+        Files.writeString(folder.resolve("lib.git/info/exclude"), "local\n");
+        var selection = new GitSelection(root);
+        List<String> sent = new ArrayList<>();
+
+        new ArchiveWriter(
+                        OutputStream.nullOutputStream(),
+                        FileRights.OWN,
+                        (path, isFolder) -> selection.includes(path, isFolder) && sent.add(path),
+                        _ -> {})
+                .write(root, "");
+
+        assertThat(sent)
+                .containsExactly(
+                        ".gitignore", "kept.log", "lib", "lib/data", "lib/data/loader.py", "logs");
+        assertThat(selection.leftOut().orElseThrow()).endsWith("data/, lib/local, logs/old.log");
+        assertThat(new GitSelection(root.resolve("data")).includes("set", false)).isTrue();
     }
 
     private static String rule(Random random) {

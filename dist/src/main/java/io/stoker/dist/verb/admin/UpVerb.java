@@ -158,6 +158,7 @@ public record UpVerb(Kind kind) implements Verb {
                 Setting.KUBE_NAMESPACE,
                 Setting.KUBE_RELEASE,
                 Setting.HISTORY_RETENTION,
+                Setting.HISTORY_MAX_SIZE,
                 Setting.POLICY_ORDER,
                 Setting.POLICY_PLACE,
                 Setting.POLICY_BACKFILL,

@@ -1,7 +1,7 @@
 package io.stoker.dist.verb.health;
 
 import io.stoker.agent.kernel.Incident;
-import io.stoker.agent.kernel.Incidents;
+import io.stoker.agent.kernel.SavedLog;
 import io.stoker.cli.core.Arguments;
 import io.stoker.cli.core.CliFailure;
 import io.stoker.cli.core.ExitCode;
@@ -9,6 +9,7 @@ import io.stoker.cli.core.OutputFormat;
 import io.stoker.cli.core.Session;
 import io.stoker.cli.output.Listing;
 import io.stoker.cli.output.Listing.Column;
+import io.stoker.simulator.edge.trace.TraceInput;
 import io.stoker.spec.json.Json;
 import java.io.IOException;
 import java.io.InputStream;
@@ -24,7 +25,8 @@ import java.util.Map;
 final class KernelLogScan {
     private static final int MAX_INCIDENTS = 10_000;
 
-    private final List<Incident> incidents = new ArrayList<>();
+    private final List<Map.Entry<String, Incident>> incidents = new ArrayList<>();
+    private final SavedLog saved = new SavedLog(this::add);
     private long leftOut;
 
     private KernelLogScan() {}
@@ -42,11 +44,16 @@ final class KernelLogScan {
         OutputFormat format = Listing.format(arguments);
         KernelLogScan scan = new KernelLogScan();
         scan.read(arguments.positionals().get(1), session);
-        List<Json> items = scan.incidents.stream().map(KernelLogScan::json).toList();
+        List<Json> items =
+                scan.incidents.stream().map(one -> json(one.getKey(), one.getValue())).toList();
         if (items.isEmpty() && (format == OutputFormat.TABLE || format == OutputFormat.WIDE)) {
-            session.out().println("No GPU incident in this log.");
+            session.out()
+                    .println(
+                            scan.saved.skipped().isEmpty()
+                                    ? "No GPU incident in this log."
+                                    : "This log could not be judged.");
         } else {
-            listing()
+            listing(scan.incidents.stream().map(Map.Entry::getKey).distinct().count() > 1)
                     .print(
                             session,
                             format,
@@ -58,7 +65,8 @@ final class KernelLogScan {
                     "%d incidents after the first %d are left out"
                             .formatted(scan.leftOut, MAX_INCIDENTS));
         }
-        return ExitCode.OK;
+        scan.saved.skipped().ifPresent(session::say);
+        return items.isEmpty() && scan.saved.skipped().isPresent() ? ExitCode.FAILURE : ExitCode.OK;
     }
 
     private void read(String name, Session session) {
@@ -69,26 +77,27 @@ final class KernelLogScan {
                             .formatted(name));
         }
         try (InputStream log = name.equals("-") ? session.in() : Files.newInputStream(file)) {
-            Incidents.scan(
-                    log,
-                    incident -> {
-                        if (incidents.size() < MAX_INCIDENTS) {
-                            incidents.add(incident);
-                        } else {
-                            leftOut++;
-                        }
-                    });
+            saved.read(TraceInput.text(log));
         } catch (IOException unreadable) {
             throw CliFailure.usage("scan: %s cannot be read: %s".formatted(name, unreadable));
         }
     }
 
-    private static Listing<Json> listing() {
+    private void add(String host, Incident incident) {
+        if (incidents.size() < MAX_INCIDENTS) {
+            incidents.add(Map.entry(host, incident));
+        } else {
+            leftOut++;
+        }
+    }
+
+    private static Listing<Json> listing(boolean hosts) {
         return new Listing<>(
                 "incident",
                 item -> item.at("pci").text(),
                 List.of(
                         text("TIME", "time"),
+                        hosts ? text("HOST", "host") : text("HOST", "host").onlyWide(),
                         text("PCI", "pci"),
                         text("ACTION", "action"),
                         Column.right("LINES", item -> item.at("lines").whole()),
@@ -100,10 +109,11 @@ final class KernelLogScan {
         return Column.left(title, item -> item.at(member).text());
     }
 
-    private static Json json(Incident incident) {
+    private static Json json(String host, Incident incident) {
         Map<String, Json> members = new LinkedHashMap<>();
         members.put("kind", word(incident.first().kind()));
         members.put("code", Json.of(incident.first().code()));
+        members.put("host", Json.of(host));
         members.put("pci", Json.of(incident.first().pci()));
         members.put("action", word(incident.action()));
         members.put("summary", Json.of(incident.first().summary()));

@@ -27,6 +27,7 @@ import io.stoker.server.http.Reply;
 import io.stoker.server.http.Request;
 import io.stoker.server.http.Route;
 import io.stoker.server.view.Views;
+import io.stoker.spec.document.GpuNames;
 import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
@@ -176,7 +177,27 @@ public final class PriceRoutes implements ResourceApi {
         return Rate.gpu(
                 types.contains(type)
                         ? type
-                        : types.stream().filter(type::equalsIgnoreCase).findFirst().orElse(type));
+                        : types.stream()
+                                .filter(type::equalsIgnoreCase)
+                                .findFirst()
+                                .orElseGet(() -> resolved(type, types)));
+    }
+
+    /// Reads the name as job files do. A price that is stored under it stays reachable.
+    private String resolved(String type, Collection<String> types) {
+        if (type.equals("*")
+                || views.prices().rates().stream()
+                        .anyMatch(rate -> rate.name().equals(Rate.gpu(type)))) {
+            return type;
+        }
+        List<String> found = GpuNames.resolve(type, types);
+        if (found.size() != 1) {
+            throw Problem.parameter(
+                    "name",
+                    "expected * or one GPU type, found %s; the cluster has %s"
+                            .formatted(type, types));
+        }
+        return found.getFirst();
     }
 
     private Reply reply(String name) {

@@ -186,7 +186,7 @@ public final class JobList {
                         source.merged(
                                         views.jobs().stream().filter(source.wanted()),
                                         history ->
-                                                history.jobs(
+                                                history.summaries(
                                                         source.stored(),
                                                         column,
                                                         down,
@@ -197,7 +197,12 @@ public final class JobList {
                 source.history().isEmpty()
                         ? all.size()
                         : Math.max(all.size(), count(source, 0, false, true).total());
-        return listing.page("JobList", views.index(), all, total, shape(listing));
+        Function<JobImage, JobImage> whole =
+                job ->
+                        source.history().isPresent() && job.state().terminal()
+                                ? views.anyJob(job.id()).orElse(job)
+                                : job;
+        return listing.page("JobList", views.index(), all, total, whole.andThen(shape(listing)));
     }
 
     private Function<JobImage, Record> shape(Listing listing) {

@@ -9,8 +9,8 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 /// Reads `carbon`, the grid's intensity: `surf-2022`, grams a kilowatt-hour such as `300`, or a
-/// file such as `grid.csv` with the columns of [CarbonSeries]. A run begins with the first value of
-/// a series.
+/// file such as `grid.csv` with the columns of [CarbonSeries]. A run begins at the first midnight
+/// (UTC) of a series.
 final class CarbonReader {
 
     private static final double MOST_GRAMS = 10_000;

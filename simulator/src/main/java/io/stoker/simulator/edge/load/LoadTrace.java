@@ -3,7 +3,6 @@ package io.stoker.simulator.edge.load;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.stoker.simulator.edge.table.Cells;
 import io.stoker.simulator.edge.trace.LineRows;
 import io.stoker.simulator.edge.trace.RequestTrace;
 import io.stoker.simulator.edge.trace.TraceException;
@@ -11,7 +10,6 @@ import io.stoker.simulator.edge.trace.TraceRead;
 import io.stoker.simulator.serve.RateSeries;
 import io.stoker.simulator.serve.ServiceLoad;
 import io.stoker.simulator.serve.ServiceLoad.Request;
-import java.math.BigDecimal;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Collections;
@@ -19,7 +17,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
@@ -86,16 +83,7 @@ public final class LoadTrace {
                             azure.rows().stream().map(trace::azure).toList(),
                             azure.broken()));
         }
-        boolean header = !first.matches("\"?[\\d.].*");
-        return trace.rates(
-                LineRows.read(
-                        file,
-                        "#",
-                        line ->
-                                header && line.equals(first)
-                                        ? Optional.empty()
-                                        : Optional.of(trace.reading(line))),
-                options);
+        return trace.rates(SeriesRows.read(file, trace::reading), options);
     }
 
     private void count() {
@@ -154,39 +142,17 @@ public final class LoadTrace {
                         .toList());
     }
 
-    private Reading reading(String line) {
+    private Reading reading(SeriesRows.Point point) {
         count();
-        String[] cells = line.replace("\"", "").split("\\s*[,;\\t]\\s*", -1);
-        if (cells.length != 2) {
+        if (point.value() < 0 || point.value() > MAX_RATE) {
             throw new IllegalArgumentException(
-                    "expected 2 fields, a time and requests a second, found " + cells.length);
+                    "value: expected requests a second from 0 to 1e9, found \"%s\""
+                            .formatted(point.text()));
         }
-        long at =
-                Cells.number(cells[0], false)
-                        .map(BigDecimal::doubleValue)
-                        .filter(seconds -> seconds >= 0 && seconds < 1e11)
-                        .map(seconds -> Math.round(seconds * 1_000))
-                        .orElseGet(() -> Cells.time("time", cells[0]));
-        if (cells[1].matches("(?i)|nan|na|null")) {
-            return new Reading(at, Double.NaN);
-        }
-        return new Reading(
-                at,
-                Cells.number(cells[1], false)
-                        .map(BigDecimal::doubleValue)
-                        .filter(rate -> rate >= 0 && rate <= MAX_RATE)
-                        .orElseThrow(() ->
-                                new IllegalArgumentException(
-                                        "value: expected requests a second from 0 to 1e9, found \"%s\""
-                                                .formatted(cells[1]))));
+        return new Reading(point.at(), point.value());
     }
 
-    private ServiceLoad rates(TraceRead<Optional<Reading>> lines, RateOptions options) {
-        var read =
-                new TraceRead<>(
-                        lines.source(),
-                        lines.rows().stream().flatMap(Optional::stream).toList(),
-                        lines.broken());
+    private ServiceLoad rates(TraceRead<Reading> read, RateOptions options) {
         notices.addAll(read.requireRows().notices());
         TreeMap<Long, Double> rates = new TreeMap<>();
         read.rows()

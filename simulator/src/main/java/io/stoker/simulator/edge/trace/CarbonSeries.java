@@ -24,7 +24,8 @@ public final class CarbonSeries {
 
     /// Reads a file.
     ///
-    /// @param startAt when its first value counts, epoch ms
+    /// @param startAt the midnight at which the run begins, epoch ms; each value keeps its time of
+    ///   day
     /// @throws TraceException when a row is broken or missing: all after it would count too early
     public static CarbonIntensity read(Path file, long startAt) {
         TraceRead<Reading> read =
@@ -48,7 +49,10 @@ public final class CarbonSeries {
                                 .formatted(file, step / 1_000, i + 2));
             }
         }
+        // The run begins at the first midnight of the series.
         return new CarbonIntensity(
-                startAt, step, rows.stream().mapToDouble(Reading::gramsPerKwh).toArray());
+                startAt - Math.floorMod(-rows.getFirst().at(), 86_400_000L),
+                step,
+                rows.stream().mapToDouble(Reading::gramsPerKwh).toArray());
     }
 }

@@ -8,13 +8,15 @@ import java.io.BufferedInputStream;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.Reader;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.zip.GZIPInputStream;
 
-/// Opens files of traces, those with the ending `.gz` or `.zst` through decompression.
-final class TraceInput {
+/// Opens files of traces, through decompression where they begin as gzip or zstd.
+public final class TraceInput {
 
     private TraceInput() {}
 
@@ -22,19 +24,27 @@ final class TraceInput {
     static BufferedReader open(Path file) throws IOException {
         InputStream bytes = new BufferedInputStream(Files.newInputStream(file));
         try {
-            return new BufferedReader(new LineLimit(TextInput.reader(plain(file, bytes))));
+            return new BufferedReader(new LineLimit(text(bytes)));
         } catch (IOException notCompressed) {
             bytes.close();
             throw notCompressed;
         }
     }
 
-    private static InputStream plain(Path file, InputStream bytes) throws IOException {
-        String name = String.valueOf(file.getFileName());
-        if (name.endsWith(".gz")) {
-            return new GZIPInputStream(bytes, 1 << 16);
+    /// {@return the text of a stream in any usual encoding, compressed or not}
+    public static Reader text(InputStream source) throws IOException {
+        var bytes = new BufferedInputStream(source);
+        bytes.mark(4);
+        String magic = HexFormat.of().formatHex(bytes.readNBytes(4));
+        bytes.reset();
+        if (magic.matches("fd377a58|425a683.|504b0304|04224d18|4c504b53")) {
+            throw new IOException(
+                    "expected text, gzip or zstd, found xz, bzip2, zip, lz4 or a systemd journal; unpack or export it first");
         }
-        return name.endsWith(".zst") ? new ZstdInputStream(bytes) : bytes;
+        return TextInput.reader(
+                magic.startsWith("1f8b")
+                        ? new GZIPInputStream(bytes, 1 << 16)
+                        : magic.equals("28b52ffd") ? new ZstdInputStream(bytes) : bytes);
     }
 
     /// {@return the first lines of a file, without reading a line of any length}

@@ -1,0 +1,126 @@
+package io.stoker.cli.verb.files;
+
+import io.stoker.protocol.files.ArchiveWriter;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeSet;
+
+/// The files below a folder that Git does not ignore. It asks `git` in each repository, and reads
+/// ignore files itself ([GitIgnore]) where Git gives no answer.
+final class GitSelection implements ArchiveWriter.Filter {
+
+    private static final int MAX_LIST_BYTES = 64 << 20;
+    private static final int MAX_NAMED = 5;
+
+    private record Repository(String prefix, ArchiveWriter.Filter filter) {}
+
+    private final Path root;
+
+    /// The innermost first: the rules of a repository end where another begins.
+    private final Deque<Repository> repositories = new ArrayDeque<>();
+
+    private final List<String> firstIgnored = new ArrayList<>();
+    private int ignored;
+
+    GitSelection(Path root) throws IOException {
+        this.root = root;
+        repositories.push(new Repository("", filter(root)));
+    }
+
+    @Override
+    public boolean includes(String path, boolean folder) throws IOException {
+        if (("/" + path).endsWith("/.git")) {
+            return false;
+        }
+        while (!path.startsWith(repositories.element().prefix())) {
+            repositories.pop();
+        }
+        Repository repository = repositories.element();
+        if (!repository.filter().includes(path.substring(repository.prefix().length()), folder)) {
+            if (ignored++ < MAX_NAMED) {
+                firstIgnored.add(path.replaceAll("\\p{Cntrl}", "?") + (folder ? "/" : ""));
+            }
+            return false;
+        }
+        if (path.indexOf('\uFFFD') >= 0
+                && Files.notExists(root.resolve(path), LinkOption.NOFOLLOW_LINKS)) {
+            throw new IOException(
+                    "expected a name in UTF-8, found %s; rename or ignore it".formatted(path));
+        }
+        if (folder && Files.exists(root.resolve(path).resolve(".git"))) {
+            repositories.push(new Repository(path + "/", filter(root.resolve(path))));
+        }
+        return true;
+    }
+
+    Optional<String> leftOut() {
+        return ignored == 0
+                ? Optional.empty()
+                : Optional.of(
+                        "left out what Git ignores: "
+                                + String.join(", ", firstIgnored)
+                                + (ignored > MAX_NAMED
+                                        ? " and %d more".formatted(ignored - MAX_NAMED)
+                                        : ""));
+    }
+
+    private static ArchiveWriter.Filter filter(Path folder) throws IOException {
+        // A folder that the user names is sent although Git ignores it whole.
+        Optional<TreeSet<String>> answer = ignoredIn(folder).filter(paths -> !paths.contains("./"));
+        if (answer.isEmpty()) {
+            return new GitIgnore(folder);
+        }
+        TreeSet<String> paths = answer.get();
+        // Git also lists a folder whose files are all ignored. That one is sent empty, since a job
+        // may write there.
+        return (path, isFolder) ->
+                isFolder
+                        ? !paths.contains(path + "/")
+                                || paths.higher(path + "/") instanceof String next
+                                        && next.startsWith(path + "/")
+                        : !paths.contains(path);
+    }
+
+    private static Optional<TreeSet<String>> ignoredIn(Path folder) {
+        var command =
+                new ProcessBuilder(
+                                "git",
+                                "-c",
+                                "core.fsmonitor=",
+                                "ls-files",
+                                "-z",
+                                "--others",
+                                "--ignored",
+                                "--exclude-standard",
+                                "--directory")
+                        .directory(folder.toFile())
+                        .redirectError(ProcessBuilder.Redirect.DISCARD);
+        // Inside a hook these name one repository for all folders.
+        command.environment()
+                .keySet()
+                .removeAll(List.of("GIT_DIR", "GIT_WORK_TREE", "GIT_INDEX_FILE"));
+        try {
+            Process git = command.start();
+            byte[] list;
+            try (InputStream out = git.getInputStream()) {
+                list = out.readNBytes(MAX_LIST_BYTES);
+            }
+            return git.onExit().join().exitValue() == 0 && list.length < MAX_LIST_BYTES
+                    ? Optional.of(
+                            new TreeSet<>(
+                                    List.of(new String(list, StandardCharsets.UTF_8).split("\0"))))
+                    : Optional.empty();
+        } catch (IOException noGit) {
+            return Optional.empty();
+        }
+    }
+}

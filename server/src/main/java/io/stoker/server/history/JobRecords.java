@@ -1,0 +1,119 @@
+package io.stoker.server.history;
+
+import io.stoker.model.JobImage;
+import io.stoker.model.JobSpec;
+import io.stoker.protocol.MalformedException;
+import io.stoker.protocol.SnapshotCodec;
+import io.stoker.protocol.files.UploadStore;
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/// Stores jobs apart from their text, which is the program with its variables. The tasks of an
+/// array share one text, and lists read none. An instance collects the rows of one transaction.
+final class JobRecords {
+
+    private static final String INLINE = "-";
+    private static final int MAX_INLINE_BYTES = 256;
+    private static final int SPLIT_AT_ONCE = 50;
+    private static final JobSpec BLANK = JobSpec.named("text");
+
+    private final List<List<Object>> records = new ArrayList<>();
+    private final Map<String, List<Object>> texts = new LinkedHashMap<>();
+    private JobSpec lastText = BLANK;
+    private String lastHash = INLINE;
+
+    void add(JobImage job) {
+        if (!job.spec().workload().equals(lastText.workload())
+                || !job.spec().environment().equals(lastText.environment())) {
+            lastText = withText(BLANK, job.spec());
+            byte[] bytes = SnapshotCodec.encodeSpec(lastText);
+            lastHash = bytes.length <= MAX_INLINE_BYTES ? INLINE : UploadStore.hash(bytes);
+            if (!lastHash.equals(INLINE)) {
+                texts.put(lastHash, List.of(lastHash, bytes));
+            }
+        }
+        records.add(
+                List.of(
+                        job.id(),
+                        SnapshotCodec.encodeJob(lastHash.equals(INLINE) ? job : withoutText(job)),
+                        lastHash));
+    }
+
+    void write(Connection connection, String onConflict) throws SQLException {
+        Sql.insert(connection, "job_texts", "on conflict do nothing", List.copyOf(texts.values()));
+        Sql.insert(connection, "job_records", onConflict, records);
+    }
+
+    /// Splits some records of version 1.
+    ///
+    /// @return whether more are left
+    static boolean splitOld(Connection connection) throws SQLException {
+        var split = new JobRecords();
+        new Sql(
+                        "select record from job_records where text_hash <> '-' and text_hash = '' limit ?",
+                        SPLIT_AT_ONCE)
+                .rows(connection, JobRecords::decode)
+                .forEach(split::add);
+        split.write(
+                connection,
+                "on conflict (id) do update set record = excluded.record, text_hash = excluded.text_hash");
+        return split.records.size() == SPLIT_AT_ONCE;
+    }
+
+    static void deleteUnusedTexts(Connection connection) throws SQLException {
+        new Sql(
+                        "delete from job_texts where not exists (select 1 from job_records where text_hash <> '-' and text_hash = hash)")
+                .run(connection);
+    }
+
+    /// {@return a reader of the columns `record, text_hash`}
+    static Sql.Row<JobImage> whole(Connection connection) {
+        Map<String, JobSpec> known = new HashMap<>();
+        return row -> {
+            JobImage job = decode(row);
+            String hash = row.getString(2);
+            if (hash.length() > INLINE.length() && !known.containsKey(hash)) {
+                new Sql("select spec from job_texts where hash = ?", hash)
+                        .rows(connection, JobRecords::decodeText)
+                        .forEach(text -> known.put(hash, text));
+            }
+            return known.get(hash) instanceof JobSpec text
+                    ? job.withSpec(withText(job.spec(), text))
+                    : job;
+        };
+    }
+
+    static JobImage summary(ResultSet row) throws SQLException {
+        return withoutText(decode(row));
+    }
+
+    private static JobImage withoutText(JobImage job) {
+        return job.withSpec(withText(job.spec(), BLANK));
+    }
+
+    private static JobSpec withText(JobSpec job, JobSpec text) {
+        return job.toBuilder().workload(text.workload()).environment(text.environment()).build();
+    }
+
+    private static JobImage decode(ResultSet row) throws SQLException {
+        try {
+            return SnapshotCodec.decodeJob(row.getBytes(1));
+        } catch (MalformedException damaged) {
+            throw new SQLException(damaged.getMessage(), damaged);
+        }
+    }
+
+    private static JobSpec decodeText(ResultSet row) throws SQLException {
+        try {
+            return SnapshotCodec.decodeSpec(row.getBytes(1));
+        } catch (MalformedException damaged) {
+            throw new SQLException(damaged.getMessage(), damaged);
+        }
+    }
+}
