@@ -101,6 +101,12 @@ groups:
         annotations:
           summary: "The certificate of {{ $labels.instance }} expires within 14 days"
           runbook: docs/operate/alerts.md#stokercertificateexpiressoon
+      - alert: StokerCredentialExpiresSoon
+        expr: stoker_expiry_timestamp_seconds - time() < 7 * 86400 or stoker_expiry_timestamp_seconds{kind="authority"} - time() < 180 * 86400
+        labels: {severity: warning}
+        annotations:
+          summary: "A credential of kind {{ $labels.kind }} expires soon at {{ $labels.instance }}"
+          runbook: docs/operate/alerts.md#stokercredentialexpiressoon
       - alert: StokerPoolCannotResize
         expr: stoker_pool_consecutive_failures >= 3 and on (instance) stoker_leader == 1
         for: 10m

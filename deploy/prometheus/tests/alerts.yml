@@ -102,6 +102,13 @@ tests:
     promql_expr_test:
       - {eval_time: 9m, expr: *firing, exp_samples: []}
       - {eval_time: 12m, expr: *firing, exp_samples: [{labels: '{alertname="StokerCertificateExpiresSoon"}', value: 1}]}
+  - name: StokerCredentialExpiresSoon
+    interval: 1m
+    input_series:
+      - {series: 'stoker_expiry_timestamp_seconds{kind="token"}', values: 605400x20}
+    promql_expr_test:
+      - {eval_time: 9m, expr: *firing, exp_samples: []}
+      - {eval_time: 12m, expr: *firing, exp_samples: [{labels: '{alertname="StokerCredentialExpiresSoon"}', value: 1}]}
   - name: StokerPoolCannotResize
     interval: 1m
     input_series:

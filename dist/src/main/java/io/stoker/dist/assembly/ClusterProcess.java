@@ -101,6 +101,10 @@ public final class ClusterProcess implements AutoCloseable {
         }
         Metrics metrics = parts.keep(Metrics.of(shell, Version.NUMBER));
         controller.endpoint().register(metrics.registry());
+        Stream.of(Setting.AGENTS, Setting.HTTP, Setting.RAFT)
+                .flatMap(port -> guard.credentials(port).stream())
+                .findFirst()
+                .ifPresent(metrics::watch);
 
         Optional<FaultInjector> injector = fleet.map(FaultInjector.class::cast);
         AdminToken.ensureKey(shell);

@@ -193,4 +193,26 @@ class FilesIT {
         assertThat(submit("{retries: 0, workdir: /nowhere, run: 'true'}", "-W").err())
                 .contains("workdir: there is no directory");
     }
+
+    @Test
+    void cpReachesAnEarlierAttempt() throws IOException {
+        String job =
+                completed(
+                        "{retries: 1, run: 'echo try$STOKER_ATTEMPT > note; test $STOKER_ATTEMPT = 1'}");
+
+        shell().run("cp", job + ":note", "first", "--attempt", "1");
+
+        assertThat(folder.resolve("first")).hasContent("try0");
+        assertThat(shell().run("cp", job + ":note", "none", "--attempt", "3").err())
+                .contains("expected one of [1, 2], found 3");
+    }
+
+    @Test
+    void theLastProgressLineCounts() throws Exception {
+        String job = completed("{run: 'printf \"step 2/2 loss=0.$((120 + 5))\"'}");
+        while (!shell().run("job", job).out().contains("progress")) {
+            Thread.sleep(50);
+        }
+        assertThat(shell().run("job", job).out()).contains("0.125");
+    }
 }

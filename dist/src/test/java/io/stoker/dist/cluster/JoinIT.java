@@ -137,6 +137,10 @@ class JoinIT {
 
     /// {@return how many the controller says that it did not let in for this reason}
     private static long refused(Refusal reason) {
+        return metric("stoker_members_refused_total{reason=\"%s\"} ".formatted(reason.word()));
+    }
+
+    private static long metric(String line) {
         try (HttpClient client =
                 HttpClient.newBuilder()
                         .sslContext(ServerTrust.context(data.resolve("ca/ca.pem")))
@@ -147,7 +151,7 @@ class JoinIT {
                                     "Authorization",
                                     "Bearer " + Files.readString(data.resolve("token")).strip())
                             .build();
-            String line = "stoker_members_refused_total{reason=\"%s\"} ".formatted(reason.word());
+
             return client.send(request, HttpResponse.BodyHandlers.ofString())
                     .body()
                     .lines()
@@ -476,5 +480,20 @@ class JoinIT {
         } finally {
             channel.shutdownNow();
         }
+    }
+
+    @Test
+    void whatExpiresHasAMetric() {
+        assertThat(shell().run("token", "create", "ci", "--expires", "20d").code()).isZero();
+        Map.of("authority", 3_650L, "controller", 90L, "token", 20L)
+                .forEach((kind, days) ->
+                        assertThat(
+                                        (metric(
+                                                                "stoker_expiry_timestamp_seconds{kind=\"%s\"} "
+                                                                        .formatted(kind))
+                                                        - System.currentTimeMillis() / 1_000)
+                                                / 86_400)
+                                .as(kind)
+                                .isBetween(days - 1, days));
     }
 }

@@ -8,6 +8,7 @@ import io.prometheus.metrics.instrumentation.jvm.JvmMetrics;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import io.prometheus.metrics.model.snapshots.MetricSnapshots;
 import io.stoker.server.port.Controller;
+import io.stoker.trust.Credentials;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -23,6 +24,7 @@ public final class Metrics implements AutoCloseable {
     private final ClusterGauges gauges;
     private final ScalingMeters scaling;
     private final CostMetrics costs;
+    private final ExpiryMetrics expiry;
     private final AutoCloseable subscription;
     private final AutoCloseable scalingSubscription;
     private final ReentrantLock scraping = new ReentrantLock();
@@ -30,6 +32,7 @@ public final class Metrics implements AutoCloseable {
     private Metrics(Controller controller, String version) {
         jobs = new JobMetrics(registry, controller.views());
         gauges = new ClusterGauges(registry);
+        expiry = new ExpiryMetrics(registry, controller);
         HistoryMetrics.register(registry, controller.views());
         PoolMetrics.register(registry, controller.views());
         HealthMetrics.register(registry, controller.views());
@@ -97,6 +100,11 @@ public final class Metrics implements AutoCloseable {
             throw new UncheckedIOException("writing into memory", impossible);
         }
         return new Page(writer.getContentType(), out.toByteArray());
+    }
+
+    /// Adds the expiry of these certificates.
+    public void watch(Credentials credentials) {
+        expiry.watch(credentials);
     }
 
     @Override

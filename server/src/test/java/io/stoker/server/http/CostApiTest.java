@@ -144,4 +144,16 @@ class CostApiTest {
                 .contains("at most 1000 prices");
         put("prices/T7", "{'value':2}");
     }
+
+    @Test
+    void aPriceNamesItsGpuAsAJobFileDoes() {
+        put("prices/NVIDIA-H100-80GB-HBM3", "{'value':4}");
+
+        assertThat(
+                        server.post("/api/v1/estimates", JOB)
+                                .json()
+                                .at("/cost/dollarsPerHour")
+                                .asDouble())
+                .isEqualTo(8);
+    }
 }

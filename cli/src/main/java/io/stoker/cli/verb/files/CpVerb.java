@@ -41,6 +41,11 @@ public final class CpVerb extends NamedVerb {
                 "JOB:PATH LOCAL",
                 "A path in the job's outputs, or else in its own working folder; and where to put it.");
         Options.text(spec, "N", "The worker; default the first.", "--rank");
+        Options.text(
+                spec,
+                "N",
+                "The attempt, as `stoker job` numbers it; default the newest.",
+                "--attempt");
         Options.server(spec);
     }
 
@@ -54,7 +59,10 @@ public final class CpVerb extends NamedVerb {
         }
         String[] source = words.getFirst().split(":", 2);
         Query query =
-                Query.NONE.with("path", source[1]).with("rank", arguments.textOrNull("--rank"));
+                Query.NONE
+                        .with("path", source[1])
+                        .with("rank", arguments.textOrNull("--rank"))
+                        .with("attempt", arguments.textOrNull("--attempt"));
         try (Frames frames =
                 Servers.client(arguments, session).jobs().tunnel(source[0], "files", query)) {
             Path target =

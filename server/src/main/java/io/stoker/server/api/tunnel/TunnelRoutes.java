@@ -67,7 +67,11 @@ public final class TunnelRoutes implements ResourceApi {
                         .query(
                                 "path",
                                 "string",
-                                "relative to its outputs, or to its own working folder"),
+                                "relative to its outputs, or to its own working folder")
+                        .query(
+                                "attempt",
+                                "integer",
+                                "one of the job's last attempts; default the newest"),
                 Route.get(
                                 "/api/v1/jobs/{id}/outputs",
                                 "jobs",
@@ -103,12 +107,12 @@ public final class TunnelRoutes implements ResourceApi {
         }
     }
 
-    /// Files stay when an attempt has ended, so they are read from the newest one.
+    /// Files stay when an attempt has ended.
     private TunnelRequest target(Request request, String kind) {
         JobImage job = JobNumbers.job(request, controller.views());
         boolean files = kind.equals(FILES) || kind.equals("outputs");
         AttemptImage attempt =
-                (files ? JobShape.newest(job) : job.liveAttempt())
+                (files ? attempt(request, job) : job.liveAttempt())
                         .orElseThrow(() ->
                                 new ProblemException(
                                         Problem.of(
@@ -134,6 +138,25 @@ public final class TunnelRoutes implements ResourceApi {
                         : request.query().value(kind).orElse("");
         return new TunnelRequest(
                 worker.nodeId(), job.id(), attempt.epoch(), worker.rank(), kind, argument);
+    }
+
+    private static Optional<AttemptImage> attempt(Request request, JobImage job) {
+        return request.query()
+                .number("attempt")
+                .map(number ->
+                        job.attempts().stream()
+                                .filter(one -> one.number() == number)
+                                .findFirst()
+                                .orElseThrow(() ->
+                                        Problem.parameter(
+                                                "attempt",
+                                                "expected one of %s, found %d"
+                                                        .formatted(
+                                                                job.attempts().stream()
+                                                                        .map(AttemptImage::number)
+                                                                        .toList(),
+                                                                number))))
+                .or(() -> JobShape.newest(job));
     }
 
     private Reply outputs(Request request) {
