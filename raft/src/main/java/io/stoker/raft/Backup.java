@@ -39,7 +39,7 @@ import org.apache.ratis.server.storage.StorageImplUtils;
 /// The state of a whole cluster in one file, and a new cluster that begins with it.
 ///
 /// ```
-/// "stoker backup 2\n" | snapshot of SnapshotCodec | files | history, if any | SHA-256 of all before
+/// "stoker backup 2\n" | snapshot | files | history, if any | SHA-256 of all before
 /// ```
 ///
 /// Version 1 has no [files][BackupFiles].

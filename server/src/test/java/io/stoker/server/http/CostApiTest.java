@@ -149,11 +149,9 @@ class CostApiTest {
     void aPriceNamesItsGpuAsAJobFileDoes() {
         put("prices/NVIDIA-H100-80GB-HBM3", "{'value':4}");
 
-        assertThat(
-                        server.post("/api/v1/estimates", JOB)
-                                .json()
-                                .at("/cost/dollarsPerHour")
-                                .asDouble())
-                .isEqualTo(8);
+        long job = server.submit(JOB);
+        cluster.untilRunning(job);
+        now.addAndGet(HOUR);
+        assertThat(cost(job).get("dollarsPerHour").asDouble()).isEqualTo(8);
     }
 }
