@@ -241,9 +241,21 @@ class ElasticCycleTest {
         nodes(1, 4);
         state.define(new QueueSpec("small", false).withLimits(2_000, 0));
         runs(11, Clusters.spec(4, 1).withPriority(100), 4, 0, 0);
-        waits(2, elastic(4, 1, 4, 1).withQueue("small").withPriority(900));
+        waits(2, elastic(4, 3, 4, 1).withQueue("small").withPriority(900));
 
         assertThat(plan(ELASTIC.withPreemption("priority"), 10).plan().claims()).isEmpty();
+    }
+
+    @Test
+    void aGangOverItsQueuesLimitPreemptsForItsMinimum() {
+        nodes(1, 4);
+        state.define(new QueueSpec("small", false).withLimits(2_000, 0));
+        runs(11, Clusters.spec(4, 1).withPriority(100), 4, 0, 0);
+        waits(2, elastic(4, 1, 4, 1).withQueue("small").withPriority(900));
+
+        assertThat(plan(ELASTIC.withPreemption("priority"), 10).plan().claims())
+                .extracting(claim -> claim.workers().size())
+                .containsExactly(1);
     }
 
     @Test

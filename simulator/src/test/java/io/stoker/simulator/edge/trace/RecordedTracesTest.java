@@ -79,8 +79,8 @@ class RecordedTracesTest {
     }
 
     @Test
-    void saysThatAFileIsNotCompressed() throws IOException {
-        Path file = file("log.swf.gz", "this is text");
+    void saysThatACompressedFileIsDamaged() throws IOException {
+        Path file = Files.write(file("log.swf.gz", ""), new byte[] {0x1f, (byte) 0x8b, 0, 0});
 
         assertThatThrownBy(() -> SwfTrace.read(file))
                 .isInstanceOf(TraceException.class)
