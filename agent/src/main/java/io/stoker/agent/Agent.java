@@ -30,6 +30,7 @@ import io.stoker.agent.workdir.Retention;
 import io.stoker.model.Cause;
 import io.stoker.model.CheckpointReport;
 import io.stoker.model.NodeSpec;
+import io.stoker.model.Timeline.Fork;
 import io.stoker.model.WorkerExit;
 import io.stoker.protocol.MalformedException;
 import io.stoker.protocol.proto.CheckpointsKept;
@@ -90,6 +91,7 @@ public final class Agent implements AutoCloseable {
     private final LogKeeper logs;
     private final SideRequests requests;
     private final OldFiles oldFiles;
+    private final ForeignFiles foreignFiles;
     private final LeaseShell lease;
     private final ImagePulls pulls;
     private final Launches launches;
@@ -173,6 +175,7 @@ public final class Agent implements AutoCloseable {
                                 !config.confinement().user().isEmpty(),
                                 config.credentials()),
                         this::tellKept);
+        this.foreignFiles = new ForeignFiles(directory.path(), directories, checkpoints);
         Inheritance inheritance =
                 new Inheritance(journal, processes, directories, voices, this::hear, this::keep);
         journal.ends().keySet().forEach(key -> ended.put(key, true));
@@ -357,6 +360,7 @@ public final class Agent implements AutoCloseable {
                 case AgentAction.RememberSeen seen -> journal.seen(seen.report());
                 case AgentAction.RememberTerm newest ->
                         journal.term(newest.cluster(), newest.term());
+                case AgentAction.RememberFiles(var files) -> forget(files.fork());
                 case AgentAction.RememberFault one -> journal.fault(one.fault());
                 case AgentAction.RememberLimits one -> journal.limits(one.key(), one.limits());
                 case AgentAction.RememberWitnesses one -> lease.remember(one.state());
@@ -386,9 +390,10 @@ public final class Agent implements AutoCloseable {
             case AgentAction.CloseStream close -> link.close(close.reason());
             case AgentAction.Say(var message) -> {
                 if (lease.maySay(message)) {
-                    link.send(Wire.encode(message, speaker, vitals, progress, processes));
+                    link.send(withFiles(Wire.encode(message, speaker, vitals, progress, processes)));
                 }
             }
+            case AgentAction.RememberFiles(var files) -> foreignFiles.remember(files.lineage());
             case AgentAction.AskWitness ask -> lease.ask(ask);
             case AgentAction.GrantLease grant -> lease.grant(grant);
             case AgentAction.Launch launch -> launches.start(launch.order());
@@ -426,6 +431,23 @@ public final class Agent implements AutoCloseable {
                     AgentAction.RememberLimits _,
                     AgentAction.RememberWitnesses _,
                     AgentAction.RememberTerm _ -> {}
+        }
+    }
+
+    private FromAgent withFiles(FromAgent message) {
+        if (!message.hasRegister()) {
+            return message;
+        }
+        FromAgent.Builder more = message.toBuilder();
+        foreignFiles.describe(more.getRegisterBuilder(), journal.cluster());
+        return more.build();
+    }
+
+    private void forget(Fork fork) {
+        journal.forget(fork);
+        progress.drop(key -> key.beyond(fork));
+        synchronized (ended) {
+            ended.oldestFirst().keySet().removeIf(key -> key.beyond(fork));
         }
     }
 
@@ -566,8 +588,23 @@ public final class Agent implements AutoCloseable {
 
     /// Hears the controller.
     private final class StreamEars implements Link.Hearer {
+        /// The stream whose orders do not count, because files of other jobs are in their way.
+        private volatile long refused = ANY_STREAM;
+
         @Override
         public void heard(long stream, ToAgent message) {
+            try {
+                foreignFiles.setAside(message.getRegistered(), () -> stream == link.stream());
+            } catch (IOException failed) {
+                refused = stream;
+                String why =
+                        "files of an earlier cluster or journal cannot be set aside (%s); move them by hand"
+                                .formatted(failed);
+                heard.add(new Heard(stream, new AgentInput.Refused("foreign_files", why)));
+            }
+            if (stream == refused) {
+                return;
+            }
             if (requests.serve(message)) {
                 return;
             }

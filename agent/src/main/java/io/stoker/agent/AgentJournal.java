@@ -7,6 +7,7 @@ import io.stoker.agent.core.WorkerKey;
 import io.stoker.agent.core.WorkerLimits;
 import io.stoker.model.Cause;
 import io.stoker.model.CheckpointReport;
+import io.stoker.model.Timeline.Fork;
 import io.stoker.model.WorkerExit;
 import io.stoker.model.edge.AtomicFile;
 import io.stoker.protocol.CheckpointCodec;
@@ -180,6 +181,12 @@ final class AgentJournal implements AutoCloseable {
         ends.put(key, exit);
         nextReport = Math.max(nextReport, report + 1);
         line(exitLine(key, exit, report));
+    }
+
+    /// Forgets the ended workers beyond a fork; the next flush rewrites the file.
+    void forget(Fork fork) {
+        incomplete |= ends.oldestFirst().keySet().removeIf(key -> key.beyond(fork));
+        incomplete |= unseen.values().removeIf(message -> message.beyond(fork));
     }
 
     void seen(long report) {

@@ -16,6 +16,7 @@ import io.stoker.model.FeatureLevel;
 import io.stoker.model.JobSpec;
 import io.stoker.model.NodeSpec;
 import io.stoker.model.Order;
+import io.stoker.model.Timeline.Fork;
 import io.stoker.protocol.CheckpointCodec;
 import io.stoker.protocol.MalformedException;
 import io.stoker.protocol.WitnessContact;
@@ -27,6 +28,7 @@ import io.stoker.protocol.proto.AskToSave;
 import io.stoker.protocol.proto.AssignWitnesses;
 import io.stoker.protocol.proto.CheckpointSeen;
 import io.stoker.protocol.proto.FaultSeen;
+import io.stoker.protocol.proto.FileVerdict;
 import io.stoker.protocol.proto.FromAgent;
 import io.stoker.protocol.proto.GpuTelemetry;
 import io.stoker.protocol.proto.Heartbeat;
@@ -250,7 +252,8 @@ final class Wire {
                                     message.getRegistered().getHeartbeatMillis(),
                                     message.getRegistered().getCluster(),
                                     message.getRegistered().getControllersList(),
-                                    message.getRegistered().getFeatureLevel()));
+                                    message.getRegistered().getFeatureLevel(),
+                                    files(message.getRegistered().getFiles())));
             case HEARTBEAT_SEEN ->
                     Optional.of(
                             new AgentInput.HeartbeatSeen(
@@ -288,6 +291,17 @@ final class Wire {
         };
     }
 
+    private static AgentInput.Files files(FileVerdict verdict) {
+        return new AgentInput.Files(verdict.getNewTimeline(), verdict.getDiverged(), fork(verdict), verdict.getLineage());
+    }
+
+    /// A controller before feature level 8 sends no verdict.
+    static Fork fork(FileVerdict verdict) {
+        return verdict.getFirstJobId() == 0
+                ? Fork.NONE
+                : new Fork(verdict.getFirstJobId(), verdict.getFirstEpoch());
+    }
+
     private static AgentInput start(Order.StartWorker order) {
         long deadlineAt = order.spec().time().deadlineAt();
         return new AgentInput.StartOrdered(
@@ -314,7 +328,8 @@ final class Wire {
                 m.getCluster(),
                 m.getWorkersList().stream()
                         .map(one -> new WorkerKey(one.getJobId(), one.getEpoch(), one.getRank()))
-                        .toList());
+                        .toList(),
+                m.getNewTimeline());
     }
 
     private static Order.StartWorker order(StartWorker start) throws MalformedException {

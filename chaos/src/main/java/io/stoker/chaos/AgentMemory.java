@@ -21,6 +21,7 @@ final class AgentMemory {
     long nextReport = 1;
     String cluster = "";
     long newestTerm;
+    String lineage = "";
     final Map<WorkerKey, WorkerLimits> limits = new LinkedHashMap<>();
     WitnessState witnesses = WitnessState.fresh("contact");
 

@@ -6,6 +6,7 @@ import io.stoker.agent.core.WorkerKey;
 import io.stoker.chaos.world.Network;
 import io.stoker.control.Outcome;
 import io.stoker.control.replica.AgentProtocol;
+import io.stoker.control.replica.Lineage;
 import io.stoker.model.Command;
 import io.stoker.model.FaultKind;
 import io.stoker.model.FaultReport;
@@ -15,6 +16,7 @@ import io.stoker.model.Order;
 import io.stoker.model.RunningWorker;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 
 /// A controller's end of one agent's stream: [AgentProtocol] over a simulated wire.
@@ -26,6 +28,7 @@ final class AgentSession implements AgentProtocol.Agent {
     private final AgentProtocol protocol;
     private final NodeSpec spec;
     private final String incarnation;
+    private final Lineage.Claim files;
     private final List<String> controllers;
     private final Network.Wire toAgent;
     private final Consumer<AgentInput> agent;
@@ -37,12 +40,14 @@ final class AgentSession implements AgentProtocol.Agent {
             Replica replica,
             NodeSpec spec,
             String incarnation,
+            String lineage,
             List<String> controllers,
             Network.Wire toAgent,
             Consumer<AgentInput> agent) {
         this.replica = replica;
         this.spec = spec;
         this.incarnation = incarnation;
+        this.files = new Lineage.Claim(false, Lineage.parse(lineage), Lineage.parse(""));
         this.controllers = controllers;
         this.toAgent = toAgent;
         this.agent = agent;
@@ -103,7 +108,8 @@ final class AgentSession implements AgentProtocol.Agent {
         List<RunningWorker> live =
                 running.stream().filter(one -> !hello.ended().contains(key(one))).toList();
         protocol.register(
-                new AgentProtocol.Hello(spec, incarnation, hello.number(), running, live, true));
+                new AgentProtocol.Hello(
+                        spec, incarnation, hello.number(), running, live, true, Optional.of(files)));
     }
 
     private static WorkerKey key(RunningWorker worker) {
@@ -115,7 +121,7 @@ final class AgentSession implements AgentProtocol.Agent {
     }
 
     @Override
-    public boolean registered(int nodeId, NodeSpec as) {
+    public boolean registered(int nodeId, NodeSpec as, Lineage.Verdict own, Lineage.Verdict outputs) {
         send(
                 new AgentInput.Registered(
                         nodeId,
@@ -123,7 +129,8 @@ final class AgentSession implements AgentProtocol.Agent {
                         HEARTBEAT_MILLIS,
                         "chaos",
                         controllers,
-                        FeatureLevel.NEWEST));
+                        FeatureLevel.NEWEST,
+                        new AgentInput.Files(own.newTimeline(), own.diverged(), own.fork(), own.lineage())));
         replica.opened(nodeId, this);
         if (ended) {
             broken();
@@ -132,8 +139,14 @@ final class AgentSession implements AgentProtocol.Agent {
     }
 
     @Override
-    public void stopStrays(List<RunningWorker> strays) {
-        send(new AgentInput.StopStrays("chaos", strays.stream().map(AgentSession::key).toList()));
+    public void stopStrays(List<RunningWorker> strays, boolean newTimeline) {
+        List<WorkerKey> keys = strays.stream().map(AgentSession::key).toList();
+        var stop = new AgentInput.StopStrays("chaos", keys, newTimeline);
+        if (newTimeline) {
+            replica.proven(() -> send(stop));
+        } else {
+            send(stop);
+        }
     }
 
     @Override

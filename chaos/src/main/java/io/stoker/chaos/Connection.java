@@ -29,6 +29,7 @@ final class Connection {
             Replica replica,
             NodeSpec spec,
             String incarnation,
+            String lineage,
             List<String> controllers,
             Consumer<AgentInput> hears) {
         this.network = network;
@@ -39,7 +40,7 @@ final class Connection {
         this.toController = network.wire(agentHost, replica.id);
         this.toAgent = network.wire(replica.id, agentHost);
         this.session =
-                new AgentSession(replica, spec, incarnation, controllers, toAgent, this::arrive);
+                new AgentSession(replica, spec, incarnation, lineage, controllers, toAgent, this::arrive);
     }
 
     private void arrive(AgentInput word) {

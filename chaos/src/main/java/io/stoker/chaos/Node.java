@@ -224,7 +224,7 @@ final class Node implements NodeAgent.Dial {
                         .apply(controller)
                         .map(replica ->
                                 new Connection(
-                                        network, host, program, replica, spec, "disk", names,
+                                        network, host, program, replica, spec, "disk", memory.lineage, names,
                                         ears));
         return stream;
     }

@@ -17,6 +17,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.stream.Stream;
 
 /// One life of an agent's process: what `Agent` does, over virtual time. It writes down what must
 /// be remembered, then does what the core wants.
@@ -247,6 +248,19 @@ final class NodeAgent implements Machine.Ears {
                     memory.checkpoint(one.key(), one.checkpoint(), one.report());
                 }
             }
+            case AgentAction.RememberFiles(var files) -> {
+                // No trial replaces the journal, so everything on a node must keep fitting.
+                Violation.require(
+                        !files.diverged()
+                                && Stream.concat(
+                                                memory.started.stream(),
+                                                memory.ends.keySet().stream())
+                                        .noneMatch(key -> key.beyond(files.fork())),
+                        "files: a node sets aside its own cluster's jobs from %d, epoch %d on",
+                        files.fork().jobId(),
+                        files.fork().epoch());
+                memory.lineage = files.lineage();
+            }
             case AgentAction.RememberSeen one -> memory.seen(one.report());
             case AgentAction.RememberTerm one -> {
                 memory.cluster = one.cluster();
@@ -319,6 +333,7 @@ final class NodeAgent implements Machine.Ears {
                     AgentAction.RememberCheckpoint _,
                     AgentAction.RememberRead _,
                     AgentAction.RememberSeen _,
+                    AgentAction.RememberFiles _,
                     AgentAction.RememberTerm _ -> {}
         }
     }

@@ -291,6 +291,11 @@ final class Replica implements JournalOwner, ControllerCore.Host, AgentProtocol.
         return several;
     }
 
+    @Override
+    public long newTimelineId() {
+        return term;
+    }
+
     /// The live controller survives a planning failure; in a trial it is a finding.
     @Override
     public void planningFailed(PlanningFailure bug) {

@@ -294,6 +294,11 @@ public sealed interface Command
     /// Lets commands of a newer [FeatureLevel] be proposed: every controller understands them.
     record RaiseFeatureLevel(long at, int level) implements ClusterCommand {}
 
+    /// Starts a [Timeline], unless another has started since the command was made.
+    ///
+    /// @param follows id of the current timeline, 0 for none
+    record StartTimeline(long at, long id, long follows) implements ClusterCommand {}
+
     /// Keeps nodes for a time.
     ///
     /// @param firstAt when its first time begins: its start, or the first time of its rule, filled

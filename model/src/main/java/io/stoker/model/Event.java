@@ -434,6 +434,9 @@ public sealed interface Event
     /// Commands of this [FeatureLevel] may come from now on.
     record FeatureLevelRaised(int level) implements ClusterEvent {}
 
+    /// The journal goes on in a new timeline.
+    record TimelineStarted(Timeline timeline) implements ClusterEvent {}
+
     /// A reservation is new, its time began, or its next time was set.
     record ReservationChanged(ReservationImage reservation, String by) implements ReservationEvent {
         @Override

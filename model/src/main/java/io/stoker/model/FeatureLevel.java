@@ -40,7 +40,7 @@ public final class FeatureLevel {
 
     /// The planner and the commit ask one list of scheduling rules, and one admission list checks
     /// every job. Node capabilities, named resources, and allowed nodes for each role. A pool node
-    /// keeps its identity while it is suspended.
+    /// keeps its identity while it is suspended. Timelines.
     public static final int RULES = 8;
 
     /// The newest level that this version understands.
@@ -64,7 +64,7 @@ public final class FeatureLevel {
     private static int of(Command command) {
         return switch (command) {
             case Command.SubmitJob _, Command.SubmitWorkflow _, Command.PutSchedule _ -> FIRST;
-            case Command.SetNodeSelector _ -> RULES;
+            case Command.SetNodeSelector _, Command.StartTimeline _ -> RULES;
             case Command.PutQueue c -> c.queue().limits().any() ? SIXTH : FIRST;
 
             case Command.RegisterNode c when !c.spec().named().isEmpty() -> RULES;

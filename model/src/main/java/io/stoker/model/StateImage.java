@@ -179,6 +179,22 @@ public record StateImage(
 
     /// {@return the same, but that numbers of new jobs and attempts begin so much later}
     public StateImage movedOn(long jobNumbers, long epochs) {
+        return movedOn(jobNumbers, epochs, resources);
+    }
+
+    /// {@return the same in a new timeline, whose first numbers are left out}
+    public StateImage forked(long timelineId, long jobNumbers, long epochs) {
+        long newest =
+                resources(Timeline.class).stream().mapToLong(Timeline::number).max().orElse(0);
+        var timeline =
+                new Timeline(newest + 1, timelineId, new Timeline.Fork(nextJobId, nextEpoch));
+        return movedOn(
+                jobNumbers,
+                epochs,
+                Stream.concat(resources.stream(), Stream.of(timeline)).toList());
+    }
+
+    private StateImage movedOn(long jobNumbers, long epochs, List<Resource> others) {
         return new StateImage(
                 appliedIndex,
                 lastAt,
@@ -202,7 +218,7 @@ public record StateImage(
                 reliability,
                 access,
                 featureLevel,
-                resources);
+                others);
     }
 
     /// {@return what planning looks at: the same without the programs and environments of jobs,

@@ -308,6 +308,11 @@ public final class CommandCodec {
             case Command.RaiseFeatureLevel c ->
                     record.setRaiseFeatureLevel(
                             CommandRecord.RaiseFeatureLevel.newBuilder().setLevel(c.level()));
+            case Command.StartTimeline c ->
+                    record.setStartTimeline(
+                            CommandRecord.StartTimeline.newBuilder()
+                                    .setId(c.id())
+                                    .setFollows(c.follows()));
             case Command.PutSchedule c -> record.setPutSchedule(ScheduleCodec.encode(c));
             case Command.DeleteSchedule c ->
                     record.setDeleteSchedule(
@@ -414,6 +419,11 @@ public final class CommandCodec {
                 case RAISE_FEATURE_LEVEL ->
                         new Command.RaiseFeatureLevel(
                                 record.getAt(), record.getRaiseFeatureLevel().getLevel());
+                case START_TIMELINE ->
+                        new Command.StartTimeline(
+                                record.getAt(),
+                                record.getStartTimeline().getId(),
+                                record.getStartTimeline().getFollows());
                 case CREATE_RESERVATION, DELETE_RESERVATION, TURN_RESERVATION ->
                         ReservationCodec.command(record);
                 case PUT_QUEUE, DELETE_QUEUE, SET_POLICY, SET_GENERATOR -> settingCommand(record);

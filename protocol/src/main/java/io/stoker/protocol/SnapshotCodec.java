@@ -30,6 +30,7 @@ import io.stoker.model.SigningKey;
 import io.stoker.model.StateImage;
 import io.stoker.model.StateImage.KeyImage;
 import io.stoker.model.SuspendedNode;
+import io.stoker.model.Timeline;
 import io.stoker.model.UsageImage;
 import io.stoker.model.cost.Rate;
 import io.stoker.model.health.NodeFaults;
@@ -41,6 +42,7 @@ import io.stoker.protocol.proto.HeaderRecord;
 import io.stoker.protocol.proto.PieceRecord;
 import io.stoker.protocol.proto.ReliabilityRecord;
 import io.stoker.protocol.proto.SuspendedNodeRecord;
+import io.stoker.protocol.proto.TimelineRecord;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.EOFException;
@@ -133,6 +135,14 @@ public final class SnapshotCodec {
                                             .setDescribed(one.described()));
             case NodeFaults faults ->
                     PieceRecord.newBuilder().setNodeFaults(NodeFaultsCodec.encode(faults));
+            case Timeline one ->
+                    PieceRecord.newBuilder()
+                            .setTimeline(
+                                    TimelineRecord.newBuilder()
+                                            .setNumber(one.number())
+                                            .setId(one.id())
+                                            .setFirstJobId(one.start().jobId())
+                                            .setFirstEpoch(one.start().epoch()));
             case ForeignUse use -> PieceRecord.newBuilder().setForeignUse(LeaseCodec.encode(use));
             case RateImage(Rate rate) -> PieceRecord.newBuilder().setRate(CostCodec.encode(rate));
             case Pool pool -> PieceRecord.newBuilder().setPool(PoolCodec.encode(pool));
@@ -145,6 +155,13 @@ public final class SnapshotCodec {
                     throw new IllegalArgumentException(
                             "snapshot: no piece is defined for " + resource.getClass().getName());
         };
+    }
+
+    private static Timeline timeline(TimelineRecord record) {
+        return new Timeline(
+                record.getNumber(),
+                record.getId(),
+                new Timeline.Fork(record.getFirstJobId(), record.getFirstEpoch()));
     }
 
     /// {@return the image in a stream, which is read up to the image's end}
@@ -386,6 +403,7 @@ public final class SnapshotCodec {
                                 new SuspendedNode(
                                         ImageCodec.decode(piece.getSuspendedNode().getNode()),
                                         piece.getSuspendedNode().getDescribed()));
+                case TIMELINE -> resources.add(timeline(piece.getTimeline()));
                 case NODE_FAULTS -> resources.add(NodeFaultsCodec.decode(piece.getNodeFaults()));
                 case FOREIGN_USE -> resources.add(LeaseCodec.decode(piece.getForeignUse()));
                 case RATE -> resources.add(new RateImage(CostCodec.decode(piece.getRate())));

@@ -269,6 +269,7 @@ final class Examples {
                                 AT + 86_400_000),
                         "root"));
         all.put("RaiseFeatureLevel", new Command.RaiseFeatureLevel(AT, 2));
+        all.put("StartTimeline", new Command.StartTimeline(AT, -7, 3));
         all.put("RevokeToken", new Command.RevokeToken(AT, "0badcafe", "root"));
         all.put(
                 "SetSigningKey",

@@ -29,7 +29,7 @@ final class RandomCommands extends RandomCluster {
 
     private Command command() {
         long at = number();
-        return switch (draws.below(58)) {
+        return switch (draws.below(59)) {
             case 57 ->
                     new Command.SetNodeSelector(at, number(), text(0, 9), text(0, 30), text(0, 9));
             case 0 -> new Command.SubmitJob(at, job(), maybe(this::key));
@@ -103,6 +103,7 @@ final class RandomCommands extends RandomCluster {
             case 44 -> new Command.RevokeToken(at, text(0, 20), text(0, 9));
             case 45 -> new Command.SetSigningKey(at, signingKey());
             case 46 -> new Command.RaiseFeatureLevel(at, whole());
+            case 58 -> new Command.StartTimeline(at, number(), number());
             case 47 ->
                     new Command.SetWitnesses(
                             at, whole(), number(), text(0, 70), list(7, this::whole));

@@ -210,7 +210,11 @@ public final class Backup {
                 SnapshotFiles snapshots = new SnapshotFiles();
                 snapshots.init(storage);
                 snapshots.write(
-                        TermIndex.valueOf(term, 0), image.movedOn(JOBS_SINCE, EPOCHS_SINCE));
+                        TermIndex.valueOf(term, 0),
+                        image.forked(
+                                seat.cluster().getLeastSignificantBits(),
+                                JOBS_SINCE,
+                                EPOCHS_SINCE));
                 storage.getMetadataFile().persist(RaftStorageMetadata.valueOf(term, null));
             }
             // Last: without it there is no journal here.

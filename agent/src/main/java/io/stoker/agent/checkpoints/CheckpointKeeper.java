@@ -179,6 +179,17 @@ public final class CheckpointKeeper implements AutoCloseable {
         tell();
     }
 
+    /// {@return whether the store has checkpoints of this job or a later one}
+    public boolean hasFrom(long jobId) {
+        return store.hasFrom(jobId);
+    }
+
+    /// Moves the stored checkpoints of this job and all later ones into `target`.
+    public void setAside(long jobId, Path target) throws IOException {
+        returns.keySet().removeIf(job -> job >= jobId);
+        store.setAside(jobId, target);
+    }
+
     /// Hears the controller. Must come before the same message starts a worker.
     ///
     /// @param running workers that run here

@@ -4,6 +4,7 @@ import io.stoker.model.Cause;
 import io.stoker.model.CheckpointReport;
 import io.stoker.model.Order;
 import io.stoker.model.SaveReason;
+import io.stoker.model.Timeline.Fork;
 import io.stoker.model.WorkerExit;
 import java.util.List;
 
@@ -59,6 +60,9 @@ public sealed interface AgentAction {
     /// Remember the newest leader that was obeyed, across the agent's own death.
     record RememberTerm(String cluster, long term) implements AgentAction {}
 
+    /// Forget the workers beyond the fork, and then store the lineage.
+    record RememberFiles(AgentInput.Files files) implements AgentAction {}
+
     /// Remember a GPU fault until the controller has seen the report.
     record RememberFault(Message.GpuFault fault) implements AgentAction {}
 
@@ -96,6 +100,16 @@ public sealed interface AgentAction {
 
     /// What an agent says to its controller.
     sealed interface Message {
+
+        /// {@return whether this reports on a worker beyond the fork}
+        default boolean beyond(Fork fork) {
+            return switch (this) {
+                case Started one -> one.key().beyond(fork);
+                case Exited one -> one.key().beyond(fork);
+                case Checkpoint one -> one.key().beyond(fork);
+                default -> false;
+            };
+        }
 
         /// Who I am and who runs here.
         ///

@@ -197,7 +197,10 @@ public final class AgentCore {
             out.add(new AgentAction.RememberTerm(fence.cluster(), fence.term()));
         }
         if (heard.word() instanceof AgentInput.Registered registered) {
-            registered(now, registered, fence.cluster().equals(before.cluster()));
+            registered(
+                    now,
+                    registered,
+                    fence.cluster().equals(before.cluster()) && !registered.files().diverged());
         } else {
             take(now, heard.word());
         }
@@ -316,6 +319,8 @@ public final class AgentCore {
     private void registered(long now, AgentInput.Registered registered, boolean sameCluster) {
         setLink(Link.REGISTERED);
         fruitless = 0;
+        workers.forget(registered.files().fork());
+        out.add(new AgentAction.RememberFiles(registered.files()));
         controllers.found(registered.controllers());
         heartbeatMillis =
                 registered.heartbeatMillis() > 0

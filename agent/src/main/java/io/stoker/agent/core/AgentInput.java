@@ -4,6 +4,7 @@ import io.stoker.model.Cause;
 import io.stoker.model.CheckpointReport;
 import io.stoker.model.Order;
 import io.stoker.model.SaveReason;
+import io.stoker.model.Timeline.Fork;
 import io.stoker.model.WorkerExit;
 import java.util.List;
 
@@ -34,10 +35,29 @@ public sealed interface AgentInput {
             long heartbeatMillis,
             String cluster,
             List<String> controllers,
-            int featureLevel)
+            int featureLevel,
+            Files files)
             implements AgentInput {
         public Registered {
             controllers = List.copyOf(controllers);
+        }
+
+        /// By a controller before feature level 8.
+        public Registered(
+                int nodeId,
+                long leaseMillis,
+                long heartbeatMillis,
+                String cluster,
+                List<String> controllers,
+                int featureLevel) {
+            this(
+                    nodeId,
+                    leaseMillis,
+                    heartbeatMillis,
+                    cluster,
+                    controllers,
+                    featureLevel,
+                    new Files(false, false, Fork.NONE, ""));
         }
 
         /// By a controller before feature level 3.
@@ -55,6 +75,15 @@ public sealed interface AgentInput {
             this(nodeId, leaseMillis, heartbeatMillis, "", List.of());
         }
     }
+
+    /// The controller's verdict on the agent's directory.
+    ///
+    /// @param newTimeline whether the directory was last used in another timeline; after a return
+    ///   to an older copy of the journal, terms are lower than they were there
+    /// @param diverged whether the journal lacks that timeline
+    /// @param fork what lies beyond it is forgotten
+    /// @param lineage the text to send with the next registration
+    record Files(boolean newTimeline, boolean diverged, Fork fork, String lineage) {}
 
     /// The controller did not take the registration.
     ///
@@ -99,7 +128,8 @@ public sealed interface AgentInput {
     }
 
     /// The controller takes the registration only after these workers are gone.
-    record StopStrays(String cluster, List<WorkerKey> workers) implements AgentInput {}
+    record StopStrays(String cluster, List<WorkerKey> workers, boolean newTimeline)
+            implements AgentInput {}
 
     /// The leader tells this node its witnesses.
     record WitnessesAssigned(Order.AssignWitnesses order) implements AgentInput {}

@@ -19,8 +19,10 @@ record Fence(String cluster, long term) {
     boolean lets(Heard heard) {
         return heard.term() >= term
                 || heard.word() instanceof Refused
-                || (heard.word() instanceof Registered one && elsewhere(one.cluster()))
-                || (heard.word() instanceof AgentInput.StopStrays two && elsewhere(two.cluster()));
+                || (heard.word() instanceof Registered one
+                        && (one.files().newTimeline() || elsewhere(one.cluster())))
+                || (heard.word() instanceof AgentInput.StopStrays two
+                        && (two.newTimeline() || elsewhere(two.cluster())));
     }
 
     /// {@return the fence after something was said that counts}

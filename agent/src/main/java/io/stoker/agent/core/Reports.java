@@ -1,6 +1,7 @@
 package io.stoker.agent.core;
 
 import io.stoker.agent.core.AgentAction.Message;
+import io.stoker.model.Timeline.Fork;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
@@ -24,6 +25,10 @@ final class Reports {
 
     boolean seen(long report) {
         return pending.remove(report) != null;
+    }
+
+    void forget(Fork fork) {
+        pending.values().removeIf(one -> one.message().beyond(fork));
     }
 
     boolean isEmpty() {

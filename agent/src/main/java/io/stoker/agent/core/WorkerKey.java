@@ -1,11 +1,17 @@
 package io.stoker.agent.core;
 
+import io.stoker.model.Timeline.Fork;
 /// Which worker: everything an agent does or says about one carries these three.
 ///
 /// @param jobId the job
 /// @param epoch the attempt's epoch
 /// @param rank the rank in the gang
 public record WorkerKey(long jobId, long epoch, int rank) implements Comparable<WorkerKey> {
+
+    /// {@return whether these numbers mean another worker after the fork}
+    public boolean beyond(Fork fork) {
+        return fork.excludes(jobId, epoch);
+    }
 
     /// {@return the name of its directory}
     public String directoryName() {

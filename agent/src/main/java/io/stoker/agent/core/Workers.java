@@ -9,6 +9,7 @@ import io.stoker.model.JobSpec;
 import io.stoker.model.LostAfter;
 import io.stoker.model.Order;
 import io.stoker.model.SaveReason;
+import io.stoker.model.Timeline.Fork;
 import io.stoker.model.WorkerExit;
 import io.stoker.model.Workload;
 import java.util.LinkedHashSet;
@@ -56,6 +57,16 @@ final class Workers {
 
     boolean isEmpty() {
         return workers.isEmpty();
+    }
+
+    /// Forgets ended workers whose numbers the cluster hands out again.
+    void forget(Fork fork) {
+        ends.oldestFirst().keySet().removeIf(key -> key.beyond(fork));
+        newestEpochs
+                .oldestFirst()
+                .entrySet()
+                .removeIf(job -> fork.excludes(job.getKey(), job.getValue()));
+        out.reports.forget(fork);
     }
 
     boolean has(WorkerKey key) {

@@ -6,6 +6,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 
 /// The newest values of each worker, on their way to the controller: each is handed over once, and
 /// all of them again when the controller may have forgotten them. Soft state. Safe for use by
@@ -64,6 +65,11 @@ public final class ProgressBoard {
         if (values != null) {
             values.gone = true;
         }
+    }
+
+    /// Drops the values of workers whose numbers the cluster hands out again.
+    public synchronized void drop(Predicate<WorkerKey> foreign) {
+        workers.keySet().removeIf(foreign);
     }
 
     /// {@return what is new since the last call}

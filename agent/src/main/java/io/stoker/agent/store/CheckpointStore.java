@@ -85,6 +85,16 @@ public final class CheckpointStore {
         return shelves.kept(jobId);
     }
 
+    /// {@return whether there are checkpoints of this job or a later one}
+    public boolean hasFrom(long jobId) {
+        return !shelves.jobs().tailSet(jobId).isEmpty();
+    }
+
+    /// Moves the checkpoints of this job and all later ones into `target`, which is then a store.
+    public void setAside(long jobId, Path target) throws IOException {
+        shelves.setAside(jobId, target);
+    }
+
     /// {@return the checkpoints of jobs that may still need them}
     public List<Kept> wanted() {
         return shelves.all().stream()

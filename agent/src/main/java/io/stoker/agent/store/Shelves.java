@@ -201,6 +201,31 @@ final class Shelves {
         }
     }
 
+    /// Waits for those who use the jobs' directories.
+    void setAside(long firstJobId, Path target) throws IOException {
+        for (Path place : list(directory)) {
+            long jobId = Long.parseLong(String.valueOf(place.getFileName()));
+            if (jobId < firstJobId) {
+                continue;
+            }
+            long stamp = lock(jobId).writeLock();
+            try {
+                if (Files.isDirectory(place)) {
+                    Files.move(
+                            place, Files.createDirectories(target).resolve(Long.toString(jobId)));
+                }
+                for (Kept one : kept(jobId)) {
+                    kept.remove(one.id());
+                    signatures.remove(one.id());
+                }
+                endedAt.remove(jobId);
+                usedBytes.remove(jobId);
+            } finally {
+                lock(jobId).unlockWrite(stamp);
+            }
+        }
+    }
+
     private void tidy(long jobId, List<Kept> rest) throws IOException {
         if (rest.isEmpty()) {
             deleteAll(jobId);

@@ -39,6 +39,9 @@ public enum PlantedBug {
     EPOCH_REUSED(
             "epochs begin anew after a snapshot",
             gives("control.state.StateRestorer", "restore", "nextEpoch", 1L)),
+    OWN_FILES_SET_ASIDE(
+            "a node is told to set aside the files of its own cluster",
+            gives("control.replica.Lineage", "fork", "nextEpoch", 1L)),
     LEASE_CUT_SHORT(
             "a node is given up before its lease is over",
             gives("control.loop.LeaseLoop", "wake", "leaseMillis", 4_000L)),

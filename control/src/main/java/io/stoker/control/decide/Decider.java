@@ -15,6 +15,7 @@ import io.stoker.model.RecoveryCommand.RecoverJob;
 import io.stoker.model.Rejection;
 import io.stoker.model.RightSizeCommand;
 import io.stoker.model.ServiceCommand;
+import io.stoker.model.Timeline;
 import io.stoker.scheduler.network.Weights;
 import io.stoker.scheduler.state.Policies;
 import java.util.List;
@@ -73,6 +74,7 @@ public final class Decider {
             case Command.RevokeToken c -> AccessDecisions.revoke(state, c);
             case Command.SetSigningKey c -> AccessDecisions.setKey(state, c);
             case Command.RaiseFeatureLevel c -> raise(state, c);
+            case Command.StartTimeline c -> startTimeline(state, c);
             case Command.DeleteSchedule c -> ScheduleDecisions.delete(state, c);
             case Command.RunSchedule c -> ScheduleDecisions.run(state, c);
             case Command.CreateReservation c -> ReservationDecisions.create(state, c);
@@ -158,6 +160,15 @@ public final class Decider {
 
     static Rejection unknownPolicy(String field, String name, List<String> known) {
         return new Rejection.UnknownPolicy(field, name, String.join(", ", known));
+    }
+
+    private static Decision startTimeline(ClusterState state, Command.StartTimeline c) {
+        if (state.timelines().currentId() != c.follows()) {
+            return Decision.nothing("another timeline has started since");
+        }
+        long number = state.timelines().current().map(Timeline::number).orElse(0L) + 1;
+        var start = new Timeline.Fork(state.nextJobId(), state.nextEpoch());
+        return Decision.done(new Event.TimelineStarted(new Timeline(number, c.id(), start)));
     }
 
     private static Decision raise(ClusterState state, Command.RaiseFeatureLevel c) {

@@ -6,6 +6,7 @@ import io.stoker.control.loop.Strays;
 import io.stoker.control.node.Registration;
 import io.stoker.control.repair.Repairs;
 import io.stoker.control.state.ClusterState;
+import io.stoker.control.state.Node;
 import io.stoker.model.Command;
 import io.stoker.model.FaultKind;
 import io.stoker.model.FaultReport;
@@ -16,9 +17,12 @@ import io.stoker.model.NodeSpec;
 import io.stoker.model.NodeState;
 import io.stoker.model.Order;
 import io.stoker.model.RunningWorker;
+import io.stoker.model.Timeline.Fork;
 import io.stoker.model.health.NodeCheck;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
 
@@ -38,13 +42,24 @@ public final class AgentProtocol {
     ///
     /// @param running all workers that the agent knows
     /// @param live those of them that still run; empty for agents that do not say
+    /// @param files empty for agents that do not say
     public record Hello(
             NodeSpec spec,
             String incarnation,
             long number,
             List<RunningWorker> running,
             List<RunningWorker> live,
-            boolean usesWitnesses) {}
+            boolean usesWitnesses,
+            Optional<Lineage.Claim> files) {}
+
+    /// Where the numbers in an agent's directory and in its output folder lose their meaning.
+    private record Forks(Fork own, Fork outputs) {
+        static final Forks NONE = new Forks(Fork.NONE, Fork.NONE);
+
+        boolean excludes(RunningWorker worker) {
+            return own.excludes(worker.jobId(), worker.epoch());
+        }
+    }
 
     /// The controller, as one stream uses it.
     public interface Controller {
@@ -67,9 +82,11 @@ public final class AgentProtocol {
     /// The messages to the agent.
     public interface Agent {
         /// {@return false when the stream has ended meanwhile}
-        boolean registered(int nodeId, NodeSpec spec);
+        boolean registered(int nodeId, NodeSpec spec, Lineage.Verdict own, Lineage.Verdict outputs);
 
-        void stopStrays(List<RunningWorker> strays);
+        /// @param newTimeline the agent then obeys a lower term too, so the host sends this only
+        ///   after a majority has confirmed this leader
+        void stopStrays(List<RunningWorker> strays, boolean newTimeline);
 
         void reportSeen(long number, Outcome outcome);
 
@@ -101,38 +118,54 @@ public final class AgentProtocol {
     public void register(Hello hello) {
         if (!controller.leading()) {
             findLeader(hello);
-        } else if (hello.live().isEmpty() && !GpuVariants.any(hello.spec())) {
-            propose(hello, hello.spec());
         } else {
-            controller.read(state -> {
-                NodeSpec spec = GpuVariants.accepted(hello.spec(), state);
-                List<RunningWorker> strays =
-                        Strays.among(hello.live(), spec, hello.incarnation(), state);
-                if (strays.isEmpty() || !controller.leading()) {
-                    propose(hello, spec);
-                } else {
-                    agent.stopStrays(strays);
-                }
-            });
+            controller.read(state -> register(hello, state));
         }
+    }
+
+    private void register(Hello hello, ClusterState state) {
+        NodeSpec spec = GpuVariants.accepted(hello.spec(), state);
+        Forks forks = hello.files().map(claim -> forks(claim, hello, state)).orElse(Forks.NONE);
+        Set<RunningWorker> strays =
+                new LinkedHashSet<>(Strays.among(hello.live(), spec, hello.incarnation(), state));
+        hello.live().stream().filter(forks::excludes).forEach(strays::add);
+        if (!strays.isEmpty() && controller.leading()) {
+            agent.stopStrays(
+                    List.copyOf(strays),
+                    hello.files().filter(claim -> claim.own().outdated(state)).isPresent());
+            return;
+        }
+        propose(hello, spec, forks);
+    }
+
+    private static Forks forks(Lineage.Claim claim, Hello hello, ClusterState state) {
+        boolean member =
+                state.knownNode(hello.spec().name()) instanceof Node node
+                        && Registration.read(node.incarnation())
+                                .sameLife(new Registration(hello.incarnation(), 0));
+        return new Forks(
+                claim.own().fork(state, claim.otherCluster(), member),
+                claim.outputs().sharedFork(state, member));
     }
 
     private void findLeader(Hello hello) {
         controller.findLeader(LEADER_TIMEOUT_MILLIS, () -> register(hello), this::redirect);
     }
 
-    private void propose(Hello hello, NodeSpec spec) {
+    private void propose(Hello hello, NodeSpec spec, Forks forks) {
+        List<RunningWorker> running =
+                hello.running().stream().filter(worker -> !forks.excludes(worker)).toList();
         controller.propose(
                 at ->
                         new Command.RegisterNode(
-                                at, spec, hello.incarnation(), hello.running(), hello.number()),
+                                at, spec, hello.incarnation(), running, hello.number()),
                 (outcome, failure) -> {
                     // The entry may have been in flight when another controller took over.
                     if (outcome instanceof Outcome.NotLeader
                             || failure == null && !controller.leading()) {
                         findLeader(hello);
                     } else if (outcome instanceof Outcome.Done done) {
-                        registered(hello, (int) done.subject());
+                        answer(hello, (int) done.subject(), forks);
                     } else {
                         agent.refuse(
                                 "not_registered",
@@ -144,10 +177,47 @@ public final class AgentProtocol {
                 });
     }
 
-    private void registered(Hello hello, int id) {
+    /// Reads the state again: the current timeline may have started after the first read.
+    private void answer(Hello hello, int id, Forks forks) {
+        if (hello.files().isEmpty()) {
+            registered(hello, id, Lineage.Verdict.NONE, Lineage.Verdict.NONE);
+            return;
+        }
+        Lineage.Claim claim = hello.files().get();
+        controller.read(state -> {
+            if (!controller.leading()) {
+                findLeader(hello);
+            } else if (state.featureLevel() >= FeatureLevel.RULES
+                    && state.timelines().current().isEmpty()) {
+                startFirstTimeline(hello, () -> answer(hello, id, forks));
+            } else {
+                registered(
+                        hello,
+                        id,
+                        claim.own().verdict(state, forks.own()),
+                        claim.outputs().verdict(state, forks.outputs()));
+            }
+        });
+    }
+
+    /// For a cluster that has reached the feature level since its leader started.
+    private void startFirstTimeline(Hello hello, Runnable then) {
+        long unique = hello.incarnation().hashCode() + 31 * hello.number();
+        controller.propose(
+                at -> new Command.StartTimeline(at, (at << 20 ^ unique) | 1, 0),
+                (outcome, failure) -> {
+                    if (outcome == null || outcome instanceof Outcome.Refused) {
+                        agent.refuse("not_registered", "no timeline could start: " + failure, "");
+                    } else {
+                        then.run();
+                    }
+                });
+    }
+
+    private void registered(Hello hello, int id, Lineage.Verdict own, Lineage.Verdict outputs) {
         registration = new Registration(hello.incarnation(), hello.number()).text();
         nodeId = id;
-        if (agent.registered(id, hello.spec())) {
+        if (agent.registered(id, hello.spec(), own, outputs)) {
             controller.tell(new Input.Connected(id));
             if (hello.usesWitnesses()) {
                 controller.tell(new Input.WitnessReady(id));

@@ -14,6 +14,7 @@ import io.stoker.control.scale.ScalingStatus;
 import io.stoker.control.state.ClusterState;
 import io.stoker.control.state.StateRestorer;
 import io.stoker.model.Command;
+import io.stoker.model.FeatureLevel;
 import io.stoker.model.StateImage;
 import java.util.ArrayDeque;
 import java.util.LinkedHashMap;
@@ -51,6 +52,9 @@ public final class ControllerCore {
         /// {@return whether the cluster has other controllers}
         boolean hasPeers();
 
+        /// {@return a number other than 0 that no other timeline of any journal has}
+        long newTimelineId();
+
         /// Planning has failed and pauses for [#PLANNING_PAUSE_MILLIS].
         void planningFailed(PlanningFailure bug);
     }
@@ -65,6 +69,10 @@ public final class ControllerCore {
     private Brain brain;
     private SteadyClock clock;
     private long term;
+
+    /// The journal can only have been replaced while no controller ran, so once is enough.
+    private boolean startedTimeline;
+
     private long ledUntilAt;
     private long quietUntil;
     private long wakeAt = Long.MAX_VALUE;
@@ -160,7 +168,8 @@ public final class ControllerCore {
     }
 
     public void lead(long electedIn) {
-        if (brain.leading()) {
+        boolean led = brain.leading();
+        if (led) {
             ledUntilAt = clock.now();
         }
         // Nothing rests on what a follower's clock showed, which may have been far ahead.
@@ -169,6 +178,15 @@ public final class ControllerCore {
         clock.notBefore(Math.max(ledUntilAt, brain.state().lastAt()));
         term = electedIn;
         tell(clock.now(), new Input.Lead(term, host.hasPeers()));
+        // Agents learn the timeline when they register, so none may be registered now.
+        if (!led && !startedTimeline && state().featureLevel() >= FeatureLevel.RULES) {
+            long now = clock.now();
+            request(
+                    now,
+                    new Command.StartTimeline(
+                            now, host.newTimelineId(), state().timelines().currentId()),
+                    (outcome, _) -> startedTimeline |= outcome instanceof Outcome.Done);
+        }
     }
 
     /// Stops leading. Requests that never reached the journal may go to the new leader; the others

@@ -96,6 +96,7 @@ public final class ClusterState {
     final Ledger.Rates rates = new Ledger.Rates();
     final LeaseTable.Foreign foreign = new LeaseTable.Foreign();
     final SuspendedNodes suspended = new SuspendedNodes();
+    final Timelines timelines = new Timelines();
 
     /// Not part of the state: forks and simulations have none.
     transient @Nullable Accountant accountant;
@@ -115,7 +116,8 @@ public final class ClusterState {
                     faultHistories,
                     rates,
                     foreign,
-                    suspended);
+                    suspended,
+                    timelines);
 
     Optional<SigningKey> signingKey = Optional.empty();
     int featureLevel = FeatureLevel.FIRST;
@@ -472,6 +474,10 @@ public final class ClusterState {
 
     public Waits waits() {
         return waits;
+    }
+
+    public Timelines timelines() {
+        return timelines;
     }
 
     public long nextEpoch() {

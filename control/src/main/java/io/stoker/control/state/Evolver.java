@@ -224,6 +224,7 @@ public final class Evolver {
             case Event.TokenCreated e -> state.tokens.put(e.token().id(), e.token());
             case Event.TokenRevoked e -> state.tokens.remove(e.id());
             case Event.SigningKeySet e -> state.signingKey = Optional.of(e.key());
+            case Event.TimelineStarted e -> state.timelines.store(state, e.timeline());
             case Event.FeatureLevelRaised e -> state.setFeatureLevel(e.level());
             case Event.ReservationEvent e -> state.reservations.evolve(state, e);
             case Event.GeneratorChanged e -> state.generator = e.generator();

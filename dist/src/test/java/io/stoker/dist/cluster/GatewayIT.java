@@ -51,8 +51,14 @@ class GatewayIT {
     @TempDir private Path folder;
 
     @AfterEach
-    void close() {
+    void close() throws IOException {
         http.shutdownNow();
+        // A worker writes its exit code into the folder that JUnit deletes next.
+        Files.deleteIfExists(folder.resolve("web.yaml"));
+        String mark = "stoker-worker " + folder;
+        await(() ->
+                ProcessHandle.allProcesses()
+                        .noneMatch(one -> one.info().commandLine().orElse("").contains(mark)));
     }
 
     private StokerClient client(LiveProcess up) {

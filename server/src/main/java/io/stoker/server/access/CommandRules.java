@@ -126,6 +126,7 @@ final class CommandRules {
                     Command.RunSchedule _,
                     Command.TurnReservation _,
                     Command.SetSigningKey _,
+                    Command.StartTimeline _,
                     Command.RaiseFeatureLevel _ ->
                     throw new NotAllowedException("only the cluster itself says such a thing");
         }

@@ -5,6 +5,7 @@ import io.grpc.stub.StreamObserver;
 import io.stoker.control.Input;
 import io.stoker.control.Outcome;
 import io.stoker.control.replica.AgentProtocol;
+import io.stoker.control.replica.Lineage;
 import io.stoker.model.CheckpointReport;
 import io.stoker.model.Command;
 import io.stoker.model.FaultReport;
@@ -29,6 +30,8 @@ import io.stoker.protocol.proto.CheckpointSeen;
 import io.stoker.protocol.proto.CheckpointsKept;
 import io.stoker.protocol.proto.EndedJobs;
 import io.stoker.protocol.proto.FaultSeen;
+import io.stoker.protocol.proto.FileClaim;
+import io.stoker.protocol.proto.FileVerdict;
 import io.stoker.protocol.proto.FromAgent;
 import io.stoker.protocol.proto.Heartbeat;
 import io.stoker.protocol.proto.HeartbeatSeen;
@@ -83,7 +86,8 @@ final class AgentSession implements StreamObserver<FromAgent> {
     private volatile Revocations told = Revocations.NONE;
     private volatile boolean pullsImages;
 
-    /// Whether the agent lacks capabilities that its registration could not name yet.
+    /// Whether the registration came before feature level 8, and so could not name the
+    /// capabilities that the agent lacks, or give it a timeline.
     private volatile boolean unmarked;
 
     private boolean ended;
@@ -174,7 +178,31 @@ final class AgentSession implements StreamObserver<FromAgent> {
                         message.getNumber(),
                         running,
                         live,
-                        current));
+                        current,
+                        files(message)));
+    }
+
+    private Optional<Lineage.Claim> files(Register message) {
+        if (!message.hasFiles()) {
+            endpoint.olderAgentSeen = true;
+            return Optional.empty();
+        }
+        FileClaim claim = message.getFiles();
+        return Optional.of(
+                new Lineage.Claim(
+                        !claim.getCluster().isEmpty()
+                                && !claim.getCluster().equals(endpoint.cluster()),
+                        Lineage.parse(claim.getLineage()),
+                        Lineage.parse(endpoint.olderAgentSeen ? "" : claim.getOutputsLineage())));
+    }
+
+    private static FileVerdict.Builder encode(Lineage.Verdict verdict) {
+        return FileVerdict.newBuilder()
+                .setFirstJobId(verdict.fork().jobId())
+                .setFirstEpoch(verdict.fork().epoch())
+                .setLineage(verdict.lineage())
+                .setNewTimeline(verdict.newTimeline())
+                .setDiverged(verdict.diverged());
     }
 
     private boolean knowsCapabilities() {
@@ -221,7 +249,16 @@ final class AgentSession implements StreamObserver<FromAgent> {
     /// Encodes what the protocol has decided.
     private final class Outbound implements AgentProtocol.Agent {
         @Override
-        public boolean registered(int id, NodeSpec spec) {
+        public boolean registered(
+                int id, NodeSpec spec, Lineage.Verdict own, Lineage.Verdict outputs) {
+            unmarked |= !own.equals(Lineage.Verdict.NONE) && own.lineage().isEmpty();
+            if (own.diverged()) {
+                LOG.warn(
+                        "node {} comes from another cluster or a newer journal; it moves its files"
+                                + " of jobs from {} on into the folder set-aside",
+                        spec.name(),
+                        own.fork().jobId());
+            }
             ByteString key = Seal.newKey();
             seal = Optional.of(new Seal(id, key));
             toldControllers = endpoint.controllers();
@@ -235,6 +272,8 @@ final class AgentSession implements StreamObserver<FromAgent> {
                                             .setPeerSecret(endpoint.peerSecret())
                                             .setCluster(endpoint.cluster())
                                             .setSealKey(key)
+                                            .setFiles(encode(own))
+                                            .setOutputs(encode(outputs))
                                             .setFeatureLevel(FeatureLevel.NEWEST)
                                             .addAllControllers(toldControllers))
                             .build());
@@ -254,10 +293,16 @@ final class AgentSession implements StreamObserver<FromAgent> {
         }
 
         @Override
-        public void stopStrays(List<RunningWorker> strays) {
+        public void stopStrays(List<RunningWorker> strays, boolean newTimeline) {
             var stop = StopStrays.newBuilder().setCluster(endpoint.cluster());
             strays.forEach(one -> stop.addWorkers(WordsCodec.encode(one)));
-            send(ToAgent.newBuilder().setStopStrays(stop).build());
+            ToAgent message =
+                    ToAgent.newBuilder().setStopStrays(stop.setNewTimeline(newTimeline)).build();
+            if (newTimeline) {
+                endpoint.proof().then(() -> send(message));
+            } else {
+                send(message);
+            }
         }
 
         @Override

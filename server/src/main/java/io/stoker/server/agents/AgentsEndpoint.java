@@ -86,6 +86,10 @@ public final class AgentsEndpoint extends AgentsGrpc.AgentsImplBase
     private volatile List<String> controllers = List.of();
     private volatile long lookedAt = System.nanoTime() - 2 * LOOK_NANOS;
 
+    /// Agents before feature level 8 note no timelines in a shared output folder. While one may
+    /// write there, the folder is adopted as it is.
+    volatile boolean olderAgentSeen;
+
     /// @param shell whom agents speak to
     /// @param heartbeatMillis how often agents shall speak
     /// @param aggregateFrom so many nodes of one block have an aggregator

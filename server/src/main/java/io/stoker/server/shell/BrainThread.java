@@ -22,6 +22,7 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -291,6 +292,11 @@ final class BrainThread {
     }
 
     private final class Host implements ControllerCore.Host {
+        @Override
+        public long newTimelineId() {
+            return UUID.randomUUID().getLeastSignificantBits();
+        }
+
         @Override
         public void append(List<Command> entry, long[] ids) {
             journal.append(entry, ids)

@@ -48,6 +48,11 @@ public final class LiveShell implements Controller, FleetInbox, AutoCloseable {
     private final InstantSource clock;
     private final Fleets fleets = new Fleets();
     private final BrainThread brain;
+    private boolean attached;
+
+    /// An election during the opening of the journal. It waits, because a leader appends at once.
+    private Optional<Message.Lead> earlyLead = Optional.empty();
+
     private final ViewStore views;
     private final Optional<History> history;
     private final LeaderLookout lookout;
@@ -71,8 +76,11 @@ public final class LiveShell implements Controller, FleetInbox, AutoCloseable {
     }
 
     /// Gives the shell the journal that it proposes to.
-    public void attach(JournalPort newJournal) {
+    public synchronized void attach(JournalPort newJournal) {
         brain.journal = newJournal;
+        attached = true;
+        earlyLead.ifPresent(brain::post);
+        earlyLead = Optional.empty();
     }
 
     /// Sets where the state before a command comes from, should that command throw.
@@ -134,8 +142,13 @@ public final class LiveShell implements Controller, FleetInbox, AutoCloseable {
     /// This controller leads from now on, or no longer.
     ///
     /// @param electedIn the term in which it was elected; a later leader has a higher one
-    public void leading(boolean leads, long electedIn) {
-        brain.post(new Message.Lead(leads, electedIn));
+    public synchronized void leading(boolean leads, long electedIn) {
+        var lead = new Message.Lead(leads, electedIn);
+        if (attached) {
+            brain.post(lead);
+        } else {
+            earlyLead = Optional.of(lead);
+        }
     }
 
     /// {@return the term in which this controller leads, 0 while it does not}

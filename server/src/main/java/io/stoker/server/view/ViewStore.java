@@ -82,7 +82,7 @@ public final class ViewStore implements Views {
 
     /// Takes one event. It is shown with the next [#flush], as is what it changed.
     public void publish(long atIndex, long at, Event event, ClusterState state) {
-        if (event instanceof ServiceEvent.LoadRecorded) {
+        if (event instanceof ServiceEvent.LoadRecorded || event instanceof Event.TimelineStarted) {
             return;
         }
         shown.touch(event, state);

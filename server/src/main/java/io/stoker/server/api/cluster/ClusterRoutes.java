@@ -96,6 +96,8 @@ public final class ClusterRoutes implements ResourceApi {
 
     private static EventText describe(Event.ClusterEvent event) {
         return switch (event) {
+            case Event.TimelineStarted e ->
+                    EventText.of("the journal is in timeline %d", e.timeline().number());
             case Event.FeatureLevelRaised e ->
                     EventText.of("all controllers understand feature level %d", e.level())
                             .with("level", e.level());

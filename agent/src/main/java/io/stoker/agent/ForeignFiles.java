@@ -1,0 +1,200 @@
+package io.stoker.agent;
+
+import io.stoker.agent.checkpoints.CheckpointKeeper;
+import io.stoker.agent.workdir.Directories;
+import io.stoker.model.Timeline.Fork;
+import io.stoker.model.edge.AtomicFile;
+import io.stoker.model.edge.SmallFile;
+import io.stoker.protocol.proto.FileVerdict;
+import io.stoker.protocol.proto.Register;
+import io.stoker.protocol.proto.Registered;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.channels.FileLock;
+import java.nio.channels.OverlappingFileLockException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Sets aside the files of jobs that the cluster does not know under their numbers: those of
+/// another cluster, or of the time after a backup or copy to which the controller has returned.
+/// Otherwise a new job would get an old one's result, log or checkpoint.
+final class ForeignFiles {
+    private static final Logger LOG = LoggerFactory.getLogger(ForeignFiles.class);
+    private static final int MAX_LINEAGE_BYTES = 4_096;
+
+    /// A job's folder, a worker's folder, or the note of a job's `keepOutputs`.
+    private static final Pattern NUMBERED =
+            Pattern.compile("(?:\\.keep-)?(\\d{1,18})(?:\\.(\\d{1,18})\\.\\d+)?");
+
+    private final Path data;
+    private final Directories directories;
+    private final CheckpointKeeper checkpoints;
+    private final boolean sharesOutputs;
+    private volatile String lineage;
+    private boolean stored = true;
+    private volatile String sharedLineage = "";
+
+    ForeignFiles(Path data, Directories directories, CheckpointKeeper checkpoints) {
+        this.data = data;
+        this.directories = directories;
+        this.checkpoints = checkpoints;
+        this.sharesOutputs = !directories.outputs().equals(data.resolve("outputs"));
+        this.lineage = read(data.resolve("timelines"));
+    }
+
+    /// Adds to a registration in which timelines the folders were used.
+    void describe(Register.Builder register, String cluster) {
+        if (sharesOutputs) {
+            sharedLineage = read(sharedFile());
+        }
+        register.getFilesBuilder()
+                .setCluster(cluster)
+                .setLineage(lineage)
+                .setOutputsLineage(sharedLineage);
+    }
+
+    /// Moves the files. Must end before any order of the same stream is carried out.
+    ///
+    /// @param current whether the answer is that of the newest stream
+    /// @throws IOException when files remain that new jobs would find
+    void setAside(Registered answer, BooleanSupplier current) throws IOException {
+        if (answer.hasFiles()) {
+            synchronized (this) {
+                if (current.getAsBoolean()) {
+                    setAside(answer);
+                }
+            }
+        }
+    }
+
+    private void setAside(Registered answer) throws IOException {
+        Fork fork = Wire.fork(answer.getFiles());
+        List<Path> found = new ArrayList<>(beyond(directories.workers(), fork));
+        found.addAll(beyond(directories.checkpoints(), fork));
+        if (!sharesOutputs) {
+            found.addAll(beyond(directories.outputs(), fork));
+        }
+        if (!found.isEmpty() || checkpoints.hasFrom(fork.jobId())) {
+            Path target = move(found, data, fork);
+            checkpoints.setAside(fork.jobId(), target.resolve("checkpoint-store"));
+        }
+        if (sharesOutputs) {
+            setAsideShared(answer.getOutputs());
+        }
+    }
+
+    /// The first node that registers in a timeline does this for all that use the folder.
+    private void setAsideShared(FileVerdict verdict) throws IOException {
+        if (verdict.getLineage().equals(sharedLineage)) {
+            return;
+        }
+        Fork fork = Wire.fork(verdict);
+        try (FileChannel file =
+                        FileChannel.open(
+                                directories.outputs().resolve(".timelines.lock"),
+                                StandardOpenOption.CREATE,
+                                StandardOpenOption.WRITE);
+                FileLock _ = file.lock()) {
+            if (read(sharedFile()).equals(sharedLineage)) {
+                List<Path> found = beyond(directories.outputs(), fork);
+                if (!found.isEmpty()) {
+                    move(found, directories.outputs(), fork);
+                }
+                write(sharedFile(), verdict.getLineage());
+            }
+        } catch (IOException | OverlappingFileLockException failed) {
+            if (read(sharedFile()).equals(sharedLineage)) {
+                if (!beyond(directories.outputs(), fork).isEmpty()) {
+                    throw new IOException(directories.outputs() + ": " + failed, failed);
+                }
+                write(sharedFile(), verdict.getLineage());
+            }
+        }
+    }
+
+    /// Stores the lineage, after the agent's journal has forgotten what was set aside.
+    void remember(String next) {
+        if (!stored || !next.equals(lineage)) {
+            lineage = next;
+            stored = write(data.resolve("timelines"), next);
+        }
+    }
+
+    private Path sharedFile() {
+        return directories.outputs().resolve(".timelines");
+    }
+
+    private static List<Path> beyond(Path parent, Fork fork) throws IOException {
+        try (Stream<Path> entries = Files.list(parent)) {
+            return entries.filter(entry -> excluded(entry, fork)).toList();
+        }
+    }
+
+    private static boolean excluded(Path entry, Fork fork) {
+        Matcher name = NUMBERED.matcher(String.valueOf(entry.getFileName()));
+        return name.matches()
+                && fork.excludes(
+                        Long.parseLong(name.group(1)),
+                        name.group(2) == null ? 0 : Long.parseLong(name.group(2)));
+    }
+
+    /// {@return the new folder, which is closed to other accounts}
+    private static Path move(List<Path> entries, Path root, Fork fork) throws IOException {
+        Path target =
+                Files.createTempDirectory(
+                        Files.createDirectories(root.resolve("set-aside")),
+                        Instant.now().truncatedTo(ChronoUnit.SECONDS).toString().replace(":", "")
+                                + "-",
+                        PosixFilePermissions.asFileAttribute(
+                                PosixFilePermissions.fromString("rwx------")));
+        for (Path entry : entries) {
+            Path moved = target.resolve(root.relativize(entry));
+            Files.createDirectories(moved.resolveSibling(""));
+            Files.move(entry, moved);
+        }
+        LOG.warn(
+                "the controller is new, restored or an older copy, and numbers jobs from {} and"
+                        + " epochs from {} anew; the earlier files with these numbers are now in {},"
+                        + " where nothing deletes them",
+                fork.jobId(),
+                fork.epoch(),
+                target);
+        return target;
+    }
+
+    private static String read(Path file) {
+        try {
+            return SmallFile.regularText(file, MAX_LINEAGE_BYTES);
+        } catch (IOException missing) {
+            return "";
+        }
+    }
+
+    /// A folder without the file is adopted, while an outdated file would have newer work set
+    /// aside. So a file that cannot be replaced, as on a full disk, is deleted.
+    private static boolean write(Path file, String text) {
+        try {
+            AtomicFile.of(file).writeDurably(text);
+            return true;
+        } catch (IOException failed) {
+            LOG.warn(
+                    "{} could not be written and is {}: {}",
+                    file,
+                    file.toFile().delete() ? "deleted" : "unchanged",
+                    failed.toString());
+            return false;
+        }
+    }
+}

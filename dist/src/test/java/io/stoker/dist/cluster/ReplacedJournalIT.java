@@ -1,0 +1,183 @@
+package io.stoker.dist.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.stoker.cli.config.Setting;
+import io.stoker.cli.config.Settings;
+import io.stoker.cli.config.SettingsLoader;
+import io.stoker.dist.Shell;
+import io.stoker.dist.assembly.AgentProcess;
+import io.stoker.dist.assembly.ClusterPlan;
+import io.stoker.dist.assembly.ClusterProcess;
+import io.stoker.protocol.net.FreePorts;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/// An agent keeps its directory while the controller gets a new, an older or a restored journal.
+@Timeout(240)
+class ReplacedJournalIT {
+    @TempDir private Path folder;
+    private Settings common;
+    private String url;
+
+    @BeforeEach
+    void chooseAddresses() {
+        common =
+                SettingsLoader.builtIn(TwoNodes.session(folder))
+                        .with(Setting.HTTP, FreePorts.nextAddress(), "test")
+                        .with(Setting.RAFT, FreePorts.nextAddress(), "test")
+                        .with(Setting.AGENTS, FreePorts.nextAddress(), "test")
+                        .with(Setting.INSECURE_LOOPBACK, "true", "test")
+                        .with(Setting.GPUS, "2", "test")
+                        .with(Setting.LEASE, "120s", "test");
+    }
+
+    @Test
+    void aNewClusterRunsItsJobsAndGetsNoOldFiles() throws Exception {
+        try (var _ = agent("n1")) {
+            try (var _ = controller("first")) {
+                leave("ended", 1);
+                run("submit -- sh -c", "echo $$ >%s/pid; echo stray; sleep 200".formatted(folder));
+                while (!shell().run("logs", "2").out().contains("stray")) {
+                    Thread.sleep(50);
+                }
+            }
+            try (var _ = controller("second")) {
+                leave("new", 1);
+                leave("newer", 2);
+            }
+        }
+        long stray = Long.parseLong(Files.readString(folder.resolve("pid")).strip());
+        assertThat(ProcessHandle.of(stray)).isEmpty();
+        assertThat(setAside("n1/agent")).contains("ended-log", "ended-output", "ended-saved", "stray");
+    }
+
+    @Test
+    void anOlderCopyKeepsWhatItKnowsEvenIfTheNodeReturnsLate() throws Exception {
+        try (var _ = agent("n1")) {
+            try (var _ = controller("c")) {
+                leave("kept", 1);
+            }
+            copy("c", "copy");
+            // Each start raises the term above the one that the copy will reach.
+            controller("c").close();
+            try (var _ = controller("c")) {
+                leave("lost", 2);
+            }
+        }
+        assertThat(folder.resolve("n1/agent/set-aside")).doesNotExist();
+
+        try (var _ = controller("copy")) {
+            submit("new");
+            try (var _ = agent("n1")) {
+                assertRan("new", 2);
+                assertThat(run("logs", "1")).contains("kept-log");
+            }
+        }
+        assertThat(setAside("n1/agent")).contains("lost-log", "lost-output").doesNotContain("kept");
+        assertThat(folder.resolve("n1/agent/outputs/1/file")).hasContent("kept-output");
+    }
+
+    @Test
+    void twoRestoresOfOneBackupShareNoOutputsOnASharedFolder() throws Exception {
+        common = common.with(Setting.NODE_OUTPUTS, folder + "/shared", "test");
+        try (var _ = agent("n1")) {
+            try (var _ = controller("c")) {
+                leave("kept", 1);
+                run("backup", "backup");
+                leave("later", 2);
+            }
+            run("restore backup --data-dir", "once");
+            try (var _ = controller("once")) {
+                leave("lost", 1002);
+            }
+        }
+        run("restore backup --data-dir", "twice");
+        try (var _ = controller("twice")) {
+            run("drain", "n1");
+            try (var _ = agent("n2")) {
+                leave("new", 1002);
+                try (var _ = agent("n1")) {
+                    run("drain", "n2");
+                    run("undrain", "n1");
+                    leave("newer", 1003);
+                }
+            }
+        }
+        assertThat(setAside("shared"))
+                .contains("later-output", "lost-output")
+                .doesNotContain("kept", "new");
+        assertThat(folder.resolve("shared/1002/file")).hasContent("new-output");
+    }
+
+    /// Runs a job that shows what it finds, and leaves a log, an output and a checkpoint file.
+    private void leave(String word, int job) {
+        submit(word);
+        assertRan(word, job);
+    }
+
+    private void submit(String word) {
+        run(
+                "submit -- sh -c",
+                ("cd $STOKER_OUTPUT_DIR; cat file $STOKER_CHECKPOINT_DIR/file 2>/dev/null;"
+                                + " echo %1$s-log; echo %1$s-output >file;"
+                                + " echo %1$s-saved >$STOKER_CHECKPOINT_DIR/file")
+                        .formatted(word));
+    }
+
+    private void assertRan(String word, int job) {
+        assertThat(run("logs -f", Integer.toString(job))).isEqualTo(word + "-log\n");
+    }
+
+    private String setAside(String root) throws IOException {
+        StringBuilder all = new StringBuilder();
+        try (Stream<Path> files = Files.walk(folder.resolve(root).resolve("set-aside"))) {
+            for (Path file : files.filter(Files::isRegularFile).toList()) {
+                all.append(Files.readString(file, StandardCharsets.ISO_8859_1));
+            }
+        }
+        return all.toString();
+    }
+
+    private void copy(String from, String to) throws IOException, InterruptedException {
+        Process copy = new ProcessBuilder("cp", "-a", from, to).directory(folder.toFile()).start();
+        assertThat(copy.waitFor()).isZero();
+    }
+
+    private AgentProcess agent(String name) {
+        return AgentProcess.start(
+                common.with(Setting.DATA_DIR, folder + "/" + name, "test")
+                        .with(Setting.NODE_NAME, name, "test"),
+                Optional.empty());
+    }
+
+    private ClusterProcess controller(String name) {
+        Path data = folder.resolve(name);
+        Settings settings = common.with(Setting.DATA_DIR, data.toString(), "test");
+        ClusterProcess cluster =
+                ClusterProcess.start(new ClusterPlan(settings, data, false, Optional.empty()));
+        url = cluster.url();
+        return cluster;
+    }
+
+    private Shell shell() {
+        return new Shell(folder).set("STOKER_SERVER", url);
+    }
+
+    private String run(String words, String last) {
+        Shell.Ran result =
+                shell().run(
+                                Stream.concat(Stream.of(words.split(" ")), Stream.of(last))
+                                        .toArray(String[]::new));
+        assertThat(result.code()).as(result.toString()).isZero();
+        return result.out();
+    }
+}
