@@ -32,7 +32,6 @@ import io.stoker.model.CheckpointReport;
 import io.stoker.model.NodeSpec;
 import io.stoker.model.Timeline.Fork;
 import io.stoker.model.WorkerExit;
-import io.stoker.protocol.MalformedException;
 import io.stoker.protocol.proto.CheckpointsKept;
 import io.stoker.protocol.proto.FromAgent;
 import io.stoker.protocol.proto.ToAgent;
@@ -42,7 +41,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ConcurrentHashMap;
@@ -189,7 +187,15 @@ public final class Agent implements AutoCloseable {
                         this::say);
         this.lease = new LeaseShell(directory.path(), config.address(), this::tell);
         this.pulls = host.pulls(config, directories);
-        this.link = new Link(config, callable, new StreamEars());
+        this.link =
+                new Link(
+                        config,
+                        callable,
+                        new ControllerMessages(
+                                foreignFiles,
+                                this::serve,
+                                this::stream,
+                                (input, stream) -> heard.add(new Heard(stream, input))));
         this.launches =
                 new Launches(
                         spec.gpus(),
@@ -390,7 +396,8 @@ public final class Agent implements AutoCloseable {
             case AgentAction.CloseStream close -> link.close(close.reason());
             case AgentAction.Say(var message) -> {
                 if (lease.maySay(message)) {
-                    link.send(withFiles(Wire.encode(message, speaker, vitals, progress, processes)));
+                    FromAgent encoded = Wire.encode(message, speaker, vitals, progress, processes);
+                    link.send(foreignFiles.describe(encoded, journal.cluster()));
                 }
             }
             case AgentAction.RememberFiles(var files) -> foreignFiles.remember(files.lineage());
@@ -434,13 +441,13 @@ public final class Agent implements AutoCloseable {
         }
     }
 
-    private FromAgent withFiles(FromAgent message) {
-        if (!message.hasRegister()) {
-            return message;
-        }
-        FromAgent.Builder more = message.toBuilder();
-        foreignFiles.describe(more.getRegisterBuilder(), journal.cluster());
-        return more.build();
+    private boolean serve(ToAgent message) {
+        checkpoints.heard(message, running);
+        return requests.serve(message);
+    }
+
+    private long stream() {
+        return link.stream();
     }
 
     private void forget(Fork fork) {
@@ -583,43 +590,6 @@ public final class Agent implements AutoCloseable {
             voices.end(key);
             cgroups.release(key.directoryName());
             launches.ended(key, () -> tell(new AgentInput.WorkerDown(key, exit)));
-        }
-    }
-
-    /// Hears the controller.
-    private final class StreamEars implements Link.Hearer {
-        /// The stream whose orders do not count, because files of other jobs are in their way.
-        private volatile long refused = ANY_STREAM;
-
-        @Override
-        public void heard(long stream, ToAgent message) {
-            try {
-                foreignFiles.setAside(message.getRegistered(), () -> stream == link.stream());
-            } catch (IOException failed) {
-                refused = stream;
-                String why =
-                        "files of an earlier cluster or journal cannot be set aside (%s); move them by hand"
-                                .formatted(failed);
-                heard.add(new Heard(stream, new AgentInput.Refused("foreign_files", why)));
-            }
-            if (stream == refused) {
-                return;
-            }
-            if (requests.serve(message)) {
-                return;
-            }
-            checkpoints.heard(message, running);
-            try {
-                Optional<AgentInput> input = Wire.decode(message);
-                input.ifPresent(known -> heard.add(new Heard(stream, known)));
-            } catch (MalformedException malformed) {
-                LOG.error("an order that makes no sense is ignored: {}", malformed.getMessage());
-            }
-        }
-
-        @Override
-        public void ended(long stream, String reason) {
-            heard.add(new Heard(stream, new AgentInput.Disconnected(reason)));
         }
     }
 }

@@ -6,7 +6,7 @@ import io.stoker.model.Timeline.Fork;
 import io.stoker.model.edge.AtomicFile;
 import io.stoker.model.edge.SmallFile;
 import io.stoker.protocol.proto.FileVerdict;
-import io.stoker.protocol.proto.Register;
+import io.stoker.protocol.proto.FromAgent;
 import io.stoker.protocol.proto.Registered;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -55,14 +55,21 @@ final class ForeignFiles {
     }
 
     /// Adds to a registration in which timelines the folders were used.
-    void describe(Register.Builder register, String cluster) {
+    FromAgent describe(FromAgent message, String cluster) {
+        if (!message.hasRegister()) {
+            return message;
+        }
         if (sharesOutputs) {
             sharedLineage = read(sharedFile());
         }
-        register.getFilesBuilder()
+        FromAgent.Builder described = message.toBuilder();
+        described
+                .getRegisterBuilder()
+                .getFilesBuilder()
                 .setCluster(cluster)
                 .setLineage(lineage)
                 .setOutputsLineage(sharedLineage);
+        return described.build();
     }
 
     /// Moves the files. Must end before any order of the same stream is carried out.

@@ -6,8 +6,6 @@ import io.stoker.control.Input;
 import io.stoker.control.Outcome;
 import io.stoker.control.replica.AgentProtocol;
 import io.stoker.control.replica.Lineage;
-import io.stoker.model.CheckpointReport;
-import io.stoker.model.Command;
 import io.stoker.model.FaultReport;
 import io.stoker.model.FeatureLevel;
 import io.stoker.model.NodeImage;
@@ -15,10 +13,8 @@ import io.stoker.model.NodeSpec;
 import io.stoker.model.Order;
 import io.stoker.model.Rejection;
 import io.stoker.model.RunningWorker;
-import io.stoker.model.WorkerExit;
 import io.stoker.model.feature.Capability;
 import io.stoker.model.health.NodeCheck;
-import io.stoker.protocol.CheckpointCodec;
 import io.stoker.protocol.MalformedException;
 import io.stoker.protocol.Seal;
 import io.stoker.protocol.WordsCodec;
@@ -26,7 +22,6 @@ import io.stoker.protocol.health.NodeCheckCodec;
 import io.stoker.protocol.proto.AcceptWitnesses;
 import io.stoker.protocol.proto.Bundle;
 import io.stoker.protocol.proto.CheckpointPlaces;
-import io.stoker.protocol.proto.CheckpointSeen;
 import io.stoker.protocol.proto.CheckpointsKept;
 import io.stoker.protocol.proto.EndedJobs;
 import io.stoker.protocol.proto.FaultSeen;
@@ -45,8 +40,6 @@ import io.stoker.protocol.proto.Sealed;
 import io.stoker.protocol.proto.StopStrays;
 import io.stoker.protocol.proto.ToAgent;
 import io.stoker.protocol.proto.WitnessAnswer;
-import io.stoker.protocol.proto.WorkerExited;
-import io.stoker.protocol.proto.WorkerStarted;
 import io.stoker.server.shell.LiveShell;
 import io.stoker.server.trust.Peer;
 import io.stoker.server.view.CheckpointCopies;
@@ -76,6 +69,7 @@ final class AgentSession implements StreamObserver<FromAgent> {
     private final LiveShell shell;
     private final AgentProtocol protocol;
     private final NodeNews news;
+    private final WorkerReports reports;
     private final StreamObserver<ToAgent> toAgent;
     private final long heartbeatMillis;
     private final Optional<Peer> peer = Peer.current();
@@ -101,6 +95,7 @@ final class AgentSession implements StreamObserver<FromAgent> {
         this.endpoint = endpoint;
         this.shell = shell;
         this.protocol = new AgentProtocol(new ShellController(shell), new Outbound());
+        this.reports = new WorkerReports(shell, protocol, peer);
         this.news = new NodeNews(shell);
         this.toAgent = toAgent;
         this.heartbeatMillis = heartbeatMillis;
@@ -116,9 +111,9 @@ final class AgentSession implements StreamObserver<FromAgent> {
                 case REGISTER -> register(message.getRegister());
                 case HEARTBEAT -> heartbeat(message.getHeartbeat());
                 case HEARTBEATS -> bundle(message.getHeartbeats());
-                case STARTED -> started(message.getStarted());
-                case EXITED -> exited(message.getExited());
-                case CHECKPOINT -> checkpoint(message.getCheckpoint());
+                case STARTED -> reports.started(message.getStarted());
+                case EXITED -> reports.exited(message.getExited());
+                case CHECKPOINT -> reports.checkpoint(message.getCheckpoint());
                 case FAULT -> fault(message.getFault());
                 case ACCEPT_WITNESSES -> acceptWitnesses(message.getAcceptWitnesses());
                 case WITNESS_ANSWER -> {
@@ -425,7 +420,7 @@ final class AgentSession implements StreamObserver<FromAgent> {
 
     /// {@return whether an agent may speak for a node: that of its certificate. An agent in the
     /// process of a controller shows the controller's, and its node has the same name}
-    private static boolean isFor(Peer agent, String node) {
+    static boolean isFor(Peer agent, String node) {
         return agent.holder().name().equals(node);
     }
 
@@ -447,69 +442,6 @@ final class AgentSession implements StreamObserver<FromAgent> {
             told = now;
             send(ToAgent.newBuilder().setRevocations(agent.signedRevocations()).build());
         }
-    }
-
-    /// {@return whether a worker is that of another node than the agent's certificate names, as far
-    /// as is known here. Of such workers it has nothing to say: else one stolen certificate could
-    /// end every job}
-    private boolean elsewhere(long jobId, long epoch, int rank) {
-        if (peer.isEmpty()) {
-            return false;
-        }
-        Optional<Holder> owner =
-                shell.views().job(jobId).stream()
-                        .flatMap(job -> job.attempts().stream())
-                        .filter(attempt -> attempt.epoch() == epoch)
-                        .flatMap(attempt -> attempt.workers().stream().skip(Math.max(0, rank)))
-                        .findFirst()
-                        .flatMap(worker -> shell.views().node(worker.allocation().nodeId()))
-                        .map(node -> node.spec().name())
-                        .filter(name -> !isFor(peer.get(), name))
-                        .map(Holder::node);
-        owner.ifPresent(peer.get()::refuseToBe);
-        return owner.isPresent();
-    }
-
-    private void checkpoint(CheckpointSeen m) throws MalformedException {
-        if (elsewhere(m.getJobId(), m.getEpoch(), m.getRank())) {
-            return;
-        }
-        CheckpointReport report = CheckpointCodec.decode(m.getReport());
-        protocol.report(
-                m.getNumber(),
-                at ->
-                        new Command.ReportCheckpoint(
-                                at,
-                                m.getJobId(),
-                                m.getEpoch(),
-                                m.getRank(),
-                                m.getNumber(),
-                                report));
-    }
-
-    private void started(WorkerStarted m) {
-        if (elsewhere(m.getJobId(), m.getEpoch(), m.getRank())) {
-            return;
-        }
-        protocol.report(
-                m.getReport(),
-                at -> new Command.ReportWorkerStarted(at, m.getJobId(), m.getEpoch(), m.getRank()));
-    }
-
-    private void exited(WorkerExited m) throws MalformedException {
-        if (elsewhere(m.getJobId(), m.getEpoch(), m.getRank())) {
-            return;
-        }
-        var exit =
-                new WorkerExit(
-                        m.getCode(),
-                        WordsCodec.cause(m.getCause()),
-                        NodeLimits.brief(m.getMessage()));
-        protocol.report(
-                m.getReport(),
-                at ->
-                        new Command.ReportWorkerExited(
-                                at, m.getJobId(), m.getEpoch(), m.getRank(), exit));
     }
 
     private void kept(CheckpointsKept m) {

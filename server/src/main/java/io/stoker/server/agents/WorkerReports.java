@@ -1,0 +1,85 @@
+package io.stoker.server.agents;
+
+import io.stoker.control.replica.AgentProtocol;
+import io.stoker.model.CheckpointReport;
+import io.stoker.model.Command;
+import io.stoker.model.WorkerExit;
+import io.stoker.protocol.CheckpointCodec;
+import io.stoker.protocol.MalformedException;
+import io.stoker.protocol.WordsCodec;
+import io.stoker.protocol.proto.CheckpointSeen;
+import io.stoker.protocol.proto.WorkerExited;
+import io.stoker.protocol.proto.WorkerStarted;
+import io.stoker.server.shell.LiveShell;
+import io.stoker.server.trust.Peer;
+import io.stoker.trust.Holder;
+import java.util.Optional;
+
+/// Turns an agent's reports on its workers into commands.
+///
+/// @param peer the agent's certificate; empty without TLS
+record WorkerReports(LiveShell shell, AgentProtocol protocol, Optional<Peer> peer) {
+
+    /// {@return whether a worker is that of another node than the agent's certificate names, as far
+    /// as is known here. Of such workers it has nothing to say: else one stolen certificate could
+    /// end every job}
+    private boolean elsewhere(long jobId, long epoch, int rank) {
+        if (peer.isEmpty()) {
+            return false;
+        }
+        Optional<Holder> owner =
+                shell.views().job(jobId).stream()
+                        .flatMap(job -> job.attempts().stream())
+                        .filter(attempt -> attempt.epoch() == epoch)
+                        .flatMap(attempt -> attempt.workers().stream().skip(Math.max(0, rank)))
+                        .findFirst()
+                        .flatMap(worker -> shell.views().node(worker.allocation().nodeId()))
+                        .map(node -> node.spec().name())
+                        .filter(name -> !AgentSession.isFor(peer.get(), name))
+                        .map(Holder::node);
+        owner.ifPresent(peer.get()::refuseToBe);
+        return owner.isPresent();
+    }
+
+    void checkpoint(CheckpointSeen m) throws MalformedException {
+        if (elsewhere(m.getJobId(), m.getEpoch(), m.getRank())) {
+            return;
+        }
+        CheckpointReport report = CheckpointCodec.decode(m.getReport());
+        protocol.report(
+                m.getNumber(),
+                at ->
+                        new Command.ReportCheckpoint(
+                                at,
+                                m.getJobId(),
+                                m.getEpoch(),
+                                m.getRank(),
+                                m.getNumber(),
+                                report));
+    }
+
+    void started(WorkerStarted m) {
+        if (elsewhere(m.getJobId(), m.getEpoch(), m.getRank())) {
+            return;
+        }
+        protocol.report(
+                m.getReport(),
+                at -> new Command.ReportWorkerStarted(at, m.getJobId(), m.getEpoch(), m.getRank()));
+    }
+
+    void exited(WorkerExited m) throws MalformedException {
+        if (elsewhere(m.getJobId(), m.getEpoch(), m.getRank())) {
+            return;
+        }
+        var exit =
+                new WorkerExit(
+                        m.getCode(),
+                        WordsCodec.cause(m.getCause()),
+                        NodeLimits.brief(m.getMessage()));
+        protocol.report(
+                m.getReport(),
+                at ->
+                        new Command.ReportWorkerExited(
+                                at, m.getJobId(), m.getEpoch(), m.getRank(), exit));
+    }
+}
