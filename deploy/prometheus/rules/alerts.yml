@@ -107,6 +107,24 @@ groups:
         annotations:
           summary: "A credential of kind {{ $labels.kind }} expires soon at {{ $labels.instance }}"
           runbook: docs/operate/alerts.md#stokercredentialexpiressoon
+      - alert: StokerAbsentNodeCertificateExpiresSoon
+        expr: max by (node) (stoker_absent_node_certificate_expiry_timestamp_seconds) - time() < 14 * 86400
+        labels: {severity: warning}
+        annotations:
+          summary: "The certificate of the lost or suspended node {{ $labels.node }} expires within 14 days"
+          runbook: docs/operate/alerts.md#stokerabsentnodecertificateexpiressoon
+      - alert: StokerGatewayCertificateExpiresSoon
+        expr: stoker_gateway_certificate_expiry_timestamp_seconds - time() < 14 * 86400
+        labels: {severity: warning}
+        annotations:
+          summary: "The gateway's certificate at {{ $labels.instance }} expires within 14 days"
+          runbook: docs/operate/alerts.md#stokergatewaycertificateexpiressoon
+      - alert: StokerClockStepped
+        expr: increase(stoker_clock_steps_total[15m]) > 0 or increase(stoker_agent_clock_steps_total[15m]) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "The wall clock of {{ $labels.instance }} has stepped"
+          runbook: docs/operate/alerts.md#stokerclockstepped
       - alert: StokerPoolCannotResize
         expr: stoker_pool_consecutive_failures >= 3 and on (instance) stoker_leader == 1
         for: 10m

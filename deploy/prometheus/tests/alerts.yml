@@ -109,6 +109,27 @@ tests:
     promql_expr_test:
       - {eval_time: 9m, expr: *firing, exp_samples: []}
       - {eval_time: 12m, expr: *firing, exp_samples: [{labels: '{alertname="StokerCredentialExpiresSoon"}', value: 1}]}
+  - name: StokerAbsentNodeCertificateExpiresSoon
+    interval: 1m
+    input_series:
+      - {series: 'stoker_absent_node_certificate_expiry_timestamp_seconds{node="n1"}', values: 1210200x20}
+    promql_expr_test:
+      - {eval_time: 9m, expr: *firing, exp_samples: []}
+      - {eval_time: 12m, expr: *firing, exp_samples: [{labels: '{alertname="StokerAbsentNodeCertificateExpiresSoon"}', value: 1}]}
+  - name: StokerGatewayCertificateExpiresSoon
+    interval: 1m
+    input_series:
+      - {series: 'stoker_gateway_certificate_expiry_timestamp_seconds', values: 1210200x20}
+    promql_expr_test:
+      - {eval_time: 9m, expr: *firing, exp_samples: []}
+      - {eval_time: 12m, expr: *firing, exp_samples: [{labels: '{alertname="StokerGatewayCertificateExpiresSoon"}', value: 1}]}
+  - name: StokerClockStepped
+    interval: 1m
+    input_series:
+      - {series: 'stoker_clock_steps_total', values: 0x10 1x10}
+    promql_expr_test:
+      - {eval_time: 9m, expr: *firing, exp_samples: []}
+      - {eval_time: 12m, expr: *firing, exp_samples: [{labels: '{alertname="StokerClockStepped"}', value: 1}]}
   - name: StokerPoolCannotResize
     interval: 1m
     input_series:

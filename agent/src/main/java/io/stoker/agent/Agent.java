@@ -313,7 +313,11 @@ public final class Agent implements AutoCloseable {
             } catch (InterruptedException closed) {
                 return;
             } catch (RuntimeException | Error violation) {
-                // Errors too: work inside the agent may use up its memory, and leases hang on this.
+                // Errors too, because leases depend on this thread until the process has stopped.
+                if (violation instanceof OutOfMemoryError) {
+                    Thread self = Thread.currentThread();
+                    self.getUncaughtExceptionHandler().uncaughtException(self, violation);
+                }
                 LOG.error("the agent met a situation it does not know; it goes on", violation);
             }
         }

@@ -24,6 +24,9 @@ public final class CommandKinds {
 
     public void committed(Command command) {
         last = command.getClass().getSimpleName();
+        if (command instanceof Command.StepClock) { // It has no event.
+            tookEffect();
+        }
     }
 
     public void tookEffect() {

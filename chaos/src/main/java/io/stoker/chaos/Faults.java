@@ -69,6 +69,7 @@ final class Faults {
             }
             case CONTROLLER_FROZEN ->
                     world.replica(who).ifPresent(one -> freeze(one.program, millis));
+            case CLOCKS_STEP -> world.stepClocks(millis);
             case CLOCK_JUMPS -> world.jumpClock(who, millis);
             case DISK_SLOW -> {
                 world.group().slowDisk(who, it.other());

@@ -24,6 +24,7 @@ public record Happening(long at, Kind kind, int who, int other, long millis) {
         GPU_FAULT("GPU %2$d of node %1$d fails for %3$d ms"),
         CONTROLLER_KILLED("controller %1$d is killed and starts again after %3$d ms"),
         CONTROLLER_FROZEN("controller %1$d is frozen for %3$d ms"),
+        CLOCKS_STEP("the clocks of all controllers step by %3$d ms"),
         CLOCK_JUMPS("the clock of controller %1$d jumps by %3$d ms"),
         DISK_SLOW("each write of controller %1$d takes %2$d ms for %3$d ms"),
         DISK_FULL("the disk of controller %1$d is full for %3$d ms"),

@@ -111,7 +111,10 @@ public record Trial(long seed, int controllers, int nodes, List<Happening> happe
             case AGENT_KILLED -> new Happening(at, kind, node, small, millis);
             case CONTROLLER_KILLED, CONTROLLER_FROZEN, DISK_FULL ->
                     new Happening(at, kind, controller, 0, millis);
-            case CLOCK_JUMPS -> new Happening(at, kind, controller, 0, millis - 1_500);
+            case CLOCK_JUMPS, CLOCKS_STEP ->
+                    small == 0
+                            ? new Happening(at, Kind.CLOCKS_STEP, 0, 0, 3_600_000)
+                            : new Happening(at, kind, controller, 0, millis - 1_500);
             case DISK_SLOW -> new Happening(at, kind, controller, 20 * (1 + small), millis);
             case STREAM_BROKEN -> new Happening(at, kind, node, 0, 0);
             case CUT_OFF -> new Happening(at, kind, host, 0, millis);

@@ -247,6 +247,12 @@ public final class World implements Replica.Listener {
         return nodes.get(number);
     }
 
+    void stepClocks(long millis) {
+        for (int controller = 0; controller < clockOffsets.length; controller++) {
+            jumpClock(controller, millis);
+        }
+    }
+
     void jumpClock(int controller, long millis) {
         clockOffsets[controller] += millis;
     }

@@ -26,6 +26,7 @@ public final class SteadyClock {
     private long wallAt;
     private long passedAt;
     private long nowNanos;
+    private boolean holdsSteps;
 
     /// @param wall the wall clock, epoch milliseconds
     /// @param passing nanoseconds that pass whatever the wall clock is set to
@@ -46,7 +47,7 @@ public final class SteadyClock {
         long passed = Math.max(0, tick - passedAt);
         passedAt = tick;
         long ahead = wallAt - (nowNanos + passed);
-        if (Math.abs(ahead) < SAME_NANOS || ahead > pauseNanos) {
+        if (Math.abs(ahead) < SAME_NANOS || (ahead > pauseNanos && !holdsSteps)) {
             nowNanos = Math.max(nowNanos, wallAt);
         } else if (ahead > 0) {
             nowNanos += passed + Math.min(ahead, passed / FASTER);
@@ -54,6 +55,16 @@ public final class SteadyClock {
             nowNanos = Math.max(nowNanos + passed / SLOWER, wallAt);
         }
         return nowNanos / NANOS;
+    }
+
+    /// While `holds`, a large forward step is followed only by [#notBefore].
+    public void holdSteps(boolean holds) {
+        holdsSteps = holds;
+    }
+
+    /// {@return the forward step that [#now] last left out, in milliseconds; 0 for none}
+    public long heldStepMillis() {
+        return wallAt - nowNanos > pauseNanos ? (wallAt - nowNanos) / NANOS : 0;
     }
 
     /// A time that has passed already.

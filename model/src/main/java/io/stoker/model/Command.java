@@ -245,6 +245,10 @@ public sealed interface Command
     /// Changes the job generator's settings.
     record SetGenerator(long at, GeneratorSpec generator, String by) implements ClusterCommand {}
 
+    /// Follows a forward step of the leader's wall clock. The time until `toAt` does not count for
+    /// the attempts that run.
+    record StepClock(long at, long toAt) implements ClusterCommand {}
+
     /// Creates or changes a schedule.
     ///
     /// @param nextAt its first due time after `at`, filled in by who asks: replicas may know

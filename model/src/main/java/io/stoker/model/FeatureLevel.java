@@ -64,6 +64,7 @@ public final class FeatureLevel {
     private static int of(Command command) {
         return switch (command) {
             case Command.SubmitJob _, Command.SubmitWorkflow _, Command.PutSchedule _ -> FIRST;
+            case Command.StepClock _ -> RULES;
             case Command.SetNodeSelector _ -> RULES;
             case Command.PutQueue c -> c.queue().limits().any() ? SIXTH : FIRST;
 

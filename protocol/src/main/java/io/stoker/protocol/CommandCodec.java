@@ -335,6 +335,8 @@ public final class CommandCodec {
                             CommandRecord.SetPolicy.newBuilder()
                                     .setPolicy(RecordCodec.encode(c.policy()))
                                     .setBy(c.by()));
+            case Command.StepClock c ->
+                    record.setStepClock(CommandRecord.StepClock.newBuilder().setToAt(c.toAt()));
             case Command.SetGenerator c ->
                     record.setSetGenerator(
                             CommandRecord.SetGenerator.newBuilder()
@@ -417,6 +419,8 @@ public final class CommandCodec {
                 case CREATE_RESERVATION, DELETE_RESERVATION, TURN_RESERVATION ->
                         ReservationCodec.command(record);
                 case PUT_QUEUE, DELETE_QUEUE, SET_POLICY, SET_GENERATOR -> settingCommand(record);
+                case STEP_CLOCK ->
+                        new Command.StepClock(record.getAt(), record.getStepClock().getToAt());
                 case COMMAND_NOT_SET -> throw WordsCodec.unknown("command", "none");
             };
         } catch (IllegalArgumentException refused) {

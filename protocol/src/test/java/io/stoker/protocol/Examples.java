@@ -296,6 +296,7 @@ final class Examples {
         all.put(
                 "SetPolicy.defragment",
                 new Command.SetPolicy(AT, policy().withDefragment("on"), "ada"));
+        all.put("StepClock", new Command.StepClock(AT, AT + 86_400_000));
         all.put("SetGenerator", new Command.SetGenerator(AT, new GeneratorSpec(2_500, -42), "ada"));
         all.put(
                 "SubmitWorkflow",

@@ -1,6 +1,7 @@
 package io.stoker.agent.workdir;
 
 import io.stoker.agent.os.Trees;
+import io.stoker.model.edge.ClockSteps;
 import io.stoker.protocol.proto.EndedJob;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
@@ -110,7 +111,7 @@ public record EndedFolders(Directories directories, OutputSpace space) {
             }
             long asked = keepMillis(job);
             Ended one = new Ended(folders, endedAt, asked > 0);
-            if (now - endedAt > (asked > 0 ? asked : space.keepMillis())) {
+            if (now - endedAt > ClockSteps.SYSTEM.extend(asked > 0 ? asked : space.keepMillis())) {
                 if (one.delete()) {
                     deleted += folders.isEmpty() ? 0 : 1;
                     Files.deleteIfExists(note(directories, job.getJobId()));

@@ -3,6 +3,7 @@ package io.stoker.agent.workdir;
 import io.stoker.agent.logs.LogFile;
 import io.stoker.agent.logs.LogSpace;
 import io.stoker.agent.os.Trees;
+import io.stoker.model.edge.ClockSteps;
 import java.io.IOException;
 import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
@@ -41,7 +42,7 @@ public record Retention(Path workers, LogSpace space) {
                     continue;
                 }
                 long endedAt = Files.getLastModifiedTime(entry).toMillis();
-                if (now - endedAt > keepMillis(entry)) {
+                if (now - endedAt > ClockSteps.SYSTEM.extend(keepMillis(entry))) {
                     deleted += Trees.deleteIfPossible(entry) ? 1 : 0;
                 } else {
                     kept.add(new Ended(entry, endedAt, bytes(entry)));

@@ -53,6 +53,9 @@ public enum PlantedBug {
     CHARGED_TOO_LITTLE(
             "a millisecond of each allocation is not accounted",
             new Edit("control.state.Ledger", "timeOf", new Edit.OneMore("placedAt"))),
+    CLOCK_STEP_CHARGED(
+            "a step of the clock counts as run time",
+            skips("control.state.ClockStep", "apply", "shift")),
     LATE_ORDER_OBEYED(
             "an agent obeys an order that it reads after its lease",
             gives("agent.core.Workers", "start", "ordersUntil", Long.MAX_VALUE),

@@ -2,6 +2,7 @@ package io.stoker.control.decide;
 
 import io.stoker.control.bounds.Invariant;
 import io.stoker.control.bounds.Limits;
+import io.stoker.control.state.ClockStep;
 import io.stoker.control.state.ClusterState;
 import io.stoker.control.state.Evolver;
 import io.stoker.model.Command;
@@ -50,6 +51,10 @@ public final class StateMachine {
         Decision decision;
         try {
             long at = begin(command);
+            if (command instanceof Command.StepClock step) {
+                ClockStep.apply(state, step.toAt());
+                at = state.lastAt();
+            }
             decision =
                     command instanceof Command.CommitPlan plan
                             ? place(at, plan)

@@ -14,6 +14,7 @@ import io.stoker.control.scale.ScalingStatus;
 import io.stoker.control.state.ClusterState;
 import io.stoker.control.state.StateRestorer;
 import io.stoker.model.Command;
+import io.stoker.model.FeatureLevel;
 import io.stoker.model.StateImage;
 import java.util.ArrayDeque;
 import java.util.LinkedHashMap;
@@ -67,6 +68,8 @@ public final class ControllerCore {
     private long term;
     private long ledUntilAt;
     private long quietUntil;
+    private long nextStepAt;
+    private long steppedToAt;
     private long wakeAt = Long.MAX_VALUE;
     private long nextRequestId = 1;
 
@@ -106,6 +109,7 @@ public final class ControllerCore {
 
     /// {@return the time for the next input, epoch milliseconds}
     public long now() {
+        clock.holdSteps(state().featureLevel() >= FeatureLevel.RULES);
         return clock.now();
     }
 
@@ -117,7 +121,17 @@ public final class ControllerCore {
     }
 
     public void tell(long now, Input input) {
-        brain.step(now, input, effects);
+        // The host may have read `now` before a step in the same turn.
+        brain.step(Math.max(now, steppedToAt), input, effects);
+        if (input instanceof Input.Committed done
+                && done.command() instanceof Command.StepClock
+                && (leading() || clock.heldStepMillis() > 0)) {
+            steppedToAt = state().lastAt();
+            clock.notBefore(steppedToAt);
+            if (leading()) { // The loops' timers and leases are in the old time.
+                brain.step(clock.now(), new Input.Lead(term, host.hasPeers()), effects);
+            }
+        }
     }
 
     public void request(long now, Command command, Reply reply) {
@@ -164,8 +178,13 @@ public final class ControllerCore {
             ledUntilAt = clock.now();
         }
         // Nothing rests on what a follower's clock showed, which may have been far ahead.
-        clock = clocks.get();
+        // A step that the last leader did not journal is kept for this one.
+        now();
+        if (clock.heldStepMillis() == 0) {
+            clock = clocks.get();
+        }
         quietUntil = 0;
+        nextStepAt = 0;
         clock.notBefore(Math.max(ledUntilAt, brain.state().lastAt()));
         term = electedIn;
         tell(clock.now(), new Input.Lead(term, host.hasPeers()));
@@ -205,6 +224,11 @@ public final class ControllerCore {
     }
 
     public void wakeIfDue(long now) {
+        if (leading() && clock.heldStepMillis() > 0 && now >= nextStepAt) {
+            long at = clock.now();
+            nextStepAt = at + RETRY_PAUSE_MILLIS;
+            proposals.add(new Command.StepClock(at, at + clock.heldStepMillis()), 0);
+        }
         if (Math.max(wakeAt, quietUntil) > now) {
             return;
         }

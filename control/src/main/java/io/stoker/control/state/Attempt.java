@@ -16,7 +16,7 @@ public final class Attempt {
 
     final int number;
     final long epoch;
-    final long placedAt;
+    long placedAt;
     final List<Worker> workers;
 
     /// Room that is kept beside the gang; their ranks follow those of the workers that it was

@@ -56,7 +56,7 @@ final class Ledger {
         }
     }
 
-    private static void meter(ClusterState state, Worker worker, int sign) {
+    static void meter(ClusterState state, Worker worker, int sign) {
         Holding held = GpuPower.holding(worker.allocation, nodeOf(state, worker).spec, 0);
         state.scheduling.running().tenants().meter(worker.job.spec.queue(), held, sign);
     }

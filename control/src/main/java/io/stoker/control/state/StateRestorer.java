@@ -160,7 +160,7 @@ public final class StateRestorer {
         }
     }
 
-    private static void restoreGang(ClusterState state, Job job, Attempt attempt) {
+    static void restoreGang(ClusterState state, Job job, Attempt attempt) {
         List<Allocation> held = new ArrayList<>(attempt.holding);
         for (Worker worker : attempt.all()) {
             if (worker.holding) {

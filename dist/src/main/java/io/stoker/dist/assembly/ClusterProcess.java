@@ -102,7 +102,7 @@ public final class ClusterProcess implements AutoCloseable {
         Metrics metrics = parts.keep(Metrics.of(shell, Version.NUMBER));
         controller.endpoint().register(metrics.registry());
         Stream.of(Setting.AGENTS, Setting.HTTP, Setting.RAFT)
-                .flatMap(port -> guard.credentials(port).stream())
+                .flatMap(port -> guard.door(port).stream())
                 .findFirst()
                 .ifPresent(metrics::watch);
 

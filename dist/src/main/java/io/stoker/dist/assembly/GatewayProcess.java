@@ -1,8 +1,6 @@
 package io.stoker.dist.assembly;
 
-import io.netty.handler.ssl.JdkSslContext;
-import io.netty.handler.ssl.SslContextBuilder;
-import io.netty.handler.ssl.SslProvider;
+import io.prometheus.metrics.core.metrics.GaugeWithCallback;
 import io.prometheus.metrics.instrumentation.jvm.JvmMetrics;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import io.stoker.cli.config.Address;
@@ -36,6 +34,7 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.LongSupplier;
 import javax.net.ssl.SSLContext;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -80,7 +79,7 @@ public final class GatewayProcess {
             return Optional.empty();
         }
         Settings settings = placed(given);
-        Optional<SSLContext> own = ownCertificate(settings);
+        Optional<SSLContext> own = ownCertificate(settings, registry);
         GatewayConfig config =
                 config(settings, own.isPresent() ? own : guard.tls(Setting.GATEWAY), true);
         var leader =
@@ -128,9 +127,9 @@ public final class GatewayProcess {
         JvmMetrics.builder().register(registry);
         Gateway gateway;
         try {
-            Optional<SSLContext> tls = ownCertificate(settings);
+            Optional<SSLContext> tls = ownCertificate(settings, registry);
             if (tls.isEmpty() && PortGuard.guards(settings, Setting.GATEWAY)) {
-                tls = Optional.of(controllerCertificate(settings));
+                tls = Optional.of(controllerCertificate(settings, registry));
             }
             gateway =
                     start(
@@ -176,19 +175,16 @@ public final class GatewayProcess {
         return GatewayConfig.of(http, PortGuard.advertised(settings, address).host(), builtIn);
     }
 
-    private static Optional<SSLContext> ownCertificate(Settings settings) {
+    private static Optional<SSLContext> ownCertificate(
+            Settings settings, PrometheusRegistry registry) {
         String name = settings.text(Setting.GATEWAY_CERTIFICATE);
         if (name.isEmpty()) {
             return Optional.empty();
         }
         try {
-            File file = new File(name);
-            return Optional.of(
-                    ((JdkSslContext)
-                                    SslContextBuilder.forServer(file, file)
-                                            .sslProvider(SslProvider.JDK)
-                                            .build())
-                            .context());
+            var certificate = new GatewayCertificate(new File(name));
+            exportExpiry(registry, certificate::expiresAt);
+            return Optional.of(certificate.context());
         } catch (IOException | IllegalArgumentException unreadable) {
             throw CliFailure.usage(
                     "gatewayCertificate (%s): expected a PEM file with certificates and an unencrypted PKCS #8 key, found none at %s"
@@ -196,8 +192,17 @@ public final class GatewayProcess {
         }
     }
 
+    private static void exportExpiry(PrometheusRegistry registry, LongSupplier at) {
+        GaugeWithCallback.builder()
+                .name("stoker_gateway_certificate_expiry_timestamp_seconds")
+                .help("When the gateway's certificate expires")
+                .callback(gauge -> gauge.call(at.getAsLong() / 1_000.0))
+                .register(registry);
+    }
+
     /// The controller renews it, and `Credentials` notices.
-    private static SSLContext controllerCertificate(Settings settings) throws IOException {
+    private static SSLContext controllerCertificate(Settings settings, PrometheusRegistry registry)
+            throws IOException {
         Path data = settings.dataDirectory();
         Path keys = data.resolve("keys").resolve("controller");
         if (!Credentials.areIn(keys)) {
@@ -206,9 +211,11 @@ public final class GatewayProcess {
                             .formatted(settings.address(Setting.GATEWAY), data));
         }
         try {
-            return Credentials.open(
-                            keys, Doorkeeper.authorityIn(data), InstantSource.system(), _ -> {})
-                    .context(Optional.empty());
+            Credentials own =
+                    Credentials.open(
+                            keys, Doorkeeper.authorityIn(data), InstantSource.system(), _ -> {});
+            exportExpiry(registry, () -> own.certificate().getNotAfter().getTime());
+            return own.context(Optional.empty());
         } catch (GeneralSecurityException missing) {
             throw new IOException("this Java has no TLS: " + missing, missing);
         }

@@ -1,5 +1,6 @@
 package io.stoker.dist.monitoring;
 
+import io.prometheus.metrics.core.metrics.CounterWithCallback;
 import io.prometheus.metrics.core.metrics.GaugeWithCallback;
 import io.prometheus.metrics.core.metrics.Info;
 import io.prometheus.metrics.instrumentation.jvm.JvmMetrics;
@@ -10,6 +11,7 @@ import io.stoker.agent.gpu.GpuReading;
 import io.stoker.agent.gpu.GpuReport;
 import io.stoker.cli.core.Version;
 import io.stoker.model.NodeSpec;
+import io.stoker.model.edge.ClockSteps;
 import io.stoker.server.metrics.GpuTelemetry;
 import io.stoker.server.view.Views;
 import io.stoker.trust.Credentials;
@@ -41,6 +43,11 @@ public final class AgentMetrics {
                 "stoker_agent_workers",
                 "Workers that run or start",
                 () -> agent.running().size());
+        CounterWithCallback.builder()
+                .name("stoker_agent_clock_steps_total")
+                .help("Steps of this machine's wall clock of a minute or more")
+                .callback(counter -> counter.call(ClockSteps.SYSTEM.count()))
+                .register(registry);
         credentials.ifPresent(own ->
                 gauge(
                         registry,

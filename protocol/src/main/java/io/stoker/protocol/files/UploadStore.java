@@ -1,5 +1,6 @@
 package io.stoker.protocol.files;
 
+import io.stoker.model.edge.ClockSteps;
 import io.stoker.model.edge.Frames;
 import io.stoker.model.edge.SmallFile;
 import java.io.IOException;
@@ -210,7 +211,8 @@ public final class UploadStore {
             touch(key);
             stay.add(list(key));
         }
-        long before = known.isPresent() ? System.currentTimeMillis() - keepMillis : 0;
+        long now = System.currentTimeMillis();
+        long before = known.isPresent() ? now - ClockSteps.SYSTEM.extend(keepMillis) : 0;
         for (Path folder : folders) {
             usedBytes.put(folder, sweep(files(folder), stay, before));
         }

@@ -99,6 +99,7 @@ final class CommandRules {
                     Command.SetGenerator _ ->
                     wholeCluster(who);
             case IssuerUserCommand.LinkIssuerUser _,
+                    Command.StepClock _,
                     ServiceCommand.SetDesiredReplicas _,
                     RightSizeCommand _,
                     RecoverJob _,

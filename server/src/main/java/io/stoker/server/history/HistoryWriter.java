@@ -1,5 +1,6 @@
 package io.stoker.server.history;
 
+import io.stoker.model.edge.ClockSteps;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.sql.Connection;
@@ -181,7 +182,8 @@ final class HistoryWriter implements Runnable {
             }
         }
         if (now >= pruneAt) {
-            boolean more = Tables.prune(connection, now - config.retentionMillis(), cutOffAt);
+            long keepMillis = ClockSteps.SYSTEM.extend(config.retentionMillis());
+            boolean more = Tables.prune(connection, now - keepMillis, cutOffAt);
             connection.commit();
             pruneAt = more ? 0 : now + PRUNE_MILLIS;
         }

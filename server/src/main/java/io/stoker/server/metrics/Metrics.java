@@ -8,7 +8,7 @@ import io.prometheus.metrics.instrumentation.jvm.JvmMetrics;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import io.prometheus.metrics.model.snapshots.MetricSnapshots;
 import io.stoker.server.port.Controller;
-import io.stoker.trust.Credentials;
+import io.stoker.server.trust.Doorkeeper;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -103,8 +103,8 @@ public final class Metrics implements AutoCloseable {
     }
 
     /// Adds the expiry of these certificates.
-    public void watch(Credentials credentials) {
-        expiry.watch(credentials);
+    public void watch(Doorkeeper door) {
+        expiry.watch(door);
     }
 
     @Override

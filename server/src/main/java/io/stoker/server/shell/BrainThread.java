@@ -30,6 +30,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongFunction;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -65,7 +66,11 @@ final class BrainThread {
     private final HeapRoom heap = HeapRoom.ofThisProcess();
 
     BrainThread(
-            ShellConfig config, InstantSource clock, Fleets fleets, @Nullable Recorder recorder) {
+            ShellConfig config,
+            InstantSource clock,
+            LongSupplier nanos,
+            Fleets fleets,
+            @Nullable Recorder recorder) {
         this.config = config;
         this.fleets = fleets;
         this.recorder = recorder;
@@ -75,7 +80,7 @@ final class BrainThread {
                         config.brain(),
                         config.mostCommandsPerEntry(),
                         config.mostEntriesInFlight(),
-                        () -> new SteadyClock(clock::millis, System::nanoTime, suspectMillis),
+                        () -> new SteadyClock(clock::millis, nanos, suspectMillis),
                         new Host());
         this.views = new ViewStore(core.state());
         this.thread = Thread.ofPlatform().name("stoker-brain").daemon(true).unstarted(this::run);
@@ -264,6 +269,12 @@ final class BrainThread {
                     recorder.begin(core.state());
                 }
                 core.tell(now, committed);
+                if (committed.command() instanceof Command.StepClock step) {
+                    LOG.warn(
+                            "cluster time follows a clock step of {} s; running attempts do not count it",
+                            (step.toAt() - step.at()) / 1_000);
+                    views.reset(core.state(), core.state().image());
+                }
                 if (recorder != null) {
                     recorder.end(core.state());
                 }

@@ -30,6 +30,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
+import java.util.function.LongSupplier;
 
 /// Runs the brain on the wall clock: one thread takes messages, steps the brain, and carries out
 /// its effects. It is the only writer of the state and of the views.
@@ -53,11 +54,12 @@ public final class LiveShell implements Controller, FleetInbox, AutoCloseable {
     private final LeaderLookout lookout;
     private volatile NotifyRules notifyRules = NotifyRules.NONE;
 
-    private LiveShell(ShellConfig config, InstantSource clock) {
+    private LiveShell(ShellConfig config, InstantSource clock, LongSupplier nanos) {
         this.clock = clock;
         this.history = config.history().map(one -> new History(one, clock::millis, this::read));
         this.brain =
-                new BrainThread(config, clock, fleets, history.map(History::recorder).orElse(null));
+                new BrainThread(
+                        config, clock, nanos, fleets, history.map(History::recorder).orElse(null));
         this.views = brain.views;
         history.ifPresent(one -> views.history(one.reader()));
         this.lookout = new LeaderLookout(views, this::members);
@@ -65,7 +67,12 @@ public final class LiveShell implements Controller, FleetInbox, AutoCloseable {
 
     /// Starts the brain's thread. Nothing happens before a journal is attached.
     public static LiveShell start(ShellConfig config, InstantSource clock) {
-        var shell = new LiveShell(config, clock);
+        return start(config, clock, System::nanoTime);
+    }
+
+    /// @param nanos a monotonic clock; what `clock` gains on it is a step
+    public static LiveShell start(ShellConfig config, InstantSource clock, LongSupplier nanos) {
+        var shell = new LiveShell(config, clock, nanos);
         shell.brain.start();
         return shell;
     }

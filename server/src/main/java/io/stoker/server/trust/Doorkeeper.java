@@ -25,6 +25,7 @@ import java.security.KeyPair;
 import java.security.cert.X509Certificate;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.Semaphore;
@@ -105,6 +106,16 @@ public final class Doorkeeper implements AutoCloseable {
     /// {@return what this controller opens its other ports and channels with}
     public Credentials credentials() {
         return credentials;
+    }
+
+    /// {@return the newest certificate that this controller gave a node, while it is valid}
+    public Optional<X509Certificate> nodeCertificate(String name) {
+        try {
+            return authority.current(Holder.node(name));
+        } catch (IOException unreadable) {
+            LOG.warn("the certificate of node {} cannot be read: {}", name, unreadable.toString());
+            return Optional.empty();
+        }
     }
 
     /// {@return who was not let in}

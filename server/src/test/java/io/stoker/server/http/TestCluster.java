@@ -50,7 +50,11 @@ public final class TestCluster implements AutoCloseable {
     TestCluster(
             InstantSource clock, UnaryOperator<Command> stamp, Optional<HistoryConfig> history) {
         this.stamp = stamp;
-        shell = LiveShell.start(ShellConfig.DEFAULT.withHistory(history), clock);
+        shell =
+                LiveShell.start(
+                        ShellConfig.DEFAULT.withHistory(history),
+                        clock,
+                        () -> clock.millis() * 1_000_000);
         shell.history().ifPresent(one -> one.start("test"));
         shell.attach(new MemoryJournal());
         shell.attach(new TestFleet());

@@ -1,0 +1,65 @@
+package io.stoker.dist.assembly;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.stoker.cli.Main;
+import io.stoker.cli.core.ExitCode;
+import io.stoker.dist.cluster.LiveProcess;
+import io.stoker.protocol.net.FreePorts;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class LifetimeIT {
+
+    /// Runs a verb, and asks for more than the heap once the daemon is up.
+    public static void main(String[] words) throws Exception {
+        Thread.ofPlatform()
+                .daemon()
+                .start(() -> {
+                    while (Thread.getDefaultUncaughtExceptionHandler() == null) {
+                        LockSupport.parkNanos(50_000_000);
+                    }
+                    Arrays.fill(new long[1 << 30], 1);
+                });
+        Main.main(words);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"controller", "agent"})
+    void aDaemonWithoutMemoryExitsWithACodeThatItsUnitRestarts(String verb, @TempDir Path folder)
+            throws Exception {
+        List<String> command =
+                LiveProcess.java(
+                        List.of(verb, "--data-dir", "data", "--agents", FreePorts.nextAddress()));
+        command.addAll(
+                verb.equals("agent")
+                        ? List.of("--gpus", "1")
+                        : List.of(
+                                "--http", FreePorts.nextAddress(),
+                                "--raft", FreePorts.nextAddress(),
+                                "--gateway", "off"));
+        command.set(command.indexOf(Main.class.getName()), LifetimeIT.class.getName());
+        Path log = folder.resolve("log");
+        var builder = new ProcessBuilder(command).directory(folder.toFile());
+        builder.environment().put("HOME", folder.toString());
+        Process daemon = builder.redirectErrorStream(true).redirectOutput(log.toFile()).start();
+        try {
+            assertThat(daemon.waitFor(2, TimeUnit.MINUTES)).isTrue();
+        } finally {
+            daemon.destroyForcibly();
+        }
+
+        assertThat(Files.readString(log)).contains("the process cannot go on: Java heap space");
+        assertThat(daemon.exitValue()).isEqualTo(ExitCode.FAILURE);
+        assertThat(Files.readAllLines(Path.of("../deploy/systemd/stoker-" + verb + ".service")))
+                .contains("Restart=always")
+                .noneMatch(line -> line.matches("RestartPreventExitStatus=.*\\b1\\b.*"));
+    }
+}
