@@ -8,6 +8,7 @@ import io.stoker.control.Effect;
 import io.stoker.control.check.Invariants;
 import io.stoker.control.state.ClusterState;
 import io.stoker.model.Allocation;
+import io.stoker.model.Command;
 import io.stoker.model.Event;
 import io.stoker.model.Order;
 import io.stoker.model.Plan;
@@ -42,6 +43,7 @@ final class Truth implements Machine.Watcher {
     private long newestEpoch;
     private final Map<WorkerKey, Held> held = new TreeMap<>();
     private long heldMilliMillis;
+    private long lastAt;
     private final CheckpointTruth checkpoints = new CheckpointTruth();
     private final PlacementTruth placements = new PlacementTruth();
 
@@ -66,7 +68,11 @@ final class Truth implements Machine.Watcher {
 
     /// A replica applied an entry.
     void applied(
-            int replica, Watched.Entry entry, List<Effect.Publish> events, ClusterState state) {
+            int replica,
+            Watched.Entry entry,
+            Command command,
+            List<Effect.Publish> events,
+            ClusterState state) {
         long index = entry.index();
         int outcome = entry.what();
         if (index <= outcomes.size()) {
@@ -83,6 +89,11 @@ final class Truth implements Machine.Watcher {
                 replica,
                 index);
         outcomes.add(outcome);
+        if (command instanceof Command.StepClock step) { // Nothing is held during a step.
+            long millis = Math.max(0, step.toAt() - Math.max(step.at(), lastAt));
+            held.replaceAll((_, one) -> new Held(one.milli(), one.since() + millis));
+        }
+        lastAt = state.lastAt();
         for (Effect.Publish published : events) {
             Event event = published.event();
             diary.note(() -> index + " " + told(event));

@@ -298,7 +298,7 @@ public final class World implements Replica.Listener {
         if (!events.isEmpty()) {
             commands.tookEffect();
         }
-        truth.applied(replica.id, entry, events, replica.state());
+        truth.applied(replica.id, entry, command, events, replica.state());
     }
 
     @Override
