@@ -29,7 +29,8 @@ final class RandomCommands extends RandomCluster {
 
     private Command command() {
         long at = number();
-        return switch (draws.below(58)) {
+        return switch (draws.below(59)) {
+            case 58 -> new Command.StepClock(at, at + draws.below(1_000_000));
             case 57 ->
                     new Command.SetNodeSelector(at, number(), text(0, 9), text(0, 30), text(0, 9));
             case 0 -> new Command.SubmitJob(at, job(), maybe(this::key));
