@@ -64,7 +64,7 @@ public final class FeatureLevel {
     private static int of(Command command) {
         return switch (command) {
             case Command.SubmitJob _, Command.SubmitWorkflow _, Command.PutSchedule _ -> FIRST;
-            case Command.SetNodeSelector _, Command.StartTimeline _ -> RULES;
+            case Command.SetNodeSelector _, Command.StartTimeline _, Command.StepClock _ -> RULES;
             case Command.PutQueue c -> c.queue().limits().any() ? SIXTH : FIRST;
 
             case Command.RegisterNode c when !c.spec().named().isEmpty() -> RULES;

@@ -75,6 +75,8 @@ public final class ControllerCore {
 
     private long ledUntilAt;
     private long quietUntil;
+    private long nextStepAt;
+    private long steppedToAt;
     private long wakeAt = Long.MAX_VALUE;
     private long nextRequestId = 1;
 
@@ -114,6 +116,7 @@ public final class ControllerCore {
 
     /// {@return the time for the next input, epoch milliseconds}
     public long now() {
+        clock.holdSteps(state().featureLevel() >= FeatureLevel.RULES);
         return clock.now();
     }
 
@@ -125,7 +128,17 @@ public final class ControllerCore {
     }
 
     public void tell(long now, Input input) {
-        brain.step(now, input, effects);
+        // The host may have read `now` before a step in the same turn.
+        brain.step(Math.max(now, steppedToAt), input, effects);
+        if (input instanceof Input.Committed done
+                && done.command() instanceof Command.StepClock
+                && (leading() || clock.heldStepMillis() > 0)) {
+            steppedToAt = state().lastAt();
+            clock.notBefore(steppedToAt);
+            if (leading()) { // The loops' timers and leases are in the old time.
+                brain.step(clock.now(), new Input.Lead(term, host.hasPeers()), effects);
+            }
+        }
     }
 
     public void request(long now, Command command, Reply reply) {
@@ -173,8 +186,13 @@ public final class ControllerCore {
             ledUntilAt = clock.now();
         }
         // Nothing rests on what a follower's clock showed, which may have been far ahead.
-        clock = clocks.get();
+        // A step that the last leader did not journal is kept for this one.
+        now();
+        if (clock.heldStepMillis() == 0) {
+            clock = clocks.get();
+        }
         quietUntil = 0;
+        nextStepAt = 0;
         clock.notBefore(Math.max(ledUntilAt, brain.state().lastAt()));
         term = electedIn;
         tell(clock.now(), new Input.Lead(term, host.hasPeers()));
@@ -223,6 +241,11 @@ public final class ControllerCore {
     }
 
     public void wakeIfDue(long now) {
+        if (leading() && clock.heldStepMillis() > 0 && now >= nextStepAt) {
+            long at = clock.now();
+            nextStepAt = at + RETRY_PAUSE_MILLIS;
+            proposals.add(new Command.StepClock(at, at + clock.heldStepMillis()), 0);
+        }
         if (Math.max(wakeAt, quietUntil) > now) {
             return;
         }
