@@ -107,6 +107,13 @@ groups:
         annotations:
           summary: "A credential of kind {{ $labels.kind }} expires soon at {{ $labels.instance }}"
           runbook: docs/operate/alerts.md#stokercredentialexpiressoon
+      - alert: StokerDiskAlmostFull
+        expr: stoker_disk_free_ratio < 0.05
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "The disk of a {{ $labels.kind }} has less than 5 % free, says {{ $labels.instance }}"
+          runbook: docs/operate/alerts.md#stokerdiskalmostfull
       - alert: StokerPoolCannotResize
         expr: stoker_pool_consecutive_failures >= 3 and on (instance) stoker_leader == 1
         for: 10m

@@ -109,6 +109,14 @@ tests:
     promql_expr_test:
       - {eval_time: 9m, expr: *firing, exp_samples: []}
       - {eval_time: 12m, expr: *firing, exp_samples: [{labels: '{alertname="StokerCredentialExpiresSoon"}', value: 1}]}
+  - name: StokerDiskAlmostFull
+    interval: 1m
+    input_series:
+      - {series: 'stoker_disk_free_ratio{kind="node"}', values: 0.04x20}
+      - {series: 'stoker_disk_free_ratio{kind="controller"}', values: 0.5x20}
+    promql_expr_test:
+      - {eval_time: 9m, expr: *firing, exp_samples: []}
+      - {eval_time: 12m, expr: *firing, exp_samples: [{labels: '{alertname="StokerDiskAlmostFull"}', value: 1}]}
   - name: StokerPoolCannotResize
     interval: 1m
     input_series:

@@ -64,8 +64,8 @@ class NodesScreen extends Part {
 
   table(nodes, open) {
     return html`<table class="nodes"><thead><tr><th>Node</th><th>State</th><th>Realm</th><th>GPUs</th><th>Type</th><th>Rack</th>
-      <th class="num">Load</th><th class="num">Temp</th><th class="num">Power</th><th class="num">CPU</th><th class="num">Memory</th><th>Jobs</th><th class="num">Since</th><th></th></tr></thead>
-      <tbody>${nodes.map((n) => html`${this.row(n, open === n.metadata.name)}${open === n.metadata.name ? html`<tr class="detail"><td colspan="14">${this.detail(n)}</td></tr>` : ''}`)}</tbody></table>`;
+      <th class="num">Load</th><th class="num">Temp</th><th class="num">Power</th><th class="num">CPU</th><th class="num">Memory</th><th class="num">Disk free</th><th>Jobs</th><th class="num">Since</th><th></th></tr></thead>
+      <tbody>${nodes.map((n) => html`${this.row(n, open === n.metadata.name)}${open === n.metadata.name ? html`<tr class="detail"><td colspan="15">${this.detail(n)}</td></tr>` : ''}`)}</tbody></table>`;
   }
 
   row(node, open) {
@@ -83,6 +83,7 @@ class NodesScreen extends Part {
       <td class="num">${watts(status.powerWatts)}</td>
       <td class="num muted">${trim(status.cpu.heldMilli / 1000)}/${trim(status.cpu.totalMilli / 1000, 0)}</td>
       <td class="num muted">${mib(status.memory.totalMib)}</td>
+      <td class="num muted">${status.disk ? mib(status.disk.freeMib) : '–'}</td>
       <td class="clip">${status.stateReason || status.drainReason
         ? html`<span class="muted" title=${status.stateReason || status.drainReason}>${status.stateReason || status.drainReason}</span>`
         : status.jobs.slice(0, 5).map((id) => html`<a class="job-chip" href=${link('job', id)}>${id}</a> `)}${status.jobs.length > 5 ? `+${status.jobs.length - 5}` : ''}</td>

@@ -131,7 +131,8 @@ public final class Agent implements AutoCloseable {
                         directory.path(),
                         (gpu, message) -> tell(new AgentInput.GpuFailed(gpu, message)));
         WorkerListener listener = new Ears();
-        this.directories = Directories.below(directory.path(), config.outputs().folder());
+        this.directories =
+                Directories.below(directory.path(), config.outputs(), config.confinement().user());
         this.processes =
                 new ProcessWorkers(
                         directories,
@@ -363,11 +364,7 @@ public final class Agent implements AutoCloseable {
                 default -> {} // The next pass has a case for every kind.
             }
         }
-        try {
-            journal.flush();
-        } catch (IOException diskFull) {
-            LOG.error("the agent's journal could not be written: {}", diskFull.toString());
-        }
+        journal.flushOrLog();
         writeLease();
         actions.forEach(this::carryOut);
         registered = core.registered();

@@ -24,6 +24,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// What an agent must know after its own death: which workers it started, which ends the
 /// controller has not seen. One line per fact in one file:
@@ -42,6 +44,7 @@ import java.util.function.Consumer;
 /// to the disk, because a machine that loses them has lost its workers too, which the boot id
 /// tells. One writer: the thread that steps [AgentCore].
 final class AgentJournal implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(AgentJournal.class);
     private static final long REWRITE_BYTES = 8 << 20;
 
     /// More than an agent can use up before it is started again.
@@ -70,7 +73,13 @@ final class AgentJournal implements AutoCloseable {
         if (Files.exists(file)) {
             read(Files.readAllBytes(file));
         }
-        this.channel = rewrite();
+        try {
+            this.channel = rewrite();
+        } catch (IOException diskFull) {
+            // The agent has to start, to report its workers and to delete old files.
+            this.channel = FileChannel.open(file, StandardOpenOption.WRITE);
+            this.incomplete = true;
+        }
     }
 
     /// {@return workers that were started and whose end is not known, and whether each is a
@@ -212,6 +221,19 @@ final class AgentJournal implements AutoCloseable {
         }
     }
 
+    /// Flushes, and logs only the first of several failures in a row.
+    void flushOrLog() {
+        boolean failedBefore = incomplete;
+        try {
+            flush();
+        } catch (IOException diskFull) {
+            if (!failedBefore) {
+                LOG.error("the agent's journal could not be written: {}", diskFull.toString());
+            }
+            incomplete = true;
+        }
+    }
+
     @Override
     public void close() throws IOException {
         flush();
@@ -233,7 +255,7 @@ final class AgentJournal implements AutoCloseable {
             text.append(termLine()).append('\n');
         }
         text.append("next ").append(nextReport).append('\n');
-        AtomicFile.of(file)
+        AtomicFile.secret(file)
                 .writeDurably(next ->
                         Files.write(next, text.toString().getBytes(StandardCharsets.UTF_8)));
         rewriteAtBytes = Math.max(REWRITE_BYTES, 2L * text.length());

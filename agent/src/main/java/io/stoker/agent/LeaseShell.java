@@ -30,6 +30,7 @@ final class LeaseShell implements AutoCloseable {
     private final WitnessSocket socket;
     private volatile WitnessState state;
     private boolean stateUnsaved;
+    private boolean saveFailed;
     private boolean guardOutdated;
     private boolean oldLeaseIsForgotten;
     private volatile LeaseGuard.Deadlines deadlines = new LeaseGuard.Deadlines(0, Map.of());
@@ -83,8 +84,13 @@ final class LeaseShell implements AutoCloseable {
             try {
                 store.save(state);
                 stateUnsaved = false;
+                saveFailed = false;
             } catch (IOException full) {
-                LOG.error("cannot write {}: {}; free some space", store.file(), full.toString());
+                if (!saveFailed) {
+                    LOG.error(
+                            "cannot write {}: {}; free some space", store.file(), full.toString());
+                }
+                saveFailed = true;
             }
         }
     }

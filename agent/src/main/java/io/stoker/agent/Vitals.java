@@ -3,11 +3,13 @@ package io.stoker.agent;
 import io.stoker.agent.gpu.GpuReading;
 import io.stoker.agent.gpu.GpuReport;
 import io.stoker.agent.gpu.Gpus;
+import io.stoker.agent.health.DiskCheck;
 import io.stoker.agent.health.GpuJudge;
 import io.stoker.agent.health.HealthConfig;
 import io.stoker.agent.health.SiteChecks;
 import io.stoker.agent.health.Uptime;
 import io.stoker.agent.kernel.KernelLog;
+import io.stoker.agent.os.DiskSpace;
 import io.stoker.model.health.Finding;
 import io.stoker.model.health.NodeCheck;
 import java.nio.file.Path;
@@ -35,6 +37,7 @@ final class Vitals implements AutoCloseable {
     private final Uptime uptime = new Uptime();
     private final GpuJudge judge;
     private final SiteChecks checks;
+    private final DiskCheck disk;
     private final Optional<KernelLog> kernelLog;
     private final long periodMillis;
     private final long timeoutMillis;
@@ -51,6 +54,7 @@ final class Vitals implements AutoCloseable {
     Vitals(Gpus gpus, AgentConfig config, Path directory, GpuJudge.FaultListener listener) {
         HealthConfig health = config.health();
         this.gpus = gpus;
+        this.disk = new DiskCheck(directory);
         this.periodMillis = config.heartbeatMillis();
         this.timeoutMillis = Math.max(health.timeoutMillis(), HealthConfig.NONE.timeoutMillis());
         this.judge = new GpuJudge(gpus.specs(), listener);
@@ -83,6 +87,10 @@ final class Vitals implements AutoCloseable {
                 this::sample, periodMillis, periodMillis, TimeUnit.MILLISECONDS);
     }
 
+    DiskSpace disk() {
+        return disk.space();
+    }
+
     SiteChecks checks() {
         return checks;
     }
@@ -112,7 +120,7 @@ final class Vitals implements AutoCloseable {
         return new Health(
                 judge.findings(),
                 new NodeCheck(
-                        problem,
+                        disk.problem().isEmpty() ? problem : disk.problem(),
                         site.passedAt() >= 0,
                         site.hooksCleared(),
                         judge.verdicts(uptime.millis(), site.passedAt())));
@@ -129,7 +137,8 @@ final class Vitals implements AutoCloseable {
                         check.checked(),
                         check.hooksCleared(),
                         check.gpus().stream().map(gpu -> gpu.index() + gpu.problem()).toList());
-        if (timeless.equals(told) && --untilRepeat > 0) {
+        // A full node that somebody undrains is drained again at the next heartbeat.
+        if (timeless.equals(told) && disk.problem().isEmpty() && --untilRepeat > 0) {
             return Optional.empty();
         }
         told = timeless;
@@ -148,6 +157,7 @@ final class Vitals implements AutoCloseable {
 
     private void sample() {
         try {
+            disk.sample();
             askingSince = uptime.millis();
             List<GpuReading> readings = gpus.read();
             askingSince = Long.MAX_VALUE;

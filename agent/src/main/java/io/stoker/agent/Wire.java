@@ -211,6 +211,8 @@ final class Wire {
         Heartbeat.Builder out =
                 Heartbeat.newBuilder()
                         .setSequence(heartbeat.sequence())
+                        .setDiskFreeBytes(vitals.disk().freeBytes())
+                        .setDiskTotalBytes(vitals.disk().totalBytes())
                         .setCpuUtilizationRatio(readings.host().cpuRatio())
                         .setMemoryUsedBytes(readings.host().memoryUsedBytes());
         readings.gpus().forEach(gpu -> out.addGpus(encode(gpu)));

@@ -10,6 +10,7 @@ import io.stoker.agent.device.ContainerDevices;
 import io.stoker.agent.files.NodeUploads;
 import io.stoker.agent.files.WorkerOutputs;
 import io.stoker.agent.launch.MasterPort;
+import io.stoker.agent.os.DiskSpace;
 import io.stoker.agent.os.ProcessStat;
 import io.stoker.agent.os.Signals;
 import io.stoker.agent.os.Spawn;
@@ -252,7 +253,9 @@ public final class ProcessWorkers implements AutoCloseable {
         probes.forget(key);
         attachments.forget(key);
         WorkerDirectory.of(directories.workers(), key).explain(message);
-        listener.down(key, new WorkerExit(code, cause, message));
+        // On a full disk, any step of a start can fail in a way that looks like the job's fault.
+        boolean full = !DiskSpace.of(directories.workers()).lacks(false).isEmpty();
+        listener.down(key, new WorkerExit(code, full ? Cause.NODE : cause, message));
     }
 
     private void watch(WorkerKey key, LiveWorker started) {

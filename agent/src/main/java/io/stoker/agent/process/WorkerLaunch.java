@@ -230,7 +230,7 @@ record WorkerLaunch(
             return chosen.get().make(Path.of(shared));
         }
         try {
-            return Files.createDirectories(directories.checkpoints(jobId, shared));
+            return Directories.createPrivate(directories.checkpoints(jobId, shared));
         } catch (IOException impossible) {
             if (shared.isEmpty()) {
                 throw impossible;
@@ -268,11 +268,16 @@ record WorkerLaunch(
             Order.StartWorker order, WorkerDirectory directory, SortedMap<String, String> variables)
             throws IOException {
         Path own = directories.outputs(order.jobId(), order.spec());
-        variables.put("STOKER_OUTPUT_DIR", Files.createDirectories(own).toString());
+        variables.put("STOKER_OUTPUT_DIR", Directories.createPrivate(own).toString());
         ResultRules results = order.spec().results();
         int rank = order.gang().placeOf(order.allocation().rank());
         OutputPromise.of(results, own, rank).write(directory);
         EndedFolders.keep(directories, order.jobId(), results.keepMillis());
+        if (directories.keepMillis(results.keepMillis()) < results.keepMillis()) {
+            directory.explain(
+                    "keepOutputs: this node keeps outputs for at most %.1f days (nodeOutputKeepMax); copy them with `stoker cp` before then"
+                            .formatted(directories.maxKeepMillis() / 86_400_000.0));
+        }
         Optional<ArrayTask> task = order.spec().task();
         if (task.isPresent()) {
             EndedFolders.keep(directories, task.get().arrayId(), results.keepMillis());

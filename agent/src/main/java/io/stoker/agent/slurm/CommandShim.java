@@ -1,10 +1,9 @@
 package io.stoker.agent.slurm;
 
-import io.stoker.model.edge.AtomicFile;
+import io.stoker.agent.workdir.Notifier;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 
 /// The program behind `srun`, `squeue` and their like in a batch job.
@@ -93,12 +92,7 @@ final class CommandShim {
     static void install(Path folder) throws IOException {
         Files.createDirectories(folder);
         for (String name : NAMES) {
-            AtomicFile.of(folder.resolve(name))
-                    .write(next -> {
-                        Files.writeString(next, TEXT);
-                        Files.setPosixFilePermissions(
-                                next, PosixFilePermissions.fromString("rwxr-xr-x"));
-                    });
+            Notifier.install(folder, name, TEXT);
         }
     }
 }

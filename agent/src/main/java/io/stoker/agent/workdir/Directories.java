@@ -8,6 +8,8 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
 import java.util.Optional;
 
 /// Where the files of a node's workers are.
@@ -16,7 +18,43 @@ import java.util.Optional;
 /// @param checkpoints one directory for each job
 /// @param outputs one directory for each job, which jobs after it find
 /// @param tools programs that workers may call
-public record Directories(Path workers, Path checkpoints, Path outputs, Path tools) {
+/// @param maxKeepMillis the longest `keepOutputs` that holds here, 0 for any
+public record Directories(
+        Path workers, Path checkpoints, Path outputs, Path tools, long maxKeepMillis) {
+
+    public Directories(Path workers, Path checkpoints, Path outputs, Path tools) {
+        this(workers, checkpoints, outputs, tools, 0);
+    }
+
+    /// {@return the directories of an agent, with what earlier agents left open closed}
+    ///
+    /// @param jobUser the setting; empty when workers run as the agent's own account
+    public static Directories below(Path dataDirectory, OutputSpace space, String jobUser)
+            throws IOException {
+        Directories all = below(dataDirectory, space.folder());
+        for (Path own : List.of(all.workers, all.checkpoints, dataDirectory.resolve("outputs"))) {
+            if (Files.isDirectory(own)) {
+                // Workers of other accounts pass through to their own folders.
+                String mode = jobUser.isEmpty() ? "rwx------" : "rwxr-xr-x";
+                Files.setPosixFilePermissions(own, PosixFilePermissions.fromString(mode));
+            }
+        }
+        return new Directories(
+                all.workers, all.checkpoints, all.outputs, all.tools, space.maxKeepMillis());
+    }
+
+    /// Makes a job's folder, closed to other accounts. One that exists stays as it is.
+    public static Path createPrivate(Path folder) throws IOException {
+        Files.createDirectories(folder.resolve("..").normalize());
+        return Files.createDirectories(
+                folder,
+                PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+    }
+
+    /// {@return for how long a job's `keepOutputs` holds here}
+    public long keepMillis(long askedMillis) {
+        return maxKeepMillis > 0 ? Math.min(askedMillis, maxKeepMillis) : askedMillis;
+    }
 
     /// {@return the directories of an agent, made where they are missing}
     ///

@@ -108,7 +108,7 @@ public record EndedFolders(Directories directories, OutputSpace space) {
             for (Path folder : folders) {
                 endedAt = Math.max(endedAt, Files.getLastModifiedTime(folder).toMillis());
             }
-            long asked = keepMillis(job);
+            long asked = directories.keepMillis(keepMillis(job));
             Ended one = new Ended(folders, endedAt, asked > 0);
             if (now - endedAt > (asked > 0 ? asked : space.keepMillis())) {
                 if (one.delete()) {

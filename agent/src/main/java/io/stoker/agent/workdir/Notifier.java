@@ -55,8 +55,13 @@ public final class Notifier {
         install(directory, MapProgram.NAME, MapProgram.TEXT);
     }
 
-    private static void install(Path directory, String name, String text) throws IOException {
-        AtomicFile.of(directory.resolve(name))
+    /// Writes a script unless it is there already, so that an agent can start on a full disk.
+    public static void install(Path directory, String name, String text) throws IOException {
+        Path script = directory.resolve(name);
+        if (Files.isExecutable(script) && Files.readString(script).equals(text)) {
+            return;
+        }
+        AtomicFile.of(script)
                 .write(next -> {
                     Files.writeString(next, text);
                     Files.setPosixFilePermissions(

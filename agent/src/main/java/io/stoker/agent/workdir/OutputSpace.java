@@ -7,12 +7,17 @@ package io.stoker.agent.workdir;
 /// @param keepMillis how long the folders of a job are kept after its end, unless it says otherwise
 /// @param mostBytes what the folders of all jobs that ended may take together, 0 for a fifth of the
 ///   disk
-public record OutputSpace(String folder, long keepMillis, long mostBytes) {
+/// @param maxKeepMillis the longest that a job may ask for, 0 for any
+public record OutputSpace(String folder, long keepMillis, long mostBytes, long maxKeepMillis) {
 
     /// In the agent's directory, for 30 days, a fifth of the disk.
     public static final OutputSpace DEFAULT = new OutputSpace("", 30L * 24 * 3_600_000, 0);
 
     private static final int PART_OF_DISK = 5;
+
+    public OutputSpace(String folder, long keepMillis, long mostBytes) {
+        this(folder, keepMillis, mostBytes, 0);
+    }
 
     public OutputSpace {
         if (keepMillis < 0 || mostBytes < 0) {

@@ -46,7 +46,49 @@ public record Node(String apiVersion, String kind, Metadata metadata, Spec spec,
             @Nullable Double maxTemperatureCelsius,
             @Nullable Double powerWatts,
             @Doc("jobs that hold something on it") List<Long> jobs,
-            @Doc("named resources") Map<String, Count> resources) {
+            @Doc("named resources") Map<String, Count> resources,
+            @Doc("of the agent's directory; null where no agent reports it") @Nullable Disk disk) {
+        public Status(
+                String state,
+                String display,
+                @Nullable String stateSince,
+                String stateReason,
+                boolean drained,
+                String drainReason,
+                @Nullable String lastHeardAt,
+                @Nullable Double lastHeardSeconds,
+                GpuCounts gpus,
+                Cpu cpu,
+                Storage memory,
+                Bandwidth bandwidth,
+                Storage scratch,
+                @Nullable Double utilizationRatio,
+                @Nullable Double maxTemperatureCelsius,
+                @Nullable Double powerWatts,
+                List<Long> jobs,
+                Map<String, Count> resources) {
+            this(
+                    state,
+                    display,
+                    stateSince,
+                    stateReason,
+                    drained,
+                    drainReason,
+                    lastHeardAt,
+                    lastHeardSeconds,
+                    gpus,
+                    cpu,
+                    memory,
+                    bandwidth,
+                    scratch,
+                    utilizationRatio,
+                    maxTemperatureCelsius,
+                    powerWatts,
+                    jobs,
+                    resources,
+                    null);
+        }
+
         public Status(
                 String state,
                 String display,
@@ -83,7 +125,8 @@ public record Node(String apiVersion, String kind, Metadata metadata, Spec spec,
                     maxTemperatureCelsius,
                     powerWatts,
                     jobs,
-                    Map.of());
+                    Map.of(),
+                    null);
         }
     }
 
@@ -93,6 +136,8 @@ public record Node(String apiVersion, String kind, Metadata metadata, Spec spec,
     public record Cpu(long totalMilli, long heldMilli) {}
 
     public record Storage(long totalMib, long heldMib) {}
+
+    public record Disk(long totalMib, long freeMib) {}
 
     public record Bandwidth(long totalMbps, long heldMbps) {}
 

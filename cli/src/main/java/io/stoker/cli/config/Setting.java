@@ -148,6 +148,11 @@ public enum Setting {
             "30d",
             Kind.SPAN,
             "how long this node keeps outputs and checkpoints of jobs that ended, unless they say otherwise; never those in nodeOutputs"),
+    NODE_OUTPUT_KEEP_MAX(
+            "nodeOutputKeepMax",
+            "0s",
+            Kind.SPAN,
+            "the longest keepOutputs that this node honours; 0s for no maximum"),
     NODE_OUTPUT_LIMIT(
             "nodeOutputLimit",
             "",

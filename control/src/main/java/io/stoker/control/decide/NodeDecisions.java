@@ -236,7 +236,10 @@ final class NodeDecisions {
         if (node.drained() && !takesOver) {
             return Decision.nothing("node %s is drained already".formatted(node.spec().name()));
         }
-        if (automatic && !node.drained() && !Quarantine.mayDrain(state)) {
+        if (automatic
+                && (!node.drained() || Quarantine.exempt(state, node.drainReason()))
+                && !Quarantine.exempt(state, c.reason())
+                && !Quarantine.mayDrain(state)) {
             return Decision.nothing("automation has drained its share of the nodes");
         }
         String reason =

@@ -5,6 +5,7 @@ import io.stoker.control.state.ClusterState;
 import io.stoker.control.state.Node;
 import io.stoker.model.FaultImage;
 import io.stoker.model.FeatureLevel;
+import io.stoker.model.health.NodeCheck;
 import java.util.LinkedHashSet;
 import java.util.Set;
 
@@ -47,9 +48,18 @@ public final class Quarantine {
         return drained(state) < maxDrained(state.knownNodes().size());
     }
 
-    /// {@return how many nodes automation keeps drained}
+    /// {@return whether a drain with this reason is outside the limit} Nothing can start on a full
+    /// disk, so leaving such a node in service would only fail jobs.
+    public static boolean exempt(ClusterState state, String reason) {
+        return state.featureLevel() >= FeatureLevel.RULES
+                && reason.startsWith(AUTOMATIC + NodeCheck.DISK_FULL);
+    }
+
+    /// {@return how many nodes automation keeps drained within its limit}
     public static long drained(ClusterState state) {
-        return state.knownNodes().stream().filter(Quarantine::automatic).count();
+        return state.knownNodes().stream()
+                .filter(node -> automatic(node) && !exempt(state, node.drainReason()))
+                .count();
     }
 
     /// {@return whether automation, and no person, keeps the node drained}

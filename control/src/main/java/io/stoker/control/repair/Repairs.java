@@ -39,10 +39,17 @@ public final class Repairs {
         }
         boolean repairs = state.featureLevel() >= FeatureLevel.SERVICES;
         boolean sound = check.problem().isEmpty() && check.checked();
+        boolean full = Quarantine.exempt(state, Quarantine.AUTOMATIC + check.problem());
+        // Any other problem needs a drain of its own, within the limit.
+        boolean hasRoomAgain =
+                !full && node.drained() && Quarantine.exempt(state, node.drainReason());
+        if (hasRoomAgain && !check.problem().isEmpty()) {
+            commands.add(new Command.UndrainNode(now, nodeId, Quarantine.ACTOR));
+        }
         if (repairs
                 && !check.problem().isEmpty()
-                && !node.drained()
-                && Quarantine.mayDrain(state)) {
+                && (!node.drained() || hasRoomAgain)
+                && (full || Quarantine.mayDrain(state))) {
             commands.add(drain(now, nodeId, check.problem()));
         } else if (repairs
                 && sound

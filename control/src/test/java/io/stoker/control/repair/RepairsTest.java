@@ -37,6 +37,18 @@ class RepairsTest {
     }
 
     @Test
+    void fullDisksAreDrainedOutsideTheLimitAndReturn() {
+        cluster(4, FeatureLevel.RULES);
+        NodeCheck full = new NodeCheck(NodeCheck.DISK_FULL, true, false, List.of());
+        IntStream.range(0, 3).forEach(node -> assertThat(told(node, full).drained()).isTrue());
+        assertThat(told(3, FAILING).drained()).isTrue();
+        assertThat(told(0, PASSING).drained()).isFalse();
+        assertThat(told(0, full).drained()).isTrue();
+        assertThat(told(1, FAILING).drained()).as("beyond the limit").isFalse();
+        assertThat(Quarantine.drained(t.state())).isOne();
+    }
+
+    @Test
     void aCheckThatFailsEverywhereDrainsOnlyAShareAndFreedRoomIsUsed() {
         cluster(10, FeatureLevel.SERVICES);
         IntStream.range(0, 10)

@@ -100,6 +100,7 @@ public final class ClusterProcess implements AutoCloseable {
             parts.keep(Notifier.start(shell));
         }
         Metrics metrics = parts.keep(Metrics.of(shell, Version.NUMBER));
+        metrics.watchDisk(plan.data());
         controller.endpoint().register(metrics.registry());
         Stream.of(Setting.AGENTS, Setting.HTTP, Setting.RAFT)
                 .flatMap(port -> guard.credentials(port).stream())

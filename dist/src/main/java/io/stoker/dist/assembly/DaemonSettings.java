@@ -26,7 +26,8 @@ public final class DaemonSettings {
         return new OutputSpace(
                 settings.text(Setting.NODE_OUTPUTS),
                 settings.millis(Setting.NODE_OUTPUT_KEEP),
-                Quantities.memoryMib(settings.text(Setting.NODE_OUTPUT_LIMIT)).orElse(0) << 20);
+                Quantities.memoryMib(settings.text(Setting.NODE_OUTPUT_LIMIT)).orElse(0) << 20,
+                settings.millis(Setting.NODE_OUTPUT_KEEP_MAX));
     }
 
     /// {@return what this node keeps of what its workers print}

@@ -20,6 +20,9 @@ public record NodeCheck(String problem, boolean checked, boolean hooksCleared, L
     /// The start of a reason that the site's epilog gave.
     public static final String EPILOG = "epilog";
 
+    /// The start of a reason that a full disk gave; such a drain is outside automation's limit.
+    public static final String DISK_FULL = "disk full";
+
     /// The maximum length of a problem.
     public static final int MAX_PROBLEM_CHARS = 500;
 

@@ -397,6 +397,11 @@ final class GuardedViews implements Views {
     }
 
     @Override
+    public Optional<Disk> disk(int nodeId) {
+        return all.disk(nodeId);
+    }
+
+    @Override
     public CheckpointCopies copies() {
         return all.copies();
     }

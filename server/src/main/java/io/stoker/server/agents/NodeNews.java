@@ -52,6 +52,9 @@ final class NodeNews {
                                             gpu.getEccUncorrected()))
                             .toList());
         }
+        if (message.getDiskTotalBytes() > 0) {
+            shell.viewStore().disk(id, message.getDiskFreeBytes(), message.getDiskTotalBytes());
+        }
         if (message.hasHealth()) {
             int gpus = shell.views().node(id).map(node -> node.spec().gpus().size()).orElse(0);
             Optional<List<Finding>> reported =

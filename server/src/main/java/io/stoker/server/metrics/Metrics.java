@@ -12,6 +12,7 @@ import io.stoker.trust.Credentials;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.Path;
 import java.util.concurrent.locks.ReentrantLock;
 
 /// Every metric of one controller, in a registry of its own. Safe for any thread.
@@ -25,6 +26,7 @@ public final class Metrics implements AutoCloseable {
     private final ScalingMeters scaling;
     private final CostMetrics costs;
     private final ExpiryMetrics expiry;
+    private final DiskMetrics disks;
     private final AutoCloseable subscription;
     private final AutoCloseable scalingSubscription;
     private final ReentrantLock scraping = new ReentrantLock();
@@ -33,6 +35,7 @@ public final class Metrics implements AutoCloseable {
         jobs = new JobMetrics(registry, controller.views());
         gauges = new ClusterGauges(registry);
         expiry = new ExpiryMetrics(registry, controller);
+        disks = new DiskMetrics(registry, controller.views());
         HistoryMetrics.register(registry, controller.views());
         PoolMetrics.register(registry, controller.views());
         HealthMetrics.register(registry, controller.views());
@@ -55,6 +58,11 @@ public final class Metrics implements AutoCloseable {
     /// @param version of the program
     public static Metrics of(Controller controller, String version) {
         return new Metrics(controller, version);
+    }
+
+    /// Reports the free space of the controller's data directory.
+    public void watchDisk(Path directory) {
+        disks.watch(directory);
     }
 
     /// {@return where other parts of the process may register their own metrics}

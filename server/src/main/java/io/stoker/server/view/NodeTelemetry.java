@@ -2,6 +2,7 @@ package io.stoker.server.view;
 
 import io.stoker.server.view.Views.GpuReading;
 import java.util.List;
+import java.util.Optional;
 
 /// The newest readings of one node's GPUs, overwritten in place. Objects that live from one
 /// heartbeat to the next outlast a young collection, so on a large cluster they would fill the old
@@ -11,6 +12,19 @@ final class NodeTelemetry {
     private static final int FIELDS = 10;
 
     private long[] values = new long[0];
+    private long diskFreeBytes;
+    private long diskTotalBytes;
+
+    synchronized void disk(long freeBytes, long totalBytes) {
+        diskFreeBytes = Math.clamp(freeBytes, 0, totalBytes);
+        diskTotalBytes = totalBytes;
+    }
+
+    synchronized Optional<Views.Disk> disk() {
+        return diskTotalBytes == 0
+                ? Optional.empty()
+                : Optional.of(new Views.Disk(diskFreeBytes, diskTotalBytes));
+    }
 
     synchronized void set(List<GpuReading> readings) {
         if (values.length != FIELDS * readings.size()) {

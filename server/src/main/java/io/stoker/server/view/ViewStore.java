@@ -424,4 +424,13 @@ public final class ViewStore implements Views {
     public int featureLevel() {
         return shown.featureLevel;
     }
+
+    public void disk(int nodeId, long freeBytes, long totalBytes) {
+        telemetry.computeIfAbsent(nodeId, _ -> new NodeTelemetry()).disk(freeBytes, totalBytes);
+    }
+
+    @Override
+    public Optional<Disk> disk(int nodeId) {
+        return Optional.ofNullable(telemetry.get(nodeId)).flatMap(NodeTelemetry::disk);
+    }
 }

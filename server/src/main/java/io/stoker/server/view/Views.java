@@ -326,4 +326,12 @@ public interface Views {
             long energyMillijoules,
             long xid,
             long eccUncorrected) {}
+
+    /// The disk of an agent's directory.
+    record Disk(long freeBytes, long totalBytes) {}
+
+    /// {@return what the node's agent last reported to this controller}
+    default Optional<Disk> disk(int nodeId) {
+        return Optional.empty();
+    }
 }

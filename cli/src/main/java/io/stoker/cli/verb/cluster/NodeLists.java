@@ -71,7 +71,13 @@ public final class NodeLists {
                         right("HEARD", NodeLists::heard).onlyWide(),
                         left("ADDRESS", (Node node) -> node.spec().address()).onlyWide(),
                         left("LABELS", NodeLists::labels).onlyWide().lastInCsv(),
+                        right("DISK-FREE", NodeLists::diskFree).onlyWide().lastInCsv(),
                         left("REASON", node -> node.status().drainReason())));
+    }
+
+    private static String diskFree(Node node) {
+        Node.Disk disk = node.status().disk();
+        return disk == null ? "" : size(disk.freeMib());
     }
 
     private static String labels(Node node) {

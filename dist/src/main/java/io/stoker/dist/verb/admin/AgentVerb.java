@@ -52,6 +52,7 @@ public final class AgentVerb extends NamedVerb {
                 Setting.NODE_CHECKPOINTS,
                 Setting.NODE_OUTPUTS,
                 Setting.NODE_OUTPUT_KEEP,
+                Setting.NODE_OUTPUT_KEEP_MAX,
                 Setting.NODE_OUTPUT_LIMIT,
                 Setting.NODE_LOG_LIMIT,
                 Setting.NODE_LOG_KEEP,

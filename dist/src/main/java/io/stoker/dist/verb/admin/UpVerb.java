@@ -108,6 +108,7 @@ public record UpVerb(Kind kind) implements Verb {
                 Setting.NODE_CHECKPOINTS,
                 Setting.NODE_OUTPUTS,
                 Setting.NODE_OUTPUT_KEEP,
+                Setting.NODE_OUTPUT_KEEP_MAX,
                 Setting.NODE_OUTPUT_LIMIT,
                 Setting.NODE_LOG_LIMIT,
                 Setting.NODE_LOG_KEEP,

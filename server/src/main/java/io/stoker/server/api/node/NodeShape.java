@@ -133,7 +133,10 @@ public final class NodeShape {
                 measured.maxTemperatureCelsius(),
                 measured.powerWatts(),
                 places.jobsOn(image.id()),
-                resources(image));
+                resources(image),
+                views.disk(image.id())
+                        .map(disk -> new Node.Disk(disk.totalBytes() >> 20, disk.freeBytes() >> 20))
+                        .orElse(null));
     }
 
     private Map<String, Node.Count> resources(NodeImage image) {

@@ -1,0 +1,41 @@
+package io.stoker.agent.workdir;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.stoker.protocol.proto.EndedJob;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class DirectoriesTest {
+    private static final long DAY = 86_400_000;
+
+    private static String mode(Path path) throws IOException {
+        return PosixFilePermissions.toString(Files.getPosixFilePermissions(path));
+    }
+
+    @Test
+    void existingAndSharedFoldersAreClosedToOtherAccounts(@TempDir Path data) throws IOException {
+        Path old = Files.createDirectory(data.resolve("outputs"));
+        Files.setPosixFilePermissions(old, PosixFilePermissions.fromString("rwxr-xr-x"));
+        var space = new OutputSpace(data.resolve("shared").toString(), DAY, 0);
+        Directories all = Directories.below(data, space, "");
+        assertThat(mode(old)).isEqualTo("rwx------");
+        assertThat(mode(all.checkpoints())).isEqualTo("rwx------");
+        assertThat(mode(Directories.createPrivate(all.outputs(7)))).isEqualTo("rwx------");
+    }
+
+    @Test
+    void theNodesMaximumShortensKeepOutputs(@TempDir Path data) throws IOException {
+        var space = new OutputSpace("", DAY, 0, 5 * DAY);
+        Directories all = Directories.below(data, space, "");
+        long endedAt = Files.getLastModifiedTime(Files.createDirectory(all.outputs(7))).toMillis();
+        var jobs = List.of(EndedJob.newBuilder().setJobId(7).setKeepMillis(900 * DAY).build());
+        assertThat(new EndedFolders(all, space).prune(jobs, endedAt + 4 * DAY)).isZero();
+        assertThat(new EndedFolders(all, space).prune(jobs, endedAt + 6 * DAY)).isOne();
+    }
+}
