@@ -121,6 +121,11 @@ public final class Jobs extends Resources<Job> {
         return collection().at(id).at("outputs").with(query).get(JobOutputs.class);
     }
 
+    /// Deletes an ended job's outputs on all its nodes, and returns where its first worker's lay.
+    public Reply<JobOutputs> deleteOutputs(String id) {
+        return collection().at(id).at("outputs").delete(JobOutputs.class);
+    }
+
     /// {@return a tunnel to one of a job's workers}
     ///
     /// @param kind `exec`, `stdin`, `port` or `files`

@@ -21,6 +21,7 @@ import io.stoker.cli.verb.cluster.ReservationVerb;
 import io.stoker.cli.verb.cluster.SimVerb;
 import io.stoker.cli.verb.cluster.StatusVerb;
 import io.stoker.cli.verb.files.CpVerb;
+import io.stoker.cli.verb.files.DeleteOutputsVerb;
 import io.stoker.cli.verb.job.CheckpointVerb;
 import io.stoker.cli.verb.job.ConstrainVerb;
 import io.stoker.cli.verb.job.DecisionVerb;
@@ -90,6 +91,7 @@ public final class Verbs {
                 new ExecVerb(),
                 new PortForwardVerb(),
                 new CpVerb(),
+                new DeleteOutputsVerb(),
                 new ImportVerb(),
                 new JobsVerb(),
                 new JobVerb(),

@@ -1,6 +1,7 @@
 package io.stoker.agent.files;
 
 import io.stoker.agent.core.WorkerKey;
+import io.stoker.agent.os.Trees;
 import io.stoker.agent.sandbox.Enclosure;
 import io.stoker.agent.sandbox.JobUser;
 import io.stoker.agent.sandbox.Program;
@@ -14,6 +15,7 @@ import io.stoker.protocol.files.FileRights;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -39,6 +41,15 @@ public record WorkerOutputs(Directories directories, Enclosure enclosure) {
     /// {@return the job's `STOKER_OUTPUT_DIR`}
     public Path folder(String argument) {
         return directories.outputs().resolve(Asked.of(argument).outputs());
+    }
+
+    /// Deletes the job's `STOKER_OUTPUT_DIR`, and returns its path.
+    public Path delete(String argument) throws IOException {
+        Path folder = folder(argument);
+        if (Files.exists(folder)) {
+            Trees.delete(folder);
+        }
+        return folder;
     }
 
     /// Sends an archive as `DATA`, and then `EXIT` with the paths that it has left out.

@@ -68,6 +68,10 @@ public final class TunnelDesk implements AutoCloseable {
                         frames.write(
                                 Frames.Type.EXIT,
                                 workers.outputs().folder(request.getArgument()).toString());
+                case "delete-outputs" ->
+                        frames.write(
+                                Frames.Type.EXIT,
+                                workers.outputs().delete(request.getArgument()).toString());
                 case "port" ->
                         new PortForward(workers, key, frames, used).run(request.getArgument());
                 default ->

@@ -19,6 +19,9 @@ import java.util.regex.Pattern;
 
 /// Says whether a text is a value of a setting.
 final class SettingCheck {
+    /// Files are kept for longer than any interval or timeout.
+    private static final List<Setting> KEEP_TIMES =
+            List.of(Setting.NODE_OUTPUT_KEEP, Setting.NODE_OUTPUT_KEEP_MAX, Setting.NODE_LOG_KEEP);
     private static final int MAX_HOSTS = 32;
     private static final int MAX_HOST_LENGTH = 253;
     private static final int MAX_PORT = 65_535;
@@ -57,7 +60,13 @@ final class SettingCheck {
             }
             case ADDRESSES -> Address.parseAll(value);
             case TRUTH -> oneOf(value, List.of("true", "false"));
-            case SPAN -> span(value);
+            case SPAN -> {
+                if (KEEP_TIMES.contains(setting)) {
+                    Spans.millis(value);
+                } else {
+                    span(value);
+                }
+            }
             case GPUS -> gpus(value);
             case COUNT -> count(value);
             // `seed` is the name that release 0.1.0 had for `relaxed`.

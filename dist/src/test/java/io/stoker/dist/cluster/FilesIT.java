@@ -168,6 +168,16 @@ class FilesIT {
     }
 
     @Test
+    void deleteOutputsRemovesThoseOfAnEndedJobOnly() throws IOException {
+        String job = completed("{run: 'echo 1 > $STOKER_OUTPUT_DIR/f'}");
+        assertThat(shell().run("delete-outputs", job).code()).isZero();
+        assertThat(shell().run("cp", job + ":f", "got").err()).contains("there is no");
+        String running = submit("{run: 'sleep 100'}").out().strip();
+        assertThat(shell().run("delete-outputs", running).code()).isNotZero();
+        shell().run("cancel", running);
+    }
+
+    @Test
     void cpReadsARunningJob() throws IOException {
         String job = submit("{run: 'echo 1 > now; sleep 100'}").out().strip();
         while (shell().run("cp", job + ":now", ".").code() != 0) {

@@ -135,7 +135,13 @@ public final class GuardedController implements Controller {
                         .orElseThrow(() ->
                                 new NotAllowedException(
                                         "job %d is not known here".formatted(request.jobId())));
-        if (!who.changes(job) || !who.owns(job) && !who.unlimited()) {
+        if (request.kind().equals(TunnelRequest.DELETE_OUTPUTS)) {
+            if (!who.changes(job)) {
+                throw new NotAllowedException(
+                        "only %s and operators may delete the outputs of job %d"
+                                .formatted(job.spec().user(), job.id()));
+            }
+        } else if (!who.changes(job) || !who.owns(job) && !who.unlimited()) {
             throw new NotAllowedException(
                     "only %s and administrators of the cluster may enter job %d"
                             .formatted(job.spec().user(), job.id()));

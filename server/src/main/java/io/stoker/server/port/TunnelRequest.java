@@ -5,4 +5,7 @@ package io.stoker.server.port;
 /// @param kind such as `exec`; the agent has a handler for each
 /// @param argument what the kind needs to know, such as a port
 public record TunnelRequest(
-        int nodeId, long jobId, long epoch, int rank, String kind, String argument) {}
+        int nodeId, long jobId, long epoch, int rank, String kind, String argument) {
+    /// The kind that deletes a job's outputs on the node.
+    public static final String DELETE_OUTPUTS = "delete-outputs";
+}

@@ -82,6 +82,7 @@ final class ApiTour {
                 GET /api/v1/jobs/1/stdin
                 GET /api/v1/jobs/1/files
                 GET /api/v1/jobs/1/outputs
+                DELETE /api/v1/jobs/1/outputs
                 GET /api/v1/uploads
                 GET /api/v1/uploads/0f3a
                 GET /api/v1/jobs/1/port?port=web

@@ -25,10 +25,13 @@ import io.stoker.server.http.Route;
 import io.stoker.server.port.Controller;
 import io.stoker.server.port.TunnelRequest;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
@@ -42,6 +45,7 @@ public final class TunnelRoutes implements ResourceApi {
 
     private static final String FILES = "files";
     private static final long OUTPUTS_SECONDS = 2;
+    private static final long DELETE_SECONDS = 10;
     private static final int MAX_TUNNELS = 2_000;
     private static final int MAX_TUNNELS_OF_USER = 250;
     private static final long RECHECK_MILLIS = 2_000;
@@ -80,6 +84,15 @@ public final class TunnelRoutes implements ResourceApi {
                         .needs(AccessRole.SUBMITTER)
                         .from(Route.Source.LEADER)
                         .query("rank", "integer", "the worker; default the first")
+                        .replies(JobOutputs.class),
+                Route.delete(
+                                "/api/v1/jobs/{id}/outputs",
+                                "jobs",
+                                "Deletes an ended job's outputs on the nodes where it ran",
+                                this::deleteOutputs)
+                        .needs(AccessRole.SUBMITTER)
+                        .from(Route.Source.LEADER)
+                        .audited()
                         .replies(JobOutputs.class));
     }
 
@@ -160,13 +173,66 @@ public final class TunnelRoutes implements ResourceApi {
     }
 
     private Reply outputs(Request request) {
-        TunnelRequest target = target(request, "outputs");
+        return Reply.json(ask(target(request, "outputs"), OUTPUTS_SECONDS));
+    }
+
+    /// Every node that can be reached deletes its part, before one that cannot is reported.
+    private Reply deleteOutputs(Request request) {
+        JobImage job = JobNumbers.job(request, controller.views());
+        String argument = target(request, "outputs").argument();
+        requireUnneeded(job);
+        Set<Integer> nodes = new HashSet<>();
+        List<JobOutputs> deleted = new ArrayList<>();
+        List<ProblemException> failures = new ArrayList<>();
+        for (AttemptImage attempt : job.attempts().reversed()) {
+            for (WorkerImage worker : attempt.workers()) {
+                Allocation place = worker.allocation();
+                var target =
+                        new TunnelRequest(
+                                place.nodeId(),
+                                job.id(),
+                                attempt.epoch(),
+                                place.rank(),
+                                TunnelRequest.DELETE_OUTPUTS,
+                                argument);
+                try {
+                    if (nodes.add(place.nodeId())) {
+                        deleted.add(ask(target, DELETE_SECONDS));
+                    }
+                } catch (ProblemException unreachable) {
+                    failures.add(unreachable);
+                }
+            }
+        }
+        if (!failures.isEmpty()) {
+            throw failures.getFirst();
+        }
+        return Reply.json(deleted.getFirst());
+    }
+
+    private void requireUnneeded(JobImage job) {
+        long folder = job.spec().task().map(task -> task.arrayId()).orElse(job.id());
+        boolean read =
+                controller.views().jobs().stream()
+                        .filter(one -> !one.state().terminal())
+                        .flatMap(one -> one.spec().inputs().stream())
+                        .anyMatch(id -> id == folder || id == job.id());
+        if (read || !job.state().terminal()) {
+            String why =
+                    read
+                            ? "a job that has not ended reads its outputs"
+                            : "its outputs can be deleted once it has ended";
+            throw new ProblemException(
+                    Problem.of(new Rejection.WrongState(job.id(), job.state(), why)));
+        }
+    }
+
+    private JobOutputs ask(TunnelRequest target, long seconds) {
         CompletableFuture<Duplex> opened = controller.tunnel(target);
-        try (Frames frames = Frames.over(opened.get(OUTPUTS_SECONDS, TimeUnit.SECONDS))) {
+        try (Frames frames = Frames.over(opened.get(seconds, TimeUnit.SECONDS))) {
             String path = ChunkSender.expect(frames, Frames.Type.EXIT).text();
-            return Reply.json(
-                    new JobOutputs(
-                            target.rank(), Names.node(controller.views(), target.nodeId()), path));
+            return new JobOutputs(
+                    target.rank(), Names.node(controller.views(), target.nodeId()), path);
         } catch (IOException
                 | ExecutionException
                 | TimeoutException
