@@ -196,6 +196,21 @@ def check_pulls(registry: str, silent: str) -> None:
     assert "raise imagePullTimeout" in output("job", slow, "-o", "json")
 
 
+def check_unused_images(registry: str) -> None:
+    def has(image: str) -> bool:
+        return subprocess.run(["podman", "image", "exists", image], check=False).returncode == 0
+
+    by_hand, used, unused = (f"{registry}/team/small:{tag}" for tag in (1, 3, 4))
+    shell(f"podman push -q {by_hand} {used} && podman push -q {by_hand} {unused}")
+    job = running("--image", used, "--", "sleep", "600")
+    run("true", "--image", unused)
+    until("the unused image is deleted", lambda: not has(unused))
+    assert has(used) and inside(job, "echo $MADE") == "upstream"
+    cancel(job)
+    until("the image is deleted after its job", lambda: not has(used))
+    assert has(by_hand), "another agent has pulled it"
+
+
 def main() -> None:
     make_node()
     resource.setrlimit(resource.RLIMIT_MEMLOCK, (65536, resource.getrlimit(resource.RLIMIT_MEMLOCK)[1]))
@@ -207,6 +222,8 @@ def main() -> None:
             check_cdi()
             check_cores()
             check_pulls(registry, silent)
+        with cluster("unused-images", "--image-registries", f"{registry}/team", "--node-image-keep", "2s"):
+            check_unused_images(registry)
     runc = shutil.which("runc")
     if os.path.isdir("/sys/fs/cgroup/unified"):
         # A hybrid host gives both pure layouts.

@@ -232,6 +232,7 @@ public final class Agent implements AutoCloseable {
         writeLease();
         this.thread = Thread.ofPlatform().daemon().name("stoker-agent").unstarted(this::live);
         timer.scheduleWithFixedDelay(oldFiles::prune, 30, 600, TimeUnit.SECONDS);
+        pulls.pruneUnused(timer, running);
     }
 
     /// Starts an agent. It looks for its leader by itself, for as long as it takes.

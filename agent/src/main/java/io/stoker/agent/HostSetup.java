@@ -46,6 +46,14 @@ public record HostSetup(
                 variables);
     }
 
+    /// {@return the same, with unused images deleted after this time; 0 keeps them}
+    public HostSetup withImageKeep(long millis) {
+        return new HostSetup(
+                new Registries(registries.allowed(), registries.timeoutMillis(), millis),
+                pinCores,
+                variables);
+    }
+
     private static List<String> words(String text, String separator) {
         return Stream.of(text.split(separator, -1)).filter(word -> !word.isEmpty()).toList();
     }

@@ -79,7 +79,7 @@ final class Launches {
 
     /// Usually the leader has had the image pulled before it placed the gang.
     private void pullAndStart(WorkerKey key, Order.StartWorker order) {
-        pulls.ensure(order.spec().launch().image())
+        pulls.ensure(order.spec().launch().image(), key)
                 .thenAccept(failure ->
                         failure.ifPresentOrElse(
                                 why -> processes.reject(key, why),

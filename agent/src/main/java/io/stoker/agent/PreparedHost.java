@@ -78,6 +78,7 @@ record PreparedHost(Cgroups cgroups, ContainerDevices devices, WorkerEnvironment
         return new ImagePulls(
                 config.host().registries(),
                 config.confinement().images(directories.tools()),
+                directories.workers().resolveSibling("pulled-images"),
                 environment.inherited().getOrDefault("PATH", ""));
     }
 }

@@ -11,12 +11,14 @@ import io.stoker.model.Command;
 import io.stoker.model.FaultKind;
 import io.stoker.model.FaultReport;
 import io.stoker.model.FeatureLevel;
+import io.stoker.model.NodeImage;
 import io.stoker.model.NodeSpec;
 import io.stoker.model.Order;
 import io.stoker.model.RunningWorker;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /// A controller's end of one agent's stream: [AgentProtocol] over a simulated wire.
@@ -24,7 +26,11 @@ final class AgentSession implements AgentProtocol.Agent {
 
     private static final long HEARTBEAT_MILLIS = 1_000;
 
+    /// What the agent's shell adds to the messages of its core.
+    record Sender(NodeSpec spec, String incarnation, String lineage, BooleanSupplier diskFull) {}
+
     private final Replica replica;
+    private final DiskReports disk;
     private final AgentProtocol protocol;
     private final NodeSpec spec;
     private final String incarnation;
@@ -38,16 +44,15 @@ final class AgentSession implements AgentProtocol.Agent {
     /// @param agent takes what arrives at the other end
     AgentSession(
             Replica replica,
-            NodeSpec spec,
-            String incarnation,
-            String lineage,
+            Sender sender,
             List<String> controllers,
             Network.Wire toAgent,
             Consumer<AgentInput> agent) {
         this.replica = replica;
-        this.spec = spec;
-        this.incarnation = incarnation;
-        this.files = new Lineage.Claim(false, Lineage.parse(lineage), Lineage.parse(""));
+        this.spec = sender.spec();
+        this.disk = new DiskReports(sender.diskFull());
+        this.incarnation = sender.incarnation();
+        this.files = new Lineage.Claim(false, Lineage.parse(sender.lineage()), Lineage.parse(""));
         this.controllers = controllers;
         this.toAgent = toAgent;
         this.agent = agent;
@@ -166,7 +171,9 @@ final class AgentSession implements AgentProtocol.Agent {
     }
 
     private void heartbeat(Message.Heartbeat beat) {
-        if (protocol.heartbeat().isPresent()) {
+        Optional<NodeImage> node = protocol.heartbeat();
+        if (node.isPresent()) {
+            disk.heartbeat(replica, protocol, node.get());
             replica.proven(() -> sendLoosely(new AgentInput.HeartbeatSeen(beat.sequence())));
         }
     }

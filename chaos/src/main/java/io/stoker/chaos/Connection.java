@@ -4,7 +4,6 @@ import io.stoker.agent.core.AgentAction.Message;
 import io.stoker.agent.core.AgentInput;
 import io.stoker.chaos.world.Network;
 import io.stoker.chaos.world.Program;
-import io.stoker.model.NodeSpec;
 import java.util.List;
 import java.util.function.Consumer;
 
@@ -27,9 +26,7 @@ final class Connection {
             int agentHost,
             Program agent,
             Replica replica,
-            NodeSpec spec,
-            String incarnation,
-            String lineage,
+            AgentSession.Sender sender,
             List<String> controllers,
             Consumer<AgentInput> hears) {
         this.network = network;
@@ -40,7 +37,7 @@ final class Connection {
         this.toController = network.wire(agentHost, replica.id);
         this.toAgent = network.wire(replica.id, agentHost);
         this.session =
-                new AgentSession(replica, spec, incarnation, lineage, controllers, toAgent, this::arrive);
+                new AgentSession(replica, sender, controllers, toAgent, this::arrive);
     }
 
     private void arrive(AgentInput word) {

@@ -84,6 +84,13 @@ final class Faults {
                             world.startController(who);
                         });
             }
+            case NODE_DISK_FULL -> {
+                for (int i = 0; i < it.other(); i++) {
+                    Machine machine = world.node((who + i) % world.trial().nodes()).machine();
+                    machine.diskFull = true;
+                    time.after(millis, () -> machine.diskFull = false);
+                }
+            }
             case AGENT_KILLED -> {
                 world.node(who).agent().ifPresent(one -> one.dieAfter(it.other()));
                 time.after(
@@ -196,6 +203,7 @@ final class Faults {
         for (int number = 0; number < world.trial().nodes(); number++) {
             Node node = world.node(number);
             node.agent().ifPresent(one -> one.program.thaw());
+            node.machine().diskFull = false;
             node.startAgent();
             undrain(number);
         }

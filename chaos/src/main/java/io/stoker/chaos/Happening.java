@@ -28,6 +28,7 @@ public record Happening(long at, Kind kind, int who, int other, long millis) {
         CLOCK_JUMPS("the clock of controller %1$d jumps by %3$d ms"),
         DISK_SLOW("each write of controller %1$d takes %2$d ms for %3$d ms"),
         DISK_FULL("the disk of controller %1$d is full for %3$d ms"),
+        NODE_DISK_FULL("the disks of %2$d nodes from node %1$d on are full for %3$d ms"),
         AGENT_KILLED("the agent of node %1$d dies after %2$d more actions, back after %3$d ms"),
         AGENT_FROZEN("the agent of node %1$d is frozen for %3$d ms"),
         NODE_PAUSED("node %1$d stands still with all its workers for %3$d ms"),

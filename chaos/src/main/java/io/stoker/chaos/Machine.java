@@ -67,6 +67,9 @@ final class Machine {
     private Optional<Ears> ears = Optional.empty();
     private long nextWork = 1;
 
+    /// No worker can start while this is set.
+    boolean diskFull;
+
     /// @param number of its node, as this world counts them
     /// @param kernel in which everything on it runs
     Machine(int number, long seed, Program kernel, Watcher watcher) {

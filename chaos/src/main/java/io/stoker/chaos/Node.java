@@ -95,6 +95,10 @@ final class Node implements NodeAgent.Dial {
         return 1_000_000 + now + now * drift / 1_000_000;
     }
 
+    Machine machine() {
+        return machine;
+    }
+
     Optional<NodeAgent> agent() {
         return agent;
     }
@@ -224,7 +228,7 @@ final class Node implements NodeAgent.Dial {
                         .apply(controller)
                         .map(replica ->
                                 new Connection(
-                                        network, host, program, replica, spec, "disk", memory.lineage, names,
+                                        network, host, program, replica, new AgentSession.Sender(spec, "disk", memory.lineage, () -> machine.diskFull), names,
                                         ears));
         return stream;
     }

@@ -362,6 +362,11 @@ final class NodeAgent implements Machine.Ears {
                         step(ANY_STREAM, new AgentInput.WorkerDown(key, late));
                         return;
                     }
+                    if (machine.diskFull) {
+                        var full = new WorkerExit(126, Cause.NODE, "no space left on device");
+                        step(ANY_STREAM, new AgentInput.WorkerDown(key, full));
+                        return;
+                    }
                     machine.start(key, order);
                     step(ANY_STREAM, new AgentInput.WorkerUp(key, machine.pid(key)));
                 });

@@ -53,6 +53,7 @@ public record Trial(long seed, int controllers, int nodes, List<Happening> happe
                     new Share(ONE_WAY, 20),
                     new Share(FLAPPING, 10),
                     new Share(WEATHER, 20),
+                    new Share(Kind.NODE_DISK_FULL, 3),
                     new Share(Kind.AGENT_STOPPED, 6),
                     new Share(Kind.CONTROLLERS_AWAY, 3));
 
@@ -108,6 +109,7 @@ public record Trial(long seed, int controllers, int nodes, List<Happening> happe
                     new Happening(at, kind, node, 0, millis);
             case AGENT_STOPPED -> new Happening(at, kind, node, 0, millis);
             case CONTROLLERS_AWAY -> new Happening(at, kind, 0, small % 3, 5_000 + millis);
+            case NODE_DISK_FULL -> new Happening(at, kind, node, 1 + small % 2, 8_000 + millis);
             case AGENT_KILLED -> new Happening(at, kind, node, small, millis);
             case CONTROLLER_KILLED, CONTROLLER_FROZEN, DISK_FULL ->
                     new Happening(at, kind, controller, 0, millis);

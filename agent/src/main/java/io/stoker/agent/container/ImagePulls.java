@@ -1,6 +1,8 @@
 package io.stoker.agent.container;
 
+import io.stoker.agent.core.WorkerKey;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -8,13 +10,16 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -24,6 +29,8 @@ public final class ImagePulls implements AutoCloseable {
     private static final int MAX_RUNNING = 2;
     private static final int MAX_KNOWN = 256;
     private static final int MAX_ERROR_LENGTH = 400;
+    private static final long MAX_PRUNE_INTERVAL_MILLIS = 600_000;
+    private static final long DELETE_TIMEOUT_MILLIS = 300_000;
     private static final long LOOKUP_TIMEOUT_MILLIS = 30_000;
 
     /// The worker that the leader starts after a failed pull gets that failure at once.
@@ -31,6 +38,10 @@ public final class ImagePulls implements AutoCloseable {
 
     private final Registries registries;
     private final Path images;
+
+    /// Also the lock that keeps an image from being deleted between its lookup and its use.
+    private final PulledImages pulled;
+
     private final Optional<Path> podman;
     private final Semaphore slots = new Semaphore(MAX_RUNNING, true);
     private final Map<String, CompletableFuture<Optional<String>>> pulls =
@@ -40,10 +51,71 @@ public final class ImagePulls implements AutoCloseable {
                     Thread.ofPlatform().daemon().name("stoker-pull").factory());
 
     /// @param images root file systems by name, which come before podman's
-    public ImagePulls(Registries registries, Path images, String searchPath) {
+    /// @param notes where the pulled images are noted
+    public ImagePulls(Registries registries, Path images, Path notes, String searchPath) {
+        this.pulled = new PulledImages(notes);
         this.registries = registries;
         this.images = images;
         this.podman = Engine.program("podman", searchPath);
+    }
+
+    /// Like [#ensure(String)], and keeps the image while the worker runs.
+    public CompletableFuture<Optional<String>> ensure(String image, WorkerKey worker) {
+        if (image.isEmpty()) {
+            return CompletableFuture.completedFuture(Optional.empty());
+        }
+        // The first note stops a deletion; the second is for an image that was pulled just now.
+        return CompletableFuture.runAsync(() -> noteUse(image, worker), threads)
+                .thenCompose(_ -> ensure(image))
+                .whenCompleteAsync((_, _) -> noteUse(image, worker), threads);
+    }
+
+    private void noteUse(String image, WorkerKey worker) {
+        synchronized (pulled) {
+            try {
+                pulled.used(image, worker.directoryName());
+            } catch (IOException failed) {
+                throw new UncheckedIOException(failed);
+            }
+        }
+    }
+
+    /// Deletes unused images from now on, if the operator has set `nodeImageKeep`.
+    ///
+    /// @param running a live view of the agent's workers
+    public void pruneUnused(ScheduledExecutorService timer, Set<WorkerKey> running) {
+        long millis = Math.min(registries.keepMillis(), MAX_PRUNE_INTERVAL_MILLIS);
+        if (millis > 0 && podman.isPresent()) {
+            timer.scheduleWithFixedDelay(
+                    () -> threads.execute(() -> prune(running)),
+                    millis,
+                    millis,
+                    TimeUnit.MILLISECONDS);
+        }
+    }
+
+    private void prune(Set<WorkerKey> running) {
+        synchronized (pulled) {
+            Set<String> names =
+                    running.stream().map(WorkerKey::directoryName).collect(Collectors.toSet());
+            try {
+                pulled.prune(registries.keepMillis(), names::contains, this::delete);
+            } catch (IOException failed) {
+                LOG.warn("unused images could not be deleted: {}", failed.toString());
+            }
+        }
+    }
+
+    /// Without `--force`, podman keeps an image that one of its own containers uses.
+    private boolean delete(String image) {
+        try {
+            Optional<String> error = run(DELETE_TIMEOUT_MILLIS, "rmi", "--ignore", "--", image);
+            LOG.info("unused image {}: {}", image, error.orElse("deleted"));
+            return error.isEmpty();
+        } catch (IOException | InterruptedException | TimeoutException failed) {
+            LOG.warn("unused image {} could not be deleted: {}", image, failed.toString());
+            return false;
+        }
     }
 
     /// Pulls an image that is allowed and not here yet. Any other name succeeds at once, and is
@@ -93,12 +165,17 @@ public final class ImagePulls implements AutoCloseable {
                         registries.timeoutMillis()
                                 - TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - start);
                 // With the transport named, no part of the name can be taken for another one.
-                return run(leftMillis, "pull", "--quiet", "docker://" + image)
-                        .flatMap(error ->
-                                failure(
-                                        image,
-                                        error
-                                                + "; check the name and tag, and this node's `podman login`"));
+                Optional<String> error = run(leftMillis, "pull", "--quiet", "docker://" + image);
+                if (error.isPresent()) {
+                    return failure(
+                            image,
+                            error.get()
+                                    + "; check the name and tag, and this node's `podman login`");
+                }
+                synchronized (pulled) {
+                    pulled.pulled(image);
+                }
+                return Optional.empty();
             } finally {
                 slots.release();
             }

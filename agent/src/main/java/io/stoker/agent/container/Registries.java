@@ -8,7 +8,8 @@ import java.util.regex.Pattern;
 ///
 /// @param allowed each `HOST[:PORT]`, or that with the first parts of a repository's path
 /// @param timeoutMillis for one pull, with its wait behind others
-public record Registries(List<String> allowed, long timeoutMillis) {
+/// @param keepMillis how long an unused image that was pulled stays, 0 for ever
+public record Registries(List<String> allowed, long timeoutMillis, long keepMillis) {
     /// Nothing is pulled.
     public static final Registries NONE = new Registries(List.of(), 1_800_000);
 
@@ -34,6 +35,11 @@ public record Registries(List<String> allowed, long timeoutMillis) {
                                 .formatted(prefix));
             }
         }
+    }
+
+    /// Keeps every image.
+    public Registries(List<String> allowed, long timeoutMillis) {
+        this(allowed, timeoutMillis, 0);
     }
 
     /// {@return whether an image has a full name below one of the allowed places}

@@ -42,6 +42,9 @@ public enum PlantedBug {
     OWN_FILES_SET_ASIDE(
             "a node is told to set aside the files of its own cluster",
             gives("control.replica.Lineage", "fork", "nextEpoch", 1L)),
+    FULL_DISK_WITHIN_LIMIT(
+            "a node with a full disk stays in service once automation has drained its share",
+            gives("control.repair.Quarantine", "exempt", "startsWith", 0)),
     LEASE_CUT_SHORT(
             "a node is given up before its lease is over",
             gives("control.loop.LeaseLoop", "wake", "leaseMillis", 4_000L)),

@@ -185,6 +185,11 @@ public enum Setting {
             "where this node may pull the `image` of a job from, as HOST[:PORT][/PATH] joined by commas; default nowhere"),
     IMAGE_PULL_TIMEOUT(
             "imagePullTimeout", "30m", Kind.SPAN, "time after which the pull of an image fails"),
+    NODE_IMAGE_KEEP(
+            "nodeImageKeep",
+            "0s",
+            Kind.SPAN,
+            "delete an image that this node has pulled once no job has used it for this long; 0s keeps all"),
     PIN_CORES(
             "pinCores",
             "auto",

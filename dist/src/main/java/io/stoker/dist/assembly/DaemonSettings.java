@@ -79,7 +79,7 @@ public final class DaemonSettings {
                     settings.text(Setting.IMAGE_REGISTRIES),
                     settings.millis(Setting.IMAGE_PULL_TIMEOUT),
                     settings.text(Setting.PIN_CORES),
-                    settings.text(Setting.NODE_ENV));
+                    settings.text(Setting.NODE_ENV)).withImageKeep(settings.millis(Setting.NODE_IMAGE_KEEP));
         } catch (IllegalArgumentException wrong) {
             throw CliFailure.usage(String.valueOf(wrong.getMessage()));
         }

@@ -60,6 +60,7 @@ public final class AgentVerb extends NamedVerb {
                 Setting.NODE_IMAGES,
                 Setting.IMAGE_REGISTRIES,
                 Setting.IMAGE_PULL_TIMEOUT,
+                Setting.NODE_IMAGE_KEEP,
                 Setting.PIN_CORES,
                 Setting.NODE_ENV,
                 Setting.NODE_PROCESSES,

@@ -116,6 +116,7 @@ public record UpVerb(Kind kind) implements Verb {
                 Setting.NODE_IMAGES,
                 Setting.IMAGE_REGISTRIES,
                 Setting.IMAGE_PULL_TIMEOUT,
+                Setting.NODE_IMAGE_KEEP,
                 Setting.PIN_CORES,
                 Setting.NODE_ENV,
                 Setting.NODE_PROCESSES,
