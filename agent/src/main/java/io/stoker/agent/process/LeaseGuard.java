@@ -53,6 +53,7 @@ public final class LeaseGuard {
     private final List<String> prefix;
     private Optional<Process> guard = Optional.empty();
     private boolean ended;
+    private boolean warned;
 
     private LeaseGuard(
             Path data, Supplier<Deadlines> deadlines, ProcessStat self, List<String> prefix) {
@@ -175,9 +176,15 @@ public final class LeaseGuard {
             if (!ended && guard.filter(Process::isAlive).isEmpty()) {
                 guard = Optional.of(start());
             }
+            warned = false;
             return true;
         } catch (IOException unwritten) {
-            LOG.warn("the end of this node's lease could not be written: {}", unwritten.toString());
+            if (!warned) {
+                LOG.warn(
+                        "the end of this node's lease could not be written: {}",
+                        unwritten.toString());
+            }
+            warned = true;
             return false;
         }
     }

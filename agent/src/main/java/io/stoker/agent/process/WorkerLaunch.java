@@ -230,7 +230,7 @@ record WorkerLaunch(
             return chosen.get().make(Path.of(shared));
         }
         try {
-            return Directories.createPrivate(directories.checkpoints(jobId, shared));
+            return directories.create(directories.checkpoints(jobId, shared));
         } catch (IOException impossible) {
             if (shared.isEmpty()) {
                 throw impossible;
@@ -268,7 +268,7 @@ record WorkerLaunch(
             Order.StartWorker order, WorkerDirectory directory, SortedMap<String, String> variables)
             throws IOException {
         Path own = directories.outputs(order.jobId(), order.spec());
-        variables.put("STOKER_OUTPUT_DIR", Directories.createPrivate(own).toString());
+        variables.put("STOKER_OUTPUT_DIR", directories.create(own).toString());
         ResultRules results = order.spec().results();
         int rank = order.gang().placeOf(order.allocation().rank());
         OutputPromise.of(results, own, rank).write(directory);

@@ -43,8 +43,12 @@ public record Directories(
                 all.workers, all.checkpoints, all.outputs, all.tools, space.maxKeepMillis());
     }
 
-    /// Makes a job's folder, closed to other accounts. One that exists stays as it is.
-    public static Path createPrivate(Path folder) throws IOException {
+    /// Makes a job's folder. In the agent's directory it is closed to other accounts. Elsewhere
+    /// people read it directly, so the folder that they named decides who can.
+    public Path create(Path folder) throws IOException {
+        if (!folder.startsWith(workers.resolveSibling(""))) {
+            return Files.createDirectories(folder);
+        }
         Files.createDirectories(folder.resolve("..").normalize());
         return Files.createDirectories(
                 folder,

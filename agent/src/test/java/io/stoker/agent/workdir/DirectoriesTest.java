@@ -19,14 +19,23 @@ class DirectoriesTest {
     }
 
     @Test
-    void existingAndSharedFoldersAreClosedToOtherAccounts(@TempDir Path data) throws IOException {
+    void existingAndNewFoldersAreClosedToOtherAccounts(@TempDir Path data) throws IOException {
         Path old = Files.createDirectory(data.resolve("outputs"));
         Files.setPosixFilePermissions(old, PosixFilePermissions.fromString("rwxr-xr-x"));
-        var space = new OutputSpace(data.resolve("shared").toString(), DAY, 0);
+        var space = new OutputSpace("", DAY, 0);
         Directories all = Directories.below(data, space, "");
         assertThat(mode(old)).isEqualTo("rwx------");
         assertThat(mode(all.checkpoints())).isEqualTo("rwx------");
-        assertThat(mode(Directories.createPrivate(all.outputs(7)))).isEqualTo("rwx------");
+        assertThat(mode(all.create(all.outputs(7)))).isEqualTo("rwx------");
+    }
+
+    @Test
+    void aSharedOutputFolderKeepsItsReaders(@TempDir Path data, @TempDir Path shared)
+            throws IOException {
+        Directories all = Directories.below(data, new OutputSpace(shared.toString(), DAY, 0), "");
+
+        assertThat(mode(all.create(all.outputs(7))))
+                .isEqualTo(mode(Files.createDirectory(shared.resolve("usual"))));
     }
 
     @Test

@@ -32,6 +32,11 @@ public final class ClockStep {
             shift(attempt, millis);
             StateRestorer.restoreGang(state, job, attempt);
             holders(attempt).forEach(worker -> Ledger.meter(state, worker, 1));
+            // The queue and the claims hold the end of the job's last attempt.
+            if (state.pending.contains(job.id)) {
+                state.pending.remove(job.id);
+            }
+            Evolver.reindex(state, job);
         }
     }
 

@@ -31,7 +31,7 @@ public final class AgentProcess implements AutoCloseable {
     ///   says what to do
     public static AgentProcess start(Settings given, Optional<String> join) {
         Path data = given.dataDirectory();
-        DataDirectory.require(data);
+        DataDirectory.requireForAgent(data);
         join.ifPresent(word -> join(given, word));
         try {
             Optional<NodeKeys> keys = NodeKeys.in(data);

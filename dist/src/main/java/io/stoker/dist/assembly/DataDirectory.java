@@ -21,6 +21,14 @@ public final class DataDirectory {
 
     private DataDirectory() {}
 
+    /// Like [#require], but accepts a full disk on which an agent has run: the agent must start
+    /// there to report its workers and to prune.
+    public static void requireForAgent(Path directory) {
+        if (!Files.exists(directory.resolve("agent/incarnation")) || !Files.isWritable(directory)) {
+            require(directory);
+        }
+    }
+
     /// Makes the directory and looks whether it can be written.
     public static void require(Path directory) {
         try {

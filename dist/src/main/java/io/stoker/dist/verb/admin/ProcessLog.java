@@ -14,7 +14,11 @@ public final class ProcessLog {
     /// {@return the file the process logs to from now on}
     public static Path start(Settings settings, String process, Session session) {
         // First, because the logging library reports an unusable directory with stack traces.
-        DataDirectory.require(settings.dataDirectory());
+        if (process.equals("agent")) {
+            DataDirectory.requireForAgent(settings.dataDirectory());
+        } else {
+            DataDirectory.require(settings.dataDirectory());
+        }
         String named = settings.text(Setting.LOG_FILE);
         Path file =
                 named.isEmpty()
