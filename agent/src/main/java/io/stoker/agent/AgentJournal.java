@@ -243,7 +243,7 @@ final class AgentJournal implements AutoCloseable {
 
     @Override
     public void close() throws IOException {
-        flush();
+        flushOrLog();
         channel.close();
     }
 

@@ -84,7 +84,7 @@ record Inheritance(
             }
         }
         LeaseGuard.killUnknown(data, alive.keySet());
-        journal.flush();
+        journal.flushOrLog();
         if (!unfinished.isEmpty()) {
             LOG.info(
                     "of {} workers the last agent left, {} still run and are adopted",
