@@ -114,18 +114,50 @@ public final class History implements AutoCloseable {
         }
     }
 
+    /// The writer only begins the transaction, so a slow report delays no write.
     UsageQuery.Report usage(UsageQuery query, List<String> queues) {
-        return atOneMoment(state -> {
-            long now = Math.max(clock.getAsLong(), state.lastAt());
-            List<Booking> running = state.openBookings(now);
-            Prices prices = state.prices();
-            return connection -> {
-                UsageSums open = new UsageSums();
-                open.addAll(running, prices);
-                return query.run(
-                        connection, open, Span.DAY.floor(now - config.retentionMillis()), queues);
-            };
+        return read(connection -> {
+            if (config.shared()) {
+                new Sql("set transaction isolation level repeatable read").run(connection);
+            }
+            Work<UsageQuery.Report> report =
+                    atOneMoment(state -> {
+                        Work<UsageQuery.Report> later = report(state, query, queues);
+                        return _ -> begun(connection, later);
+                    });
+            database.limitRead(connection);
+            return report.on(connection);
         });
+    }
+
+    /// Fixes what a reader's transaction sees. A failure is the reader's, not the writer's.
+    private static <T> Work<T> begun(Connection connection, Work<T> work) {
+        try {
+            Tables.progress(connection);
+            return work;
+        } catch (SQLException failed) {
+            return _ -> {
+                throw failed;
+            };
+        }
+    }
+
+    private Work<UsageQuery.Report> report(
+            ClusterState state, UsageQuery query, List<String> queues) {
+        long now = Math.max(clock.getAsLong(), state.lastAt());
+        List<Booking> running = state.openBookings(now);
+        Prices prices = state.prices();
+        return connection -> {
+            UsageSums open = new UsageSums();
+            open.addAll(running, prices);
+            return query.run(
+                    connection, open, Span.DAY.floor(now - config.retentionMillis()), queues);
+        };
+    }
+
+    /// {@return the clause that sorts text as the state's jobs are sorted, whatever the locale}
+    String byteOrder() {
+        return config.shared() ? "collate \"C\"" : "";
     }
 
     HistoryDump dump() {

@@ -126,6 +126,13 @@ public final class HistoryReader {
                 .toList();
     }
 
+    /// {@return the ids on a page of the state's jobs and those that the query finds}
+    public List<Long> ids(JobQuery query, SortedPage page) {
+        history.awaitJobs();
+        return history.read(connection ->
+                page.ids(connection, query.within(queues), history.byteOrder()));
+    }
+
     public long count(JobQuery query) {
         JobQuery visible = query.within(queues);
         // SQLite counts faster without any condition.

@@ -36,6 +36,18 @@ public enum JobColumn {
         this.value = value;
     }
 
+    Object value(JobImage job, long now) {
+        return switch (this) {
+            case WAIT_MILLIS -> JobTimes.waitMillis(job, now);
+            case RUN_MILLIS -> JobTimes.runMillis(job, now);
+            default -> value.apply(job);
+        };
+    }
+
+    boolean isText() {
+        return compareTo(NAME) >= 0 && compareTo(SEARCH) <= 0;
+    }
+
     static List<Object> row(JobImage job) {
         return Arrays.stream(values()).map(column -> column.value.apply(job)).toList();
     }

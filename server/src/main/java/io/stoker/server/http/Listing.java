@@ -125,17 +125,17 @@ public final class Listing {
 
     /// {@return the page of a list that is there as a whole}
     public <T> Reply page(String kind, long index, List<T> all, Function<T, Record> shape) {
-        return page(kind, index, all, all.size(), shape);
-    }
-
-    /// {@return the page of a list of `total` entries, of which the first are there}
-    public <T> Reply page(
-            String kind, long index, List<T> all, long total, Function<T, Record> shape) {
+        int total = all.size();
         int from = Math.min(offset(), all.size());
         int to = Math.min(all.size(), from + limit);
-        Optional<String> next = to < all.size() ? Optional.of(token("at:" + to)) : Optional.empty();
+        Optional<String> next = to < all.size() ? Optional.of(offsetToken(to)) : Optional.empty();
         return envelope(
                 kind, index, all.subList(from, to), shape, new Rest(next, total - to, total));
+    }
+
+    /// {@return the token of the page that begins at this position}
+    public static String offsetToken(long position) {
+        return token("at:" + position);
     }
 
     /// What lies beyond a page.

@@ -6,20 +6,19 @@ import io.stoker.server.history.HistoryReader;
 import io.stoker.server.history.HistoryUnavailableException;
 import io.stoker.server.history.JobColumn;
 import io.stoker.server.history.JobQuery;
-import io.stoker.server.history.JobTimes;
+import io.stoker.server.history.SortedPage;
 import io.stoker.server.http.Listing;
 import io.stoker.server.http.Problem;
 import io.stoker.server.http.Reply;
 import io.stoker.server.http.Request;
 import io.stoker.server.http.TimeRange;
 import io.stoker.server.view.Views;
-import java.util.ArrayList;
-import java.util.Comparator;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -28,8 +27,17 @@ import java.util.stream.Stream;
 /// Cuts pages out of the jobs. Only the jobs of the page are turned into JSON.
 public final class JobList {
 
-    /// Pages of another order than by id are cut from the start of the list each time.
-    private static final int MAX_SORTED = 50_000;
+    private static final List<String> SORTABLE =
+            List.of(
+                    "metadata.name",
+                    "spec.priority",
+                    "spec.queue",
+                    "spec.user",
+                    "status.state",
+                    "status.waitSeconds",
+                    "status.runSeconds",
+                    "status.submittedAt",
+                    "status.finishedAt");
 
     private final Views views;
     private final long now;
@@ -164,45 +172,43 @@ public final class JobList {
     private Reply sorted(Listing listing, Source source, String sort) {
         boolean down = sort.startsWith("-");
         String field = down ? sort.substring(1) : sort;
-        Map<String, Comparator<JobImage>> orders = orders(now);
-        Comparator<JobImage> order = orders.get(field);
-        if (order == null) {
+        if (!SORTABLE.contains(field)) {
             throw Problem.parameter(
                     "sort",
                     "expected metadata.id or one of %s, with - before it for descending, found %s"
-                            .formatted(String.join(", ", orders.keySet()), sort));
-        }
-        long needed = (long) listing.offset() + listing.limit() + 1;
-        if (source.history().isPresent() && needed > MAX_SORTED) {
-            throw Problem.parameter(
-                    "sort",
-                    "expected metadata.id for more than %d ended jobs, found %s; or narrow the list"
-                            .formatted(MAX_SORTED, sort));
+                            .formatted(String.join(", ", SORTABLE), sort));
         }
         JobColumn column =
                 field.equals("status.state") ? JobColumn.STATE_ORDER : JobFilter.column(field);
-        List<JobImage> all =
-                new ArrayList<>(
-                        source.merged(
-                                        views.jobs().stream().filter(source.wanted()),
-                                        history ->
-                                                history.summaries(
-                                                        source.stored(),
-                                                        column,
-                                                        down,
-                                                        (int) needed))
-                                .values());
-        all.sort(down ? order.reversed() : order);
+        List<JobImage> ofState = views.jobs().stream().filter(source.wanted()).toList();
+        var cut = new SortedPage(ofState, column, down, now, listing.offset(), listing.limit() + 1);
+        List<Long> found =
+                source.history().map(one -> one.ids(source.stored(), cut)).orElseGet(cut::ids);
+        List<Long> ids = found.subList(0, Math.min(found.size(), listing.limit()));
+        Set<Long> onPage = Set.copyOf(ids);
+        Map<Long, JobImage> jobs =
+                source.merged(
+                        ofState.stream().filter(job -> onPage.contains(job.id())),
+                        history ->
+                                history.jobs(
+                                        JobQuery.ALL.in(JobColumn.ID, ids),
+                                        JobColumn.ID,
+                                        false,
+                                        ids.size()));
+        long end = (long) listing.offset() + ids.size();
         long total =
                 source.history().isEmpty()
-                        ? all.size()
-                        : Math.max(all.size(), count(source, 0, false, true).total());
-        Function<JobImage, JobImage> whole =
-                job ->
-                        source.history().isPresent() && job.state().terminal()
-                                ? views.anyJob(job.id()).orElse(job)
-                                : job;
-        return listing.page("JobList", views.index(), all, total, whole.andThen(shape(listing)));
+                        ? ofState.size()
+                        : Math.max(ofState.size(), count(source, 0, false, true).total());
+        long remaining = found.size() > ids.size() ? Math.max(1, total - end) : 0;
+        Optional<String> next =
+                remaining == 0 ? Optional.empty() : Optional.of(Listing.offsetToken(end));
+        return listing.envelope(
+                "JobList",
+                views.index(),
+                ids.stream().map(jobs::get).filter(Objects::nonNull).toList(),
+                shape(listing),
+                new Listing.Rest(next, remaining, ids.isEmpty() ? total : end + remaining));
     }
 
     private Function<JobImage, Record> shape(Listing listing) {
@@ -214,22 +220,5 @@ public final class JobList {
                                         || fields.names("status", "attempts"))
                         .orElse(false);
         return whole ? shape::full : shape::brief;
-    }
-
-    private static Map<String, Comparator<JobImage>> orders(long now) {
-        Map<String, Comparator<JobImage>> orders = new LinkedHashMap<>();
-        orders.put("metadata.name", Comparator.comparing(job -> job.spec().name()));
-        orders.put("spec.priority", Comparator.comparingInt(job -> job.spec().priority()));
-        orders.put("spec.queue", Comparator.comparing(job -> job.spec().queue()));
-        orders.put("spec.user", Comparator.comparing(job -> job.spec().user()));
-        orders.put("status.state", Comparator.comparing(JobImage::state));
-        orders.put(
-                "status.waitSeconds",
-                Comparator.comparingLong(job -> JobTimes.waitMillis(job, now)));
-        orders.put(
-                "status.runSeconds", Comparator.comparingLong(job -> JobTimes.runMillis(job, now)));
-        orders.put("status.submittedAt", Comparator.comparingLong(JobImage::submittedAt));
-        orders.put("status.finishedAt", Comparator.comparingLong(JobImage::finishedAt));
-        return orders;
     }
 }
