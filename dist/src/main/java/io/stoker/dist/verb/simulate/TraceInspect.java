@@ -10,6 +10,7 @@ import io.stoker.cli.output.Listing;
 import io.stoker.simulator.edge.page.TracePage;
 import io.stoker.simulator.edge.trace.RequestTrace;
 import io.stoker.simulator.edge.trace.TraceException;
+import io.stoker.simulator.edge.trace.TraceFormat;
 import io.stoker.simulator.edge.trace.TraceRead;
 import io.stoker.simulator.profile.TraceProfile;
 import io.stoker.simulator.workload.PlainRow;
@@ -49,6 +50,11 @@ final class TraceInspect extends NamedVerb {
         Optional<Path> html = arguments.text("--html").map(session::path);
         if (trace.source().format().ofRequests()) {
             RequestTrace requests = requests(trace);
+            if (trace.source().format() == TraceFormat.RATES) {
+                RequestTrace.rateRows(trace.source().file())
+                        .notes()
+                        .forEach(note -> session.say("note: " + note));
+            }
             List<String> facts = TraceText.facts(requests);
             print(
                     arguments,

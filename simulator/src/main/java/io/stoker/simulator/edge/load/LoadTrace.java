@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.stoker.simulator.edge.trace.LineRows;
 import io.stoker.simulator.edge.trace.RequestTrace;
 import io.stoker.simulator.edge.trace.TraceException;
+import io.stoker.simulator.edge.trace.TraceFormat;
 import io.stoker.simulator.edge.trace.TraceRead;
 import io.stoker.simulator.serve.RateSeries;
 import io.stoker.simulator.serve.ServiceLoad;
@@ -38,9 +39,9 @@ public final class LoadTrace {
                                     "mooncake-chat", "mooncake/conversation_trace.jsonl.gz",
                                     "nyc-taxi", "nab/nyc_taxi.csv")));
 
-    public static final int MAX_ROWS = 2_000_000;
+    public static final int MAX_ROWS = RequestTrace.MAX_RATE_ROWS;
     public static final long MAX_MILLIS = 400 * 86_400_000L;
-    public static final double MAX_RATE = 1e9;
+    public static final double MAX_RATE = RequestTrace.MAX_RATE;
     private static final int MAX_TOKENS = 10_000_000;
     private static final long[] NO_BLOCKS = {};
 
@@ -52,8 +53,6 @@ public final class LoadTrace {
     /// @param scale multiplies each rate
     /// @param zeroIsGap whether the recorder wrote 0 when it did not measure
     public record RateOptions(double scale, boolean interpolated, boolean zeroIsGap) {}
-
-    private record Reading(long at, double rate) {}
 
     private final Path file;
     private final List<String> notices;
@@ -75,7 +74,8 @@ public final class LoadTrace {
             var mapper = new ObjectMapper();
             return trace.requests(LineRows.read(file, "#", line -> trace.mooncake(mapper, line)));
         }
-        if (first.toLowerCase(Locale.ROOT).contains("contexttokens")) {
+        if (first.toLowerCase(Locale.ROOT).contains("contexttokens")
+                || TraceFormat.REQUESTS.matches(file)) {
             TraceRead<RequestTrace.Request> azure = RequestTrace.rows(file);
             return trace.requests(
                     new TraceRead<>(
@@ -83,7 +83,7 @@ public final class LoadTrace {
                             azure.rows().stream().map(trace::azure).toList(),
                             azure.broken()));
         }
-        return trace.rates(SeriesRows.read(file, trace::reading), options);
+        return trace.rates(RequestTrace.rateRows(file), options);
     }
 
     private void count() {
@@ -142,26 +142,16 @@ public final class LoadTrace {
                         .toList());
     }
 
-    private Reading reading(SeriesRows.Point point) {
-        count();
-        if (point.value() < 0 || point.value() > MAX_RATE) {
-            throw new IllegalArgumentException(
-                    "value: expected requests a second from 0 to 1e9, found \"%s\""
-                            .formatted(point.text()));
-        }
-        return new Reading(point.at(), point.value());
-    }
-
-    private ServiceLoad rates(TraceRead<Reading> read, RateOptions options) {
+    private ServiceLoad rates(TraceRead<RequestTrace.Rate> read, RateOptions options) {
         notices.addAll(read.requireRows().notices());
         TreeMap<Long, Double> rates = new TreeMap<>();
         read.rows()
                 .forEach(one ->
                         rates.put(
-                                one.at(),
-                                one.rate() == 0 && options.zeroIsGap()
+                                one.atMillis(),
+                                one.perSecond() == 0 && options.zeroIsGap()
                                         ? Double.NaN
-                                        : one.rate() * options.scale()));
+                                        : one.perSecond() * options.scale()));
         long[] times = rates.keySet().stream().mapToLong(Long::longValue).toArray();
         if (times.length < 2) {
             throw new TraceException(

@@ -6,6 +6,7 @@ import de.siegmar.fastcsv.reader.CsvReader;
 import de.siegmar.fastcsv.reader.CsvRecord;
 import de.siegmar.fastcsv.reader.FieldMismatchStrategy;
 import io.stoker.simulator.edge.table.Cells;
+import io.stoker.simulator.edge.table.DecimalMarks;
 import io.stoker.simulator.edge.table.Header;
 import io.stoker.spec.text.CsvText;
 import java.io.BufferedReader;
@@ -40,13 +41,16 @@ final class CsvRows {
     private final List<BrokenRow> broken = new ArrayList<>();
     private final Map<String, BrokenRow> firstByReason = new LinkedHashMap<>();
     private final List<String> notes = new ArrayList<>();
+    private final DecimalMarks marks = new DecimalMarks();
     private int width;
 
     /// One row, by the names of the header in any letter case.
     final class Row {
+        private final long line;
         private final List<String> fields;
 
-        private Row(List<String> fields) {
+        private Row(long line, List<String> fields) {
+            this.line = line;
             this.fields = fields;
         }
 
@@ -95,8 +99,13 @@ final class CsvRows {
                                             .formatted(column, text(column))));
         }
 
-        private Optional<BigDecimal> exact(String column) {
-            return Cells.number(text(column), header.separator() == ';');
+        Optional<BigDecimal> exact(String column) {
+            String text = text(column);
+            Optional<BigDecimal> number = Cells.number(text, header.separator() == ';');
+            if (number.isPresent()) {
+                marks.add(line, column, text);
+            }
+            return number;
         }
 
         /// {@return a time, epoch milliseconds}
@@ -107,16 +116,19 @@ final class CsvRows {
 
     /// @param required columns without which the file is not of this kind
     CsvRows(Path file, List<String> required) {
-        this.file = file;
-        List<String> head = TraceInput.head(file);
-        header =
+        this(file, required, TraceInput.head(file));
+    }
+
+    private CsvRows(Path file, List<String> required, List<String> head) {
+        this(
+                file,
+                head,
                 Header.candidates(head).stream()
                         .min(Comparator.comparingInt(one -> one.missing(required).size()))
                         .orElseThrow(() ->
                                 new TraceException(
                                         "%s: expected a header with %s, found an empty file"
-                                                .formatted(file, String.join(",", required))));
-        quotedHeader = head.get(header.line()).startsWith("\"");
+                                                .formatted(file, String.join(",", required)))));
         if (!header.missing(required).isEmpty()) {
             throw new TraceException(
                     "%s: expected a column %s in the header, found %s"
@@ -125,6 +137,13 @@ final class CsvRows {
                                     String.join(", ", header.missing(required)),
                                     String.join(",", header.names())));
         }
+    }
+
+    /// @param head the file's first lines
+    CsvRows(Path file, List<String> head, Header header) {
+        this.file = file;
+        this.header = header;
+        quotedHeader = header.line() >= 0 && head.get(header.line()).startsWith("\"");
         for (int i = 0; i < header.names().size(); i++) {
             String name = header.names().get(i);
             if (!name.isEmpty()) {
@@ -178,6 +197,9 @@ final class CsvRows {
             throw new TraceException(
                     "%s is not CSV: %s".formatted(file, malformed.getMessage()), malformed);
         }
+        if (marks.conflict().orElse(null) instanceof String conflict) {
+            throw new TraceException(file + ":" + conflict);
+        }
         return this;
     }
 
@@ -218,7 +240,7 @@ final class CsvRows {
             return;
         }
         try {
-            each.accept(new Row(fields));
+            each.accept(new Row(line, fields));
         } catch (IllegalArgumentException wrong) {
             leaveOut(line, String.valueOf(wrong.getMessage()));
         }
@@ -243,6 +265,10 @@ final class CsvRows {
             notes.add("columns that are not used: " + String.join(", ", unused));
         }
         return this;
+    }
+
+    void note(String text) {
+        notes.add(text);
     }
 
     <T> TraceRead<T> result(List<T> rows) {

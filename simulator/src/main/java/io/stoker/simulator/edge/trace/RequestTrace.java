@@ -1,6 +1,8 @@
 package io.stoker.simulator.edge.trace;
 
+import io.stoker.simulator.edge.table.SeriesColumns;
 import io.stoker.simulator.report.Distribution;
+import java.math.BigDecimal;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -10,7 +12,7 @@ import java.util.Optional;
 /// Requests to a model that is served: how many come when, and how long they are. This is the
 /// summary that `stoker trace inspect` prints.
 ///
-/// Two formats: rates, `t_seconds,requests_per_second`, and single requests,
+/// Two formats: rates, such as `t_seconds,requests_per_second`, and single requests,
 /// `TIMESTAMP,ContextTokens,GeneratedTokens`, which are counted by the minute.
 ///
 /// Sources: `alibaba/ServeGen`; the Azure LLM inference trace of 2023.
@@ -33,6 +35,9 @@ public record RequestTrace(
         long originAt,
         List<BrokenRow> broken) {
 
+    public static final int MAX_RATE_ROWS = 2_000_000;
+    public static final double MAX_RATE = 1e9;
+
     private static final long MINUTE = 60_000;
     private static final long MOST_SPAN = 3_653L * 24 * 60 * MINUTE;
 
@@ -41,7 +46,13 @@ public record RequestTrace(
         broken = List.copyOf(broken);
     }
 
-    private record Rate(double second, double perSecond) {}
+    /// One row of a rate series.
+    ///
+    /// @param perSecond NaN where nothing was measured
+    public record Rate(long atMillis, double perSecond) {}
+
+    /// @param time seconds, or a spreadsheet's days
+    private record RateRow(double time, double perSecond) {}
 
     /// One request: its time in epoch milliseconds, and its tokens.
     public record Request(long at, long prompt, long answer) {}
@@ -57,19 +68,76 @@ public record RequestTrace(
         };
     }
 
+    /// {@return the rows of a rate series, whose columns are found by [SeriesColumns]}
+    public static TraceRead<Rate> rateRows(Path file) {
+        List<String> head = TraceInput.head(file);
+        SeriesColumns columns =
+                SeriesColumns.of(head)
+                        .orElseThrow(() ->
+                                new TraceException(
+                                        "%s has no usable row: expected a time and requests a second, found \"%.100s\""
+                                                .formatted(file, LineRows.first(file, "#"))));
+        List<RateRow> rows = new ArrayList<>();
+        CsvRows table = new CsvRows(file, head, columns.header());
+        table.scan(row -> {
+            rows.add(new RateRow(time(row, columns.time()), rate(row, columns.value())));
+            if (rows.size() > MAX_RATE_ROWS) {
+                throw new TraceException(
+                        "%s: expected at most %d rows; cut it".formatted(file, MAX_RATE_ROWS));
+            }
+        });
+        boolean days;
+        try {
+            days = columns.countsDays(rows.stream().mapToDouble(RateRow::time).toArray());
+        } catch (IllegalArgumentException unclear) {
+            throw new TraceException(file + ": " + unclear.getMessage(), unclear);
+        }
+        if (days) {
+            table.note("times are read as a spreadsheet's day numbers");
+        }
+        return table.namingUnused()
+                .result(rows)
+                .map(row ->
+                        new Rate(
+                                days
+                                        ? Math.round(row.time() * 86_400) * 1_000
+                                        : Math.round(row.time() * 1_000),
+                                row.perSecond()));
+    }
+
+    /// A number from 1e11 on counts milliseconds since 1970.
+    private static double time(CsvRows.Row row, String column) {
+        return row.exact(column)
+                .map(BigDecimal::doubleValue)
+                .filter(number -> number >= 0 && number < 1e14)
+                .map(number -> number >= 1e11 ? number / 1_000 : number)
+                .orElseGet(() -> row.time(column) / 1_000.0);
+    }
+
+    private static double rate(CsvRows.Row row, String column) {
+        String text = row.text(column);
+        if (text.matches("(?i)|nan|na|null")) {
+            return Double.NaN;
+        }
+        return row.exact(column)
+                .map(BigDecimal::doubleValue)
+                .filter(rate -> rate >= 0 && rate <= MAX_RATE)
+                .orElseThrow(() ->
+                        new IllegalArgumentException(
+                                "value: expected requests a second from 0 to 1e9, found \"%s\""
+                                        .formatted(text)));
+    }
+
     private static RequestTrace rates(Path file) {
-        TraceRead<Rate> read =
-                CsvRows.read(
-                                file,
-                                List.of("t_seconds", "requests_per_second"),
-                                row ->
-                                        new Rate(
-                                                row.decimal("t_seconds"),
-                                                row.decimal("requests_per_second")))
-                        .requireRows();
+        TraceRead<Rate> read = rateRows(file).requireRows();
+        List<Rate> all =
+                read.rows().stream().sorted(Comparator.comparingLong(Rate::atMillis)).toList();
+        double slot =
+                all.size() < 2 ? 1 : (all.get(1).atMillis() - all.getFirst().atMillis()) / 1_000.0;
         List<Rate> rows =
-                read.rows().stream().sorted(Comparator.comparingDouble(Rate::second)).toList();
-        double slot = rows.size() < 2 ? 1 : rows.get(1).second() - rows.getFirst().second();
+                all.stream()
+                        .map(one -> Double.isNaN(one.perSecond()) ? new Rate(one.atMillis(), 0) : one)
+                        .toList();
         return new RequestTrace(
                 read.source(),
                 slot * rows.stream().mapToDouble(Rate::perSecond).sum(),

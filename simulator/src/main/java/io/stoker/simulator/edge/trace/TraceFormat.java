@@ -1,6 +1,7 @@
 package io.stoker.simulator.edge.trace;
 
 import io.stoker.simulator.edge.table.Header;
+import io.stoker.simulator.edge.table.SeriesColumns;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
@@ -29,6 +30,7 @@ public enum TraceFormat {
     private static final Pattern SWF_LINE =
             Pattern.compile("\\s*;.*|\\s*\\d+(\\s+-?[\\d.]+){17}\\s*");
     private static final int LEAST_TABS = 9;
+    private static final int MAX_SERIES_COLUMNS = 3;
 
     private final String word;
     private final List<String> columns;
@@ -97,6 +99,9 @@ public enum TraceFormat {
         if (line.startsWith("{") && line.contains("\"apiVersion\"")) {
             return JOBS;
         }
+        if (isSeries(head)) {
+            return RATES;
+        }
         throw new TraceException(
                 "%s: its first line is like that of no known format (%s): \"%s\"%s"
                         .formatted(
@@ -104,6 +109,25 @@ public enum TraceFormat {
                                 String.join(", ", words()),
                                 line.length() > 100 ? line.substring(0, 100) + "..." : line,
                                 nearest(headers)));
+    }
+
+    /// A table with two columns of a job format is a faulty list of jobs instead.
+    private static boolean isSeries(List<String> head) {
+        return SeriesColumns.of(head)
+                .map(SeriesColumns::header)
+                .filter(header -> header.names().size() <= MAX_SERIES_COLUMNS)
+                .filter(header ->
+                        Arrays.stream(values())
+                                .allMatch(one ->
+                                        one.columns.size() - header.missing(one.columns).size()
+                                                < 2))
+                .isPresent();
+    }
+
+    /// {@return whether a file's header is that of this format}
+    public boolean matches(Path file) {
+        return Header.candidates(TraceInput.head(file)).stream()
+                .anyMatch(header -> header.missing(columns).isEmpty());
     }
 
     List<String> columns() {
