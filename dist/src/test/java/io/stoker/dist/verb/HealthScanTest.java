@@ -73,8 +73,33 @@ class HealthScanTest {
                 .contains("n1", "n2");
     }
 
+    @Test
+    void journalJsonAndCarriageReturnsAreRead() throws IOException {
+        String entry =
+                "{\"_HOSTNAME\":\"%s\",\"__REALTIME_TIMESTAMP\":\"1772445601000000\",\"MESSAGE\":\"%s\"}\r";
+        String log = entry.formatted("n1", XID.strip()) + entry.formatted("n2", XID.strip());
+        assertThat(scan(log, StandardCharsets.UTF_8).out())
+                .contains("n1", "n2", "2026-03-02T10:00:01Z", "reboot_node");
+    }
+
     @ParameterizedTest
-    @ValueSource(strings = {"{\"MESSAGE\":\"" + XID, "NVRM: Xid (new form)", "\1\2\3\4\5"})
+    @ValueSource(ints = {2_040, 9_000})
+    void anErrorFarIntoALineIsNoAllClear(int column) throws IOException {
+        whatIsNotUnderstoodIsNoAllClear("x".repeat(column) + XID.strip() + "x".repeat(column));
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "{\"MESSAGE\":\"" + XID,
+                "{\"MESSAGE\":[88,105,100,32,40]}",
+                "NVRM: Xid (new form)",
+                "\1\2\3\4\5",
+                "",
+                "\0\0\0\0",
+                "-- No entries --\n",
+                "dmesg: read kernel buffer failed: Operation not permitted\n"
+            })
     void whatIsNotUnderstoodIsNoAllClear(String text) throws IOException {
         Shell.Ran ran = scan(text, StandardCharsets.UTF_8);
         assertThat(ran.code()).isNotZero();

@@ -1,6 +1,7 @@
 package io.stoker.cli.verb.files;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.stoker.protocol.files.ArchiveWriter;
@@ -90,6 +91,52 @@ class GitIgnoreTest {
     }
 
     @Test
+    void aWorktreeWithASubmoduleAndAnExcludesFileIsSelectedAsByGit() throws Exception {
+        assumeTrue(Files.exists(Path.of("/usr/bin/git")), "there is no git");
+        String script =
+                """
+                g() { git -c user.name=a -c user.email=a@b -c protocol.file.allow=always "$@"; }
+                g init lib; touch lib/model.json; g -C lib add .; g -C lib commit -m one
+                g init main; cd main; echo '*.json' >.gitignore; g add .; g commit -m one
+                echo secret >>.git/info/exclude; echo '*.swp' >../excludes
+                g config core.excludesFile "$PWD/../excludes"
+                g worktree add ../tree; cd ../tree; g submodule add "$PWD/../lib" lib
+                touch secret a.swp a.json a.py "$(printf 'caf\\351.swp')"
+                """;
+        shell(script);
+        Path root = folder.resolve("tree");
+        var selection = new GitSelection(root);
+
+        assertThat(sent(root, selection))
+                .containsExactly(".gitignore", ".gitmodules", "a.py", "lib", "lib/model.json");
+        assertThat(selection.leftOut().orElseThrow()).contains("a.json, a.swp, caf", "secret");
+        shell("touch \"tree/$(printf 'caf\\351')\"");
+        assertThatThrownBy(() -> sent(root, new GitSelection(root)))
+                .hasMessageContaining("expected a name in UTF-8");
+    }
+
+    private void shell(String script) throws Exception {
+        Process shell =
+                new ProcessBuilder("sh", "-ec", script)
+                        .directory(folder.toFile())
+                        .redirectErrorStream(true)
+                        .start();
+        String said = new String(shell.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        assertThat(shell.waitFor()).as(said).isZero();
+    }
+
+    private static List<String> sent(Path root, GitSelection selection) throws IOException {
+        List<String> sent = new ArrayList<>();
+        new ArchiveWriter(
+                        OutputStream.nullOutputStream(),
+                        FileRights.OWN,
+                        (path, isFolder) -> selection.includes(path, isFolder) && sent.add(path),
+                        _ -> {})
+                .write(root, "");
+        return sent;
+    }
+
+    @Test
     void eachRepositoryHasItsOwnRulesAndTrackedFilesAreSent() throws IOException {
         assumeTrue(Files.exists(Path.of("/usr/bin/git")), "there is no git");
         Path root = folder.resolve("project");
@@ -109,16 +156,8 @@ class GitIgnoreTest {
         git(root.resolve("lib"), "init", "-q", "--separate-git-dir", folder + "/lib.git");
         Files.writeString(folder.resolve("lib.git/info/exclude"), "local\n");
         var selection = new GitSelection(root);
-        List<String> sent = new ArrayList<>();
 
-        new ArchiveWriter(
-                        OutputStream.nullOutputStream(),
-                        FileRights.OWN,
-                        (path, isFolder) -> selection.includes(path, isFolder) && sent.add(path),
-                        _ -> {})
-                .write(root, "");
-
-        assertThat(sent)
+        assertThat(sent(root, selection))
                 .containsExactly(
                         ".gitignore", "kept.log", "lib", "lib/data", "lib/data/loader.py", "logs");
         assertThat(selection.leftOut().orElseThrow()).endsWith("data/, lib/local, logs/old.log");
