@@ -75,7 +75,7 @@ public final class SavedLog {
                     endLine();
                 } else if (one != 0 && one != '\n') {
                     // A crash leaves runs of NUL in a log, so those say nothing.
-                    append(one);
+                    append(one == '\u00a0' ? ' ' : one);
                 }
                 last = one;
             }

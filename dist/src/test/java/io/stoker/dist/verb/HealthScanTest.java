@@ -68,6 +68,12 @@ class HealthScanTest {
     }
 
     @Test
+    void aLogCopiedFromAWebPageIsRead() throws IOException {
+        assertThat(scan(XID.replace(' ', '\u00a0'), StandardCharsets.UTF_8).out())
+                .contains("reboot_node");
+    }
+
+    @Test
     void hostsAreToldApart() throws IOException {
         assertThat(scan("n1: [5.0] " + XID + "n2: [5.0] " + XID, StandardCharsets.UTF_8).out())
                 .contains("n1", "n2");
