@@ -27,4 +27,4 @@ pg initdb -D data -U stoker -A scram-sha-256 --pwfile password -E UTF8 --no-sync
 url="jdbc:postgresql://127.0.0.1:$port/postgres?user=stoker&password=$password"
 
 STOKER_TEST_POSTGRES=$url mvn -B -q -Dfast -pl server -am test -Dtest=PostgresHistoryTest -Dsurefire.failIfNoSpecifiedTests=false &&
-  STOKER_HISTORY=$url STOKER_LEASE=60s ./stoker bench history --set jobs=0 --set submissions=0 --set "kills=${KILLS:-5}"
+  STOKER_HISTORY=$url STOKER_LEASE=60s ./stoker bench history --set jobs=0 --set tasks=0 --set submissions=0 --set "kills=${KILLS:-5}"

@@ -43,6 +43,8 @@ public final class HistoryBenchmark implements Benchmark {
                 Map.of(
                         "jobs",
                         "1000000",
+                        "tasks",
+                        "100000",
                         "submissions",
                         "20000",
                         "rounds",
@@ -61,6 +63,9 @@ public final class HistoryBenchmark implements Benchmark {
         if (parameters.whole("jobs") > 0) {
             rows.add(queries(stoker, STATE_JOBS));
             rows.add(queries(stoker, parameters.whole("jobs")));
+        }
+        if (parameters.whole("tasks") > 0) {
+            rows.addAll(LargeReads.run(stoker, parameters.whole("tasks")));
         }
         for (int round = 0;
                 parameters.whole("submissions") > 0 && round < parameters.whole("rounds");
