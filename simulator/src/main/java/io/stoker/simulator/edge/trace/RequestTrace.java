@@ -38,6 +38,9 @@ public record RequestTrace(
     public static final int MAX_RATE_ROWS = 2_000_000;
     public static final double MAX_RATE = 1e9;
 
+    /// In a spreadsheet.
+    private static final int DAY_OF_1970 = 25_569;
+
     private static final long MINUTE = 60_000;
     private static final long MOST_SPAN = 3_653L * 24 * 60 * MINUTE;
 
@@ -75,8 +78,8 @@ public record RequestTrace(
                 SeriesColumns.of(head)
                         .orElseThrow(() ->
                                 new TraceException(
-                                        "%s has no usable row: expected a time and requests a second, found \"%.100s\""
-                                                .formatted(file, LineRows.first(file, "#"))));
+                                        "%s has no usable row: expected a time such as 2026-01-31T09:30:00 or seconds, and requests a second, found %.200s"
+                                                .formatted(file, head.stream().limit(3).toList())));
         List<RateRow> rows = new ArrayList<>();
         CsvRows table = new CsvRows(file, head, columns.header());
         table.scan(row -> {
@@ -100,7 +103,7 @@ public record RequestTrace(
                 .map(row ->
                         new Rate(
                                 days
-                                        ? Math.round(row.time() * 86_400) * 1_000
+                                        ? Math.round((row.time() - DAY_OF_1970) * 86_400) * 1_000
                                         : Math.round(row.time() * 1_000),
                                 row.perSecond()));
     }

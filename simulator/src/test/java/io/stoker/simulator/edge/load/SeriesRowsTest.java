@@ -43,6 +43,8 @@ class SeriesRowsTest {
     @Test
     void dayNumbersAreDaysUnlessTheyCouldBeSeconds() throws IOException {
         assertThat(requests("46000.25,1\n46000.5,2")).isEqualTo(3 * 21_600);
+        assertThat(RequestTrace.rateRows(file("46082.5,1\n46082.75,2")).rows().getFirst())
+                .isEqualTo(new RequestTrace.Rate(1_772_366_400_000L, 1));
         assertThat(requests("day,rate\n46000,1\n46001,2")).isEqualTo(3 * 86_400);
         assertThat(requests("t_seconds,rate\n46000,1\n46001,2")).isEqualTo(3);
         assertThatThrownBy(() -> requests("46000,1\n46001,2")).hasMessageContaining("either");
