@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/// An upload among three controllers as processes, when the leader has missed it.
+/// An upload among three controllers as processes, when one is lost and one has missed it.
 @Timeout(240)
 @Tag("system")
 class UploadFailoverIT {
@@ -67,14 +67,18 @@ class UploadFailoverIT {
                                 .err())
                 .contains("expected a majority");
 
-        // Only c1 has it now, and comes back once another one leads.
-        Files.delete(uploads(0).getFirst());
+        // The controller that took the upload is gone for good, and c2 has missed it.
         controllers.getLast().restart();
         Shell shell = shell(controllers.getFirst());
         while (shell.run("hold", submitted.out().strip()).code() != 0) {
             LockSupport.parkNanos(100_000_000);
         }
-        controllers.get(1).restart();
+        while (uploads(2).isEmpty()) {
+            LockSupport.parkNanos(100_000_000);
+        }
+
+        // A node also finds an upload that the first controller it asks lacks.
+        Files.delete(uploads(0).getFirst());
         shell.run("release", submitted.out().strip());
         String agents =
                 JsonReader.read(shell.run("controllers", "-o", "json").out())
@@ -113,10 +117,10 @@ class UploadFailoverIT {
                         controllers.getFirst().url()));
         Path copy =
                 folder.resolve("c3")
-                        .resolve(folder.resolve("c1").relativize(uploads(1).getFirst()));
+                        .resolve(folder.resolve("c2").relativize(uploads(2).getFirst()));
         while (!Files.exists(copy)) {
             Thread.sleep(100);
         }
-        assertThat(copy).hasSameBinaryContentAs(uploads(1).getFirst());
+        assertThat(copy).hasSameBinaryContentAs(uploads(2).getFirst());
     }
 }
