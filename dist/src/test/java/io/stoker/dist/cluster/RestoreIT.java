@@ -11,11 +11,14 @@ import io.stoker.dist.assembly.ClusterPlan;
 import io.stoker.dist.assembly.ClusterProcess;
 import io.stoker.dist.assembly.DataDirectory;
 import io.stoker.protocol.net.FreePorts;
+import io.stoker.scheduler.network.Weights;
+import io.stoker.spec.json.Json;
 import io.stoker.spec.json.JsonReader;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Tag;
@@ -39,11 +42,16 @@ class RestoreIT {
                     "schedule list",
                     "pools",
                     "services",
-                    "power list");
+                    "power list",
+                    "jobs --all -o name");
+
+    private static final String QUARANTINED = "\"quarantined\": true";
 
     @TempDir private Path folder;
     private Settings common;
     private String url;
+    private String agents;
+    private String revokedToken;
 
     @Test
     void aRestoredClusterHasEverything() throws Exception {
@@ -55,14 +63,7 @@ class RestoreIT {
                         .with(Setting.GPUS, "2", "test")
                         .with(Setting.LEASE, "120s", "test");
         ClusterProcess first = controller();
-        String join =
-                run(admin(), "certs join --address 127.0.0.1:" + first.agentsPort())
-                        .split("\\s+")[3];
-        try (var _ =
-                AgentProcess.start(
-                        common.with(Setting.DATA_DIR, folder + "/n1", "test")
-                                .with(Setting.NODE_NAME, "n1", "test"),
-                        Optional.of(join))) {
+        try (var _ = agent("n1")) {
             Shell ada;
             List<String> before;
             try (first) {
@@ -83,10 +84,15 @@ class RestoreIT {
                     .doesNotContain("not included", "MISSING");
 
             try (var _ = controller()) {
-                assertThat(lists()).isEqualTo(before);
+                assertThat(lists()).containsExactlyElementsOf(before);
                 assertJobsGoOn(ada);
                 assertThat(run(ada, "logs 1")).contains("first");
-                assertThat(run(admin(), "certs list")).contains("n1");
+                assertThat(run(admin(), "certs list")).contains("n1").containsPattern("n2 +revoked");
+                assertThat(admin().set("STOKER_TOKEN", revokedToken).run("jobs").code()).isNotZero();
+                assertThat(run(admin(), "nodes -o json")).contains("fan");
+                assertThat(run(admin(), "queue show research -o json"))
+                        .contains("\"budgetDollars\": 500");
+                assertThat(run(admin(), "fault ls -o json")).contains(QUARANTINED);
                 assertThat(run(admin(), "usage --by user")).contains("ada");
                 assertThat(Files.readString(folder.resolve("c1/audit/audit.log")))
                         .contains("/api/v1/prices", "/release");
@@ -104,18 +110,23 @@ class RestoreIT {
                                         .with(Setting.DATA_DIR, data.toString(), "test"),
                                 data,
                                 false,
-                                Optional.empty()));
+                                Optional.of(new ClusterPlan.DemoPlan(2, 2, 0, 1, false))));
         url = cluster.url();
+        agents = "127.0.0.1:" + cluster.agentsPort();
         return cluster;
     }
 
     /// {@return an ordinary user, whose job 1 has ended, 2 runs, and 3 is held}
     private Shell useEverything() throws Exception {
+        double[] weights = new double[Weights.NETWORK.size()];
+        Arrays.fill(weights, 0.25);
+        Files.writeString(folder.resolve("ours.weights"), Weights.of(weights).text());
         for (String line :
                 List.of(
                         "queue create research --quota 1",
                         "price set virtual 2.5",
-                        "policy order=priority preemption=priority",
+                        "queue set research --budget-dollars 500/24h",
+                        "policy order=learned preemption=order weights=ours.weights",
                         "power set cluster 9000",
                         "pool create cloud --max 2 --gpus 4 --gpu-type A100 --resume true --suspend true")) {
             run(admin(), line);
@@ -147,7 +158,39 @@ class RestoreIT {
         run(
                 admin(),
                 "reservation create demo --nodes n1 --start 2036-01-01T00:00:00Z --duration 1h");
+        submit(
+                ada,
+                "name: flow, jobs: {prep: {held: true, time: {limit: 1h}, array: 0-1, run: 'true'}, last: {needs: [prep], time: {limit: 1h}, run: echo after}}");
+        useNodesAndCredentials();
         return ada;
+    }
+
+    private void useNodesAndCredentials() throws Exception {
+        try (var _ = agent("n2")) {
+            await("nodes", "n2");
+            run(admin(), "drain n2 --reason fan");
+            run(admin(), "certs revoke n2");
+        }
+        await("nodes", "sim-1");
+        run(admin(), "fault inject gpu:sim-1/1 --class xid79 --for 1h");
+        await("fault ls -o json", QUARANTINED);
+        Json token = JsonReader.read(run(admin(), "token create eve -o json"));
+        revokedToken = token.at("secret").text();
+        run(admin(), "token revoke " + token.at("id").text());
+    }
+
+    private AgentProcess agent(String name) {
+        String join = run(admin(), "certs join --address " + agents).split("\\s+")[3];
+        return AgentProcess.start(
+                common.with(Setting.DATA_DIR, folder + "/" + name, "test")
+                        .with(Setting.NODE_NAME, name, "test"),
+                Optional.of(join));
+    }
+
+    private void await(String line, String text) throws InterruptedException {
+        while (!run(admin(), line).contains(text)) {
+            Thread.sleep(50);
+        }
     }
 
     private void assertJobsGoOn(Shell ada) throws IOException {
@@ -156,6 +199,8 @@ class RestoreIT {
         Files.createFile(folder.resolve("go"));
         assertThat(run(ada, "logs 2 -f")).contains("survived");
         assertThat(Files.readAllLines(folder.resolve("starts"))).hasSize(1);
+        run(ada, "release 4");
+        assertThat(run(ada, "logs 7 -f")).contains("after");
     }
 
     /// Ages differ between two calls.

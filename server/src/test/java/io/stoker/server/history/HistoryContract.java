@@ -413,6 +413,12 @@ abstract class HistoryContract {
         long cutOffAt =
                 replica.history.read(connection -> Tables.cutOffForSize(connection, 60_000));
         assertThat(cutOffAt).isZero();
+        List<JobImage> all = stored(replica);
+        for (JobColumn column : List.of(JobColumn.NAME, JobColumn.FINISHED_AT)) {
+            var half = new SortedPage(all.subList(10, 30), column, true, 0, 5, 30);
+            assertThat(replica.history.reader().ids(JobQuery.ALL, half))
+                    .isEqualTo(new SortedPage(all, column, true, 0, 5, 30).ids());
+        }
         assertThat(
                         replica.history
                                 .reader()

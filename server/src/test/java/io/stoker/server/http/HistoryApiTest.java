@@ -195,17 +195,29 @@ class HistoryApiTest {
                 .containsExactly(1L);
         assertThat(ids(server, "until=1h")).isEmpty();
         assertThat(ids(server, "sort=metadata.name&limit=2")).containsExactly(1L, 2L);
+        List<Long> ascending = LongStream.rangeClosed(1, 10_010).boxed().toList();
+        assertThat(allPages(server, "metadata.id")).isEqualTo(ascending);
+        assertThat(allPages(server, "status.submittedAt")).isEqualTo(ascending);
+        assertThat(allPages(server, "-spec.user"))
+                .isEqualTo(
+                        LongStream.rangeClosed(1, 10_010)
+                                .map(id -> id % 10_010 + 1)
+                                .boxed()
+                                .toList());
+        server.until("/api/v1/jobs?limit=1", page -> page.at("/metadata/total").asLong() == 10_010);
+    }
+
+    private static List<Long> allPages(TestServer server, String sort) {
         List<Long> all = new ArrayList<>();
         for (String token = ""; !token.equals("null"); ) {
             JsonNode page =
                     server.get(
-                                    "/api/v1/jobs?sort=metadata.id&limit=999&fields=metadata.id&continue="
-                                            + token)
+                                    "/api/v1/jobs?sort=%s&limit=999&fields=metadata.id&continue=%s"
+                                            .formatted(sort, token))
                             .json();
             page.at("/items").forEach(job -> all.add(job.at("/metadata/id").asLong()));
             token = page.at("/metadata/continue").asText();
         }
-        assertThat(all).isEqualTo(LongStream.rangeClosed(1, 10_010).boxed().toList());
-        server.until("/api/v1/jobs?limit=1", page -> page.at("/metadata/total").asLong() == 10_010);
+        return all;
     }
 }
