@@ -12,7 +12,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /// Finds the ids on one page of a sorted list. The database sorts its jobs by one column, and the
-/// state's jobs are merged into that stream, so memory does not grow with the history or the offset.
+/// state's jobs are merged into that stream, so memory does not grow with the offset.
 public final class SortedPage {
 
     /// A column has text or a number.
