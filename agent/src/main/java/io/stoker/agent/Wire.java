@@ -294,7 +294,11 @@ final class Wire {
     }
 
     private static AgentInput.Files files(FileVerdict verdict) {
-        return new AgentInput.Files(verdict.getNewTimeline(), verdict.getDiverged(), fork(verdict), verdict.getLineage());
+        return new AgentInput.Files(
+                verdict.getNewTimeline(),
+                verdict.getDiverged(),
+                fork(verdict),
+                verdict.getLineage());
     }
 
     /// A controller before feature level 8 sends no verdict.

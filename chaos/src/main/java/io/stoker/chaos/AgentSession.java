@@ -114,7 +114,13 @@ final class AgentSession implements AgentProtocol.Agent {
                 running.stream().filter(one -> !hello.ended().contains(key(one))).toList();
         protocol.register(
                 new AgentProtocol.Hello(
-                        spec, incarnation, hello.number(), running, live, true, Optional.of(files)));
+                        spec,
+                        incarnation,
+                        hello.number(),
+                        running,
+                        live,
+                        true,
+                        Optional.of(files)));
     }
 
     private static WorkerKey key(RunningWorker worker) {
@@ -126,7 +132,8 @@ final class AgentSession implements AgentProtocol.Agent {
     }
 
     @Override
-    public boolean registered(int nodeId, NodeSpec as, Lineage.Verdict own, Lineage.Verdict outputs) {
+    public boolean registered(
+            int nodeId, NodeSpec as, Lineage.Verdict own, Lineage.Verdict outputs) {
         send(
                 new AgentInput.Registered(
                         nodeId,
@@ -135,7 +142,8 @@ final class AgentSession implements AgentProtocol.Agent {
                         "chaos",
                         controllers,
                         FeatureLevel.NEWEST,
-                        new AgentInput.Files(own.newTimeline(), own.diverged(), own.fork(), own.lineage())));
+                        new AgentInput.Files(
+                                own.newTimeline(), own.diverged(), own.fork(), own.lineage())));
         replica.opened(nodeId, this);
         if (ended) {
             broken();

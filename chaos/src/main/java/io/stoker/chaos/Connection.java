@@ -36,8 +36,7 @@ final class Connection {
         this.hears = hears;
         this.toController = network.wire(agentHost, replica.id);
         this.toAgent = network.wire(replica.id, agentHost);
-        this.session =
-                new AgentSession(replica, sender, controllers, toAgent, this::arrive);
+        this.session = new AgentSession(replica, sender, controllers, toAgent, this::arrive);
     }
 
     private void arrive(AgentInput word) {

@@ -228,7 +228,16 @@ final class Node implements NodeAgent.Dial {
                         .apply(controller)
                         .map(replica ->
                                 new Connection(
-                                        network, host, program, replica, new AgentSession.Sender(spec, "disk", memory.lineage, () -> machine.diskFull), names,
+                                        network,
+                                        host,
+                                        program,
+                                        replica,
+                                        new AgentSession.Sender(
+                                                spec,
+                                                "disk",
+                                                memory.lineage,
+                                                () -> machine.diskFull),
+                                        names,
                                         ears));
         return stream;
     }

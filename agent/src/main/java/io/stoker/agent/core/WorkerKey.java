@@ -1,6 +1,7 @@
 package io.stoker.agent.core;
 
 import io.stoker.model.Timeline.Fork;
+
 /// Which worker: everything an agent does or says about one carries these three.
 ///
 /// @param jobId the job

@@ -104,7 +104,8 @@ public final class SavedLog {
 
     private void endLine() {
         lines++;
-        String text = line.indexOf("\033") < 0 ? line.toString() : COLOUR.matcher(line).replaceAll("");
+        String text =
+                line.indexOf("\033") < 0 ? line.toString() : COLOUR.matcher(line).replaceAll("");
         anyEntry = anyEntry || !NO_LOG.matcher(text).matches();
         boolean missed = !add(text) && ERROR.matcher(text).find();
         if ((missed || errorInRest || ERROR.matcher(rest).find()) && skipped++ < MAX_NAMED) {
@@ -175,8 +176,7 @@ public final class SavedLog {
     /// {@return which lines name a GPU error and were not understood, or that there is no log}
     public Optional<String> skipped() {
         if (!anyEntry) {
-            return Optional.of(
-                    "expected kernel messages, found none; reading them may need root");
+            return Optional.of("expected kernel messages, found none; reading them may need root");
         }
         return skipped == 0
                 ? Optional.empty()

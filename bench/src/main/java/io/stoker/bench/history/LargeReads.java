@@ -45,9 +45,12 @@ final class LargeReads {
                 submitP99Millis(link);
                 return List.of(
                         BenchResult.row(
-                                "tasks", tasks,
-                                "databaseBytesPerTask", bytes / tasks,
-                                "idleSubmitP99Millis", submitP99Millis(link)),
+                                "tasks",
+                                tasks,
+                                "databaseBytesPerTask",
+                                bytes / tasks,
+                                "idleSubmitP99Millis",
+                                submitP99Millis(link)),
                         measure(cluster, "sacct", one -> sacct(one, tasks)),
                         measure(cluster, "sorted", one -> lastPages(one, tasks)));
             }
@@ -95,10 +98,14 @@ final class LargeReads {
             }
             done.set(true);
             return BenchResult.row(
-                    "read", name,
-                    "seconds", reader.get(),
-                    "extraHeapMib", most - before,
-                    "submitP99Millis", p99);
+                    "read",
+                    name,
+                    "seconds",
+                    reader.get(),
+                    "extraHeapMib",
+                    most - before,
+                    "submitP99Millis",
+                    p99);
         } catch (ExecutionException failed) {
             throw new IOException(failed.getCause());
         } finally {

@@ -21,7 +21,12 @@ import java.util.regex.Pattern;
 final class SettingCheck {
     /// Files are kept for longer than any interval or timeout.
     private static final List<Setting> KEEP_TIMES =
-            List.of(Setting.NODE_OUTPUT_KEEP, Setting.NODE_OUTPUT_KEEP_MAX, Setting.NODE_LOG_KEEP, Setting.NODE_IMAGE_KEEP);
+            List.of(
+                    Setting.NODE_OUTPUT_KEEP,
+                    Setting.NODE_OUTPUT_KEEP_MAX,
+                    Setting.NODE_LOG_KEEP,
+                    Setting.NODE_IMAGE_KEEP);
+
     private static final int MAX_HOSTS = 32;
     private static final int MAX_HOST_LENGTH = 253;
     private static final int MAX_PORT = 65_535;

@@ -95,7 +95,8 @@ public final class Decider {
                             .map(Decision::refused)
                             .orElseGet(() -> Decision.done(PoolDecisions.events(state, c), 0));
             case ServiceCommand c -> ServiceDecisions.decide(state, c);
-            case Command.StepClock _ -> Decision.done(List.of(), 0); // StateMachine moves the clock.
+            case Command.StepClock _ ->
+                    Decision.done(List.of(), 0); // StateMachine moves the clock.
             case Command.SetPolicy c -> setPolicy(c);
             case Command.SetGenerator c ->
                     Decision.done(new Event.GeneratorChanged(c.generator(), c.by()));

@@ -25,7 +25,8 @@ public final class ClockStep {
         holding.forEach(attempt -> leaveIndexes(state, attempt));
         Evolver.begin(state, toAt);
         for (KeyImage key : List.copyOf(state.keys.values())) {
-            state.keys.put(key.key().key(), new KeyImage(key.key(), key.jobId(), key.at() + millis));
+            state.keys.put(
+                    key.key().key(), new KeyImage(key.key(), key.jobId(), key.at() + millis));
         }
         for (Attempt attempt : holding) {
             Job job = attempt.workers.getFirst().job;

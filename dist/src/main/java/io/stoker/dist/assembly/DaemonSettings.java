@@ -76,10 +76,11 @@ public final class DaemonSettings {
     static HostSetup host(Settings settings) {
         try {
             return HostSetup.parse(
-                    settings.text(Setting.IMAGE_REGISTRIES),
-                    settings.millis(Setting.IMAGE_PULL_TIMEOUT),
-                    settings.text(Setting.PIN_CORES),
-                    settings.text(Setting.NODE_ENV)).withImageKeep(settings.millis(Setting.NODE_IMAGE_KEEP));
+                            settings.text(Setting.IMAGE_REGISTRIES),
+                            settings.millis(Setting.IMAGE_PULL_TIMEOUT),
+                            settings.text(Setting.PIN_CORES),
+                            settings.text(Setting.NODE_ENV))
+                    .withImageKeep(settings.millis(Setting.NODE_IMAGE_KEEP));
         } catch (IllegalArgumentException wrong) {
             throw CliFailure.usage(String.valueOf(wrong.getMessage()));
         }

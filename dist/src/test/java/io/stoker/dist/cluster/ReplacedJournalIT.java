@@ -57,7 +57,8 @@ class ReplacedJournalIT {
         }
         long stray = Long.parseLong(Files.readString(folder.resolve("pid")).strip());
         assertThat(ProcessHandle.of(stray)).isEmpty();
-        assertThat(setAside("n1/agent")).contains("ended-log", "ended-output", "ended-saved", "stray");
+        assertThat(setAside("n1/agent"))
+                .contains("ended-log", "ended-output", "ended-saved", "stray");
     }
 
     @Test

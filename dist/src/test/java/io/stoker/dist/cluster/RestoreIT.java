@@ -87,8 +87,11 @@ class RestoreIT {
                 assertThat(lists()).containsExactlyElementsOf(before);
                 assertJobsGoOn(ada);
                 assertThat(run(ada, "logs 1")).contains("first");
-                assertThat(run(admin(), "certs list")).contains("n1").containsPattern("n2 +revoked");
-                assertThat(admin().set("STOKER_TOKEN", revokedToken).run("jobs").code()).isNotZero();
+                assertThat(run(admin(), "certs list"))
+                        .contains("n1")
+                        .containsPattern("n2 +revoked");
+                assertThat(admin().set("STOKER_TOKEN", revokedToken).run("jobs").code())
+                        .isNotZero();
                 assertThat(run(admin(), "nodes -o json")).contains("fan");
                 assertThat(run(admin(), "queue show research -o json"))
                         .contains("\"budgetDollars\": 500");

@@ -80,8 +80,8 @@ final class AgentSession implements StreamObserver<FromAgent> {
     private volatile Revocations told = Revocations.NONE;
     private volatile boolean pullsImages;
 
-    /// Whether the registration came before feature level 8, and so could not name the
-    /// capabilities that the agent lacks, or give it a timeline.
+    /// Whether the registration came before feature level 8, and so could not name the capabilities
+    /// that the agent lacks, or give it a timeline.
     private volatile boolean unmarked;
 
     private boolean ended;

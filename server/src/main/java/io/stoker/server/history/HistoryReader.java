@@ -129,8 +129,8 @@ public final class HistoryReader {
     /// {@return the ids on a page of the state's jobs and those that the query finds}
     public List<Long> ids(JobQuery query, SortedPage page) {
         history.awaitJobs();
-        return history.read(connection ->
-                page.ids(connection, query.within(queues), history.byteOrder()));
+        return history.read(
+                connection -> page.ids(connection, query.within(queues), history.byteOrder()));
     }
 
     public long count(JobQuery query) {

@@ -139,7 +139,8 @@ public record RequestTrace(
                 all.size() < 2 ? 1 : (all.get(1).atMillis() - all.getFirst().atMillis()) / 1_000.0;
         List<Rate> rows =
                 all.stream()
-                        .map(one -> Double.isNaN(one.perSecond()) ? new Rate(one.atMillis(), 0) : one)
+                        .map(one ->
+                                Double.isNaN(one.perSecond()) ? new Rate(one.atMillis(), 0) : one)
                         .toList();
         return new RequestTrace(
                 read.source(),
