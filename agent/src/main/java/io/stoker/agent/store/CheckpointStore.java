@@ -9,6 +9,7 @@ import io.stoker.agent.store.disk.Disk;
 import io.stoker.agent.store.disk.LocalDisk;
 import io.stoker.agent.store.disk.Opening;
 import io.stoker.agent.store.disk.OwnedFiles;
+import io.stoker.model.edge.ClockSteps;
 import io.stoker.protocol.proto.CheckpointEntry;
 import io.stoker.protocol.proto.CheckpointFile;
 import io.stoker.protocol.proto.CheckpointManifest;
@@ -394,9 +395,11 @@ public final class CheckpointStore {
     /// Deletes what need not be kept, and gives back its room. Jobs whose checkpoints are being
     /// read or written are left for another time.
     public void tidy() throws IOException {
+        long keepMillis = settings.retention().endedMillis();
+        long now = clock.millis() - (ClockSteps.SYSTEM.extend(keepMillis) - keepMillis);
         for (long job : shelves.jobs()) {
             List<Kept> outdated =
-                    settings.retention().outdated(kept(job), shelves.endedAt(job), clock.millis());
+                    settings.retention().outdated(kept(job), shelves.endedAt(job), now);
             if (!outdated.isEmpty()) {
                 shelves.drop(job, outdated);
             }
