@@ -44,7 +44,7 @@ public final class ClockSteps {
                         .filter(step -> tick - step.tick() <= keepMillis)
                         .mapToLong(Step::millis)
                         .sum();
-        return keepMillis + Math.min(stepped, Long.MAX_VALUE - keepMillis);
+        return keepMillis + Math.min(stepped, Long.MAX_VALUE - Math.max(0, keepMillis));
     }
 
     private long look() {
