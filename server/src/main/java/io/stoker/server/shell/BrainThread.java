@@ -368,7 +368,7 @@ final class BrainThread {
     }
 
     /// Stands in until the journal is open: nothing can be appended yet.
-    private static final class NoJournalYet implements JournalPort {
+    static final class NoJournalYet implements JournalPort {
         @Override
         public CompletableFuture<?> append(List<Command> entry, long[] requestIds) {
             return CompletableFuture.failedFuture(

@@ -21,6 +21,7 @@ class LeadTimeTest {
         try (LiveShell shell =
                 LiveShell.start(ShellConfig.DEFAULT, () -> Instant.ofEpochMilli(wall.get()))) {
             wall.set(TODAY);
+            shell.attach(new BrainThread.NoJournalYet());
             shell.leading(true, 1);
             var stamped = new CompletableFuture<Long>();
             shell.propose(at -> {
