@@ -23,7 +23,9 @@ class LifetimeIT {
         Thread.ofPlatform()
                 .daemon()
                 .start(() -> {
-                    while (Thread.getDefaultUncaughtExceptionHandler() == null) {
+                    // Ratis sets a handler of its own while the journal opens.
+                    while (!String.valueOf(Thread.getDefaultUncaughtExceptionHandler())
+                            .contains(Lifetime.class.getName())) {
                         LockSupport.parkNanos(50_000_000);
                     }
                     Arrays.fill(new long[1 << 30], 1);
