@@ -37,6 +37,7 @@ record JobIds(Views views, boolean old) {
     static final int MAX_TASKS = 100_000;
 
     private static final int PAGE_JOBS = 1_000;
+    private static final int MAX_ENDED_JOBS = 250_000;
 
     /// {@return the ids in words that separate them by spaces or commas; commas in brackets stay}
     static List<String> split(List<String> words) {
@@ -136,10 +137,10 @@ record JobIds(Views views, boolean old) {
         jobs.forEach(job -> all.put(job.id(), job));
         HistoryReader history = views.olderJobs().get();
         long count = history.count(query);
-        if (count > MAX_TASKS) {
+        if (count > MAX_ENDED_JOBS) {
             throw new IllegalArgumentException(
                     "expected at most %d ended jobs, found %d; narrow the list with --starttime, --endtime or --user"
-                            .formatted(MAX_TASKS, count));
+                            .formatted(MAX_ENDED_JOBS, count));
         }
         // One page of the history is in memory at a time.
         LongFunction<TreeMap<Long, JobImage>> pageAfter =
