@@ -32,7 +32,8 @@ class GatewayCertificateTest {
     /// {@return when the self-signed certificate expires}
     private long write(Path file, long madeAtSeconds) throws Exception {
         Instant at = Instant.ofEpochSecond(madeAtSeconds);
-        Authority own = Authority.open(folder.resolve("ca" + madeAtSeconds), InstantSource.fixed(at));
+        Authority own =
+                Authority.open(folder.resolve("ca" + madeAtSeconds), InstantSource.fixed(at));
         Files.writeString(file, Authority.pem(own.certificate()) + own.keyText());
         Files.setLastModifiedTime(file, FileTime.from(at));
         return own.certificate().getNotAfter().getTime();
