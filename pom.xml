@@ -47,6 +47,10 @@
     <test.jit.level>1</test.jit.level>
     <!-- Test classes of a module that run with the integration tests, so that `mvn test` stays quick. -->
     <slow.tests>NoSuchTest</slow.tests>
+    <!-- A test that hangs fails with a dump of all threads. -->
+    <test.timeout>10m</test.timeout>
+    <test.flags>-Djunit.jupiter.execution.timeout.default=${test.timeout} -Djunit.jupiter.execution.timeout.threaddump.enabled=true
+      -XX:+EnableDynamicAgentLoading -XX:+UseSerialGC -XX:TieredStopAtLevel=${test.jit.level} -Xmx1g</test.flags>
 
     <vertx.version>5.2.5</vertx.version>
     <!-- One Netty for HTTP and gRPC. It has frequent advisories: raise it often. -->
@@ -72,6 +76,7 @@
     <kryo.version>5.7.1</kryo.version>
     <junit.version>6.1.3</junit.version>
     <assertj.version>3.27.7</assertj.version>
+    <awaitility.version>4.4.0</awaitility.version>
     <archunit.version>1.5.0</archunit.version>
     <playwright.version>1.62.0</playwright.version>
     <jmh.version>1.37</jmh.version>
@@ -174,6 +179,7 @@
     <dependency><groupId>org.jspecify</groupId><artifactId>jspecify</artifactId></dependency>
     <dependency><groupId>org.junit.jupiter</groupId><artifactId>junit-jupiter</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.assertj</groupId><artifactId>assertj-core</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>org.awaitility</groupId><artifactId>awaitility</artifactId><version>${awaitility.version}</version><scope>test</scope></dependency>
   </dependencies>
 
   <build>
@@ -238,7 +244,7 @@
       <plugin>
         <artifactId>maven-surefire-plugin</artifactId><version>3.5.4</version>
         <configuration>
-          <argLine>@{argLine} ${jdk.flags} -XX:+EnableDynamicAgentLoading -XX:+UseSerialGC -XX:TieredStopAtLevel=${test.jit.level} -Xmx1g</argLine>
+          <argLine>@{argLine} ${jdk.flags} ${test.flags}</argLine>
           <useModulePath>false</useModulePath>
           <trimStackTrace>true</trimStackTrace>
           <excludes><exclude>**/*$*</exclude><exclude>${slow.tests}</exclude></excludes>
@@ -248,7 +254,7 @@
       <plugin>
         <artifactId>maven-failsafe-plugin</artifactId><version>3.5.4</version>
         <configuration>
-          <argLine>@{argLine} ${jdk.flags} -XX:+EnableDynamicAgentLoading -XX:+UseSerialGC -XX:TieredStopAtLevel=${test.jit.level} -Xmx1g</argLine>
+          <argLine>@{argLine} ${jdk.flags} ${test.flags}</argLine>
           <useModulePath>false</useModulePath>
           <classesDirectory>${project.build.outputDirectory}</classesDirectory>
           <includes><include>*IT</include><include>${slow.tests}</include></includes>
