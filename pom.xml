@@ -6,7 +6,7 @@
   <modelVersion>4.0.0</modelVersion>
   <groupId>io.stoker</groupId>
   <artifactId>stoker-parent</artifactId>
-  <version>0.1.0-SNAPSHOT</version>
+  <version>${revision}</version>
   <packaging>pom</packaging>
   <name>stoker</name>
   <description>A GPU cluster orchestrator whose production brain is also its simulator</description>
@@ -37,6 +37,8 @@
   </modules>
 
   <properties>
+    <!-- Stoker's version. -->
+    <revision>0.2.0</revision>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
     <maven.compiler.release>25</maven.compiler.release>
@@ -215,6 +217,8 @@
             <pluginId>grpc-java</pluginId>
             <pluginArtifact>io.grpc:protoc-gen-grpc-java:${grpc.version}:exe:${os.detected.classifier}</pluginArtifact>
             <pluginParameter>@generated=omit</pluginParameter>
+            <!-- Otherwise every build compiles all modules above the protocol again. -->
+            <checkStaleness>true</checkStaleness>
           </configuration>
           <executions><execution><goals><goal>compile</goal><goal>compile-custom</goal></goals></execution></executions>
         </plugin>
@@ -261,6 +265,16 @@
           <excludedGroups>system</excludedGroups>
         </configuration>
         <executions><execution><goals><goal>integration-test</goal><goal>verify</goal></goals></execution></executions>
+      </plugin>
+      <plugin>
+        <!-- An installed POM must name its version, not the property. -->
+        <groupId>org.codehaus.mojo</groupId><artifactId>flatten-maven-plugin</artifactId><version>1.7.3</version>
+        <configuration>
+          <flattenMode>resolveCiFriendliesOnly</flattenMode>
+          <updatePomFile>true</updatePomFile>
+          <outputDirectory>${project.build.directory}</outputDirectory>
+        </configuration>
+        <executions><execution><phase>verify</phase><goals><goal>flatten</goal></goals></execution></executions>
       </plugin>
     </plugins>
   </build>

@@ -1,3 +1,7 @@
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.BufferedReader;
+import java.io.InputStreamReader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
@@ -5,45 +9,82 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import javax.xml.parsers.DocumentBuilderFactory;
 import org.w3c.dom.Element;
 import org.w3c.dom.NodeList;
 
-/// Sums up Maven's test reports: counts by module, the slowest classes, and a line `skipped: ...`
-/// for every skipped test.
+/// Copies Maven's output and sums up its test reports, in the lines that `./verify` shows: `report:`
+/// as each module ends, then `failure:`, `skipped:` by reason, and `total:`.
 ///
-/// usage, in the project's root: `java .ci/TestReport.java FILE`; reports older than FILE are left
-/// out.
+/// usage, in the project's root: `mvn -B verify | java .ci/TestReport.java FILE`; reports older than
+/// FILE are left out.
 final class TestReport {
 
-    private static final int SLOWEST = 20;
+    private static final int SLOWEST = 30;
+    private static final Pattern MODULE_END =
+            Pattern.compile("--- \\S*failsafe\\S*:verify .*@ stoker-(\\w+) ---");
+
+    private final FileTime since;
 
     /// Tests, failures and skips of each module.
     private final Map<String, int[]> counts = new TreeMap<>();
 
     private final Map<String, Double> seconds = new TreeMap<>();
+    private final List<String> failures = new ArrayList<>();
 
-    /// Test methods by class and reason.
-    private final Map<List<String>, List<String>> skipped =
-            new TreeMap<>((one, other) -> one.toString().compareTo(other.toString()));
+    /// The class of each skipped test, by reason.
+    private final Map<String, List<String>> skipped = new TreeMap<>();
+
+    private TestReport(FileTime since) {
+        this.since = since;
+    }
 
     public static void main(String[] arguments) throws Exception {
-        FileTime since = Files.getLastModifiedTime(Path.of(arguments[0]));
-        TestReport report = new TestReport();
-        try (Stream<Path> files =
-                Files.find(
-                        Path.of(""),
-                        4,
-                        (file, attributes) ->
-                                file.toString().matches("[^/]+/target/\\w+-reports/TEST-.*\\.xml")
-                                        && attributes.lastModifiedTime().compareTo(since) >= 0)) {
-            for (Path file : files.toList()) {
-                report.add(file);
+        TestReport report = new TestReport(Files.getLastModifiedTime(Path.of(arguments[0])));
+        BufferedReader maven = new BufferedReader(new InputStreamReader(System.in, UTF_8));
+        for (String line = maven.readLine(); line != null; line = maven.readLine()) {
+            System.out.println(line);
+            Matcher end = MODULE_END.matcher(line);
+            if (end.find()) {
+                report.addModule(end.group(1));
+            }
+        }
+        // A module whose first tests fail does not reach its end.
+        try (Stream<Path> folders = Files.list(Path.of(""))) {
+            for (Path folder : folders.sorted().toList()) {
+                report.addModule(folder.toString());
             }
         }
         report.print();
+    }
+
+    private void addModule(String module) throws Exception {
+        Path target = Path.of(module, "target");
+        if (!Files.isDirectory(target) || counts.putIfAbsent(module, new int[3]) != null) {
+            return;
+        }
+        try (Stream<Path> files =
+                Files.find(
+                        target,
+                        2,
+                        (file, attributes) ->
+                                file.toString().matches(".*-reports/TEST-.*\\.xml")
+                                        && attributes.lastModifiedTime().compareTo(since) >= 0)) {
+            for (Path file : files.sorted().toList()) {
+                add(file);
+            }
+        }
+        int[] count = counts.get(module);
+        if (count[0] > 0) {
+            System.out.printf(
+                    "report: %-10s %5d tests  %3d failed  %3d skipped%n",
+                    module, count[0], count[1], count[2]);
+        }
     }
 
     private void add(Path file) throws Exception {
@@ -57,21 +98,31 @@ final class TestReport {
         int[] count = counts.computeIfAbsent(file.getName(0).toString(), _ -> new int[3]);
         if (children(suite, "testcase").isEmpty()) {
             // Maven records neither the tests nor the reason in this case.
-            System.out.printf(
-                    "skipped: %s (all tests): an assumption of its @BeforeAll failed%n", name);
+            skip("an assumption of @BeforeAll failed", name);
         }
         for (Element test : children(suite, "testcase")) {
             count[0]++;
-            if (!children(test, "failure").isEmpty() || !children(test, "error").isEmpty()) {
+            List<Element> problems = new ArrayList<>(children(test, "failure"));
+            problems.addAll(children(test, "error"));
+            if (!problems.isEmpty()) {
                 count[1]++;
-                System.out.printf("failed: %s %s%n", name, test.getAttribute("name"));
+                failures.add(name + " " + test.getAttribute("name"));
+                problems.forEach(problem ->
+                        problem.getTextContent()
+                                .lines()
+                                .filter(line -> !line.matches("\\s+at (?!io\\.stoker).*|\\s*"))
+                                .forEach(line -> failures.add("    " + line)));
             }
             for (Element skip : children(test, "skipped")) {
                 count[2]++;
-                skipped.computeIfAbsent(List.of(name, reason(skip)), _ -> new ArrayList<>())
-                        .add(test.getAttribute("name").replaceFirst("[({\\[].*", ""));
+                skip(reason(skip), name);
             }
         }
+    }
+
+    private void skip(String reason, String className) {
+        skipped.computeIfAbsent(reason, _ -> new ArrayList<>())
+                .add(className.substring(className.lastIndexOf('.') + 1));
     }
 
     /// A condition's reason is an attribute; an assumption's is the first line of a stack trace.
@@ -82,7 +133,7 @@ final class TestReport {
                 .lines()
                 .findFirst()
                 .orElse("no reason given")
-                .replaceFirst("^(\\S+Exception: )?(Assumption failed: )?", "");
+                .replaceFirst("^(\\S+Exception: )?(Assumption failed: )?(.* ==> )?", "");
     }
 
     private static List<Element> children(Element parent, String tag) {
@@ -93,21 +144,20 @@ final class TestReport {
     }
 
     private void print() {
-        counts.forEach((module, count) ->
-                System.out.printf(
-                        "  %-10s %5d tests  %3d failed  %3d skipped%n",
-                        module, count[0], count[1], count[2]));
         System.out.println("slowest test classes:");
         seconds.entrySet().stream()
                 .sorted(Map.Entry.<String, Double>comparingByValue().reversed())
                 .limit(SLOWEST)
                 .forEach(one -> System.out.printf("  %6.1f s  %s%n", one.getValue(), one.getKey()));
-        skipped.forEach((key, methods) ->
+        failures.forEach(line -> System.out.println("failure: " + line));
+        skipped.forEach((reason, classes) ->
                 System.out.printf(
-                        "skipped: %s (%d: %s): %s%n",
-                        key.getFirst(),
-                        methods.size(),
-                        String.join(", ", methods.stream().distinct().toList()),
-                        key.getLast()));
+                        "skipped: %s (%d in %s)%n",
+                        reason, classes.size(), String.join(", ", new TreeSet<>(classes))));
+        System.out.printf("total: %d %d %d%n", sum(0), sum(1), sum(2));
+    }
+
+    private int sum(int column) {
+        return counts.values().stream().mapToInt(count -> count[column]).sum();
     }
 }

@@ -1,7 +1,7 @@
 <?xml version="1.0" encoding="UTF-8"?>
 <project xmlns="http://maven.apache.org/POM/4.0.0">
   <modelVersion>4.0.0</modelVersion>
-  <parent><groupId>io.stoker</groupId><artifactId>stoker-parent</artifactId><version>0.1.0-SNAPSHOT</version></parent>
+  <parent><groupId>io.stoker</groupId><artifactId>stoker-parent</artifactId><version>${revision}</version></parent>
   <artifactId>stoker-cli</artifactId>
   <dependencies>
     <!-- First: the start-up cache cannot hold its classes, and Java opens each jar that stands before it. -->
@@ -11,4 +11,10 @@
     <dependency><groupId>io.stoker</groupId><artifactId>stoker-protocol</artifactId></dependency>
     <dependency><groupId>io.stoker</groupId><artifactId>stoker-trust</artifactId></dependency>
   </dependencies>
+  <build>
+    <resources>
+      <resource><directory>src/main/resources</directory></resource>
+      <resource><directory>src/main/version</directory><filtering>true</filtering></resource>
+    </resources>
+  </build>
 </project>

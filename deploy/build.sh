@@ -1,21 +1,8 @@
 # shellcheck shell=bash disable=SC2154 # ./stoker sets home and builds.
-# Builds a checkout for ./stoker, which sources this file. ./verify sources it for find_jdk.
+# Builds a checkout for ./stoker, which sources this file.
 
-# Prints the first JDK that is new enough: JAVA_HOME, PATH, then the usual places.
-find_jdk() {
-    local candidate version path
-    path="$(command -v javac 2>/dev/null)" && path="$(dirname "$(dirname "$(readlink -f "$path")")")"
-    for candidate in "${JAVA_HOME:-}" "$path" /usr/lib/jvm/* /opt/java/* /opt/jdk* "${HOME:-}"/.sdkman/candidates/java/* \
-        "${HOME:-}"/.jdks/* /Library/Java/JavaVirtualMachines/*/Contents/Home; do
-        [[ -n $candidate && -x $candidate/bin/javac && -r $candidate/release ]] || continue
-        version="$(sed -n 's/^JAVA_VERSION="\([0-9]*\).*/\1/p' "$candidate/release")"
-        if [ "${version:-0}" -ge 25 ]; then
-            readlink -f -- "$candidate"
-            return 0
-        fi
-    done
-    return 1
-}
+# shellcheck source=deploy/toolchain.sh
+. "$home/deploy/toolchain.sh"
 
 # Whether something to be built is newer than the last build.
 stale() {
@@ -24,25 +11,36 @@ stale() {
         ! -name '.*' -print -quit 2>/dev/null)" ]
 }
 
+# Runs Maven with its output in a log, and prints a line as each module starts: maven LOG [OPTION...]
 maven() {
-    JAVA_HOME="$jdk" MAVEN_OPTS="${MAVEN_OPTS:-} --sun-misc-unsafe-memory-access=allow" \
-        mvn -B -q "$@" -f "$home/pom.xml" -Dmaven.test.skip=true -Dfast -pl bench -am \
-        package dependency:build-classpath -DincludeScope=runtime -Dmdep.outputFile=target/classpath.txt
+    mvn -B -T 1C "${@:2}" -f "$home/pom.xml" -Dmaven.test.skip=true -Dfast -pl bench -am \
+        package dependency:build-classpath -DincludeScope=runtime -Dmdep.outputFile=target/classpath.txt 2>&1 </dev/null |
+        tee "$1" | sed -un 's/^.* Building stoker-\([a-z]*\) .*\(\[[0-9]*\/[0-9]*\]\).*/  \2 \1/p' >&2
+    return "${PIPESTATUS[0]}"
 }
 
 # Offline first, which is faster. STOKER_MAVEN=no takes the jars that Maven has just built, as ./verify does.
-compile() {
-    [ "${STOKER_MAVEN:-yes}" = no ] && return 0
-    maven -o >"$1" 2>&1 && return 0
-    grep -qE 'offline mode|has not been downloaded|was not found in|No plugin found' "$1" && maven >"$1" 2>&1
+compile() (
+    [ "${STOKER_MAVEN:-yes}" = no ] && exit 0
+    provide_toolchain no || exit 1
+    maven "$1" -o && exit 0
+    grep -qE 'offline mode|has not been downloaded|was not found in|No plugin found' "$1" || exit 1
+    echo "stoker: downloading libraries; the log is $1" >&2
+    maven "$1"
+)
+
+# Prints the commit of the sources, with `-modified` when they differ from it.
+commit() {
+    [ -e "$home/.git" ] && git -C "$home" describe --always --abbrev=8 --dirty=-modified --exclude='*' 2>/dev/null
 }
 
 # Puts a module's jar and its dependencies into one folder of a build, but not what `lib` holds already.
 collect_jars() {
-    local module="$1" next="$2" folder="$3" entries entry name
+    local module="$1" next="$2" folder="$3" entries entry name version
+    version="$(sed -n 's|.*<revision>\(.*\)</revision>.*|\1|p' "$home/pom.xml")"
     IFS=: read -r -a entries <<<"$(<"$home/$module/target/classpath.txt")"
     mkdir -p "$next/$folder"
-    for entry in "$home/$module/target/stoker-$module"-*.jar "${entries[@]}"; do
+    for entry in "$home/$module/target/stoker-$module-$version.jar" "${entries[@]}"; do
         name="${entry##*/}"
         [ -e "$next/lib/$name" ] && continue
         # Maven overwrites the project's own jars; those of libraries never change.
@@ -60,7 +58,7 @@ build() {
     next="$builds/$(date +%Y%m%d-%H%M%S)-$$"
     mkdir -p "$next" || fail "cannot write to $builds"
     : >"$next/started"
-    printf 'stoker: building (about a minute)...\n' >&2
+    printf 'stoker: building...\n' >&2
     if ! compile "$log"; then
         rm -rf "$next"
         grep -E '^\[ERROR\]' "$log" | head -20 >&2
@@ -69,9 +67,11 @@ build() {
     collect_jars dist "$next" lib
     collect_jars bench "$next" bench
     ln -s "$jdk" "$next/runtime"
-    train "$next"
+    commit >"$next/commit"
     ln -sfn "${next##*/}" "$builds/current.new" && mv -Tf "$builds/current.new" "$builds/current"
     prune
+    # The command does not wait for the start-up caches; later commands use them.
+    (renice -n 19 -p "$BASHPID" && train "$next") </dev/null >/dev/null 2>&1 9>&- &
 }
 
 # Keeps the newest three builds, and those that a process still runs from.
@@ -86,23 +86,22 @@ prune() {
 build_obstacle() {
     if ! mkdir -p "$builds" 2>/dev/null || [ ! -w "$builds" ]; then
         printf 'this user cannot write to %s (let its owner run ./stoker once)' "$builds"
-    elif ! command -v mvn >/dev/null 2>&1; then
-        printf 'building needs Maven 3.8 or newer, and there is no mvn on PATH (Debian: apt-get install maven)'
+    elif [ "${STOKER_MAVEN:-yes}" = yes ] && ! (provide_toolchain yes); then
+        printf 'the build needs %s' "$(missing_tools)"
     fi
 }
 
 # Sets $jdk, and makes $builds/current a build of today's sources where that is possible.
 update_build() {
-    local obstacle
+    local obstacle=""
+    stale && obstacle="$(build_obstacle)"
     if [ -x "$builds/current/runtime/bin/java" ]; then
         jdk="$(readlink -f -- "$builds/current/runtime")"
     else
-        jdk="$(find_jdk)" ||
-            fail "Stoker needs a JDK 25 or newer, and found none in JAVA_HOME, on PATH or in the usual places." \
-                "  Install one (https://adoptium.net), or point JAVA_HOME at it."
+        jdk="$(find_jdk)" || { [ -z "$obstacle" ] && jdk="$(provide_toolchain yes && find_jdk)"; } ||
+            fail "cannot start without JDK 25${obstacle:+: $obstacle}."
     fi
     stale || return 0
-    obstacle="$(build_obstacle)"
     if [ -n "$obstacle" ]; then
         [ -f "$builds/current/lib.list" ] || fail "there is no build yet, and $obstacle."
         printf 'stoker: running the last build, although sources are newer: %s.\n' "$obstacle" >&2

@@ -16,7 +16,7 @@ tree="$work/$top"
 payload="$work/payload"
 
 mkdir -p "$payload" "$tree"/{bin,builds,plugins,examples}
-cp -R "$build"/{lib,bench,lib.list,bench.list} "$payload/"
+cp -R "$build"/{lib,bench,lib.list,bench.list,commit} "$payload/"
 # Two libraries bring native code for twenty platforms, 16 MiB that this archive can never use.
 machine="$(uname -m)"
 if command -v zip >/dev/null && [[ $machine = x86_64 || $machine = aarch64 ]]; then
@@ -34,8 +34,9 @@ id="$version-$(cd "$payload" && find . -type f -print0 | LC_ALL=C sort -z | xarg
 mv "$payload" "$tree/builds/$id"
 ln -s "builds/$id" "$tree/current"
 cp stoker "$tree/bin/"
-cp -R LICENSE README.md deploy/{systemd,config,prometheus,grafana} "$tree/"
-tar -cf - --exclude=target examples | tar -xf - -C "$tree"
+cp -R deploy/{systemd,config,prometheus,grafana} "$tree/"
+# The manual, and the files that it links to.
+tar -cf - --exclude=target LICENSE ./*.md docs bench/RESULTS.md deploy/helm examples | tar -xf - -C "$tree"
 echo "Agents load every jar in this folder when they start: see examples/custom-executor." >"$tree/plugins/README"
 chmod -R u+w,go-w,a+rX "$tree"
 

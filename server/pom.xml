@@ -1,7 +1,7 @@
 <?xml version="1.0" encoding="UTF-8"?>
 <project xmlns="http://maven.apache.org/POM/4.0.0">
   <modelVersion>4.0.0</modelVersion>
-  <parent><groupId>io.stoker</groupId><artifactId>stoker-parent</artifactId><version>0.1.0-SNAPSHOT</version></parent>
+  <parent><groupId>io.stoker</groupId><artifactId>stoker-parent</artifactId><version>${revision}</version></parent>
   <artifactId>stoker-server</artifactId>
   <properties>
     <!-- These tests mostly wait for sockets and heartbeats. -->

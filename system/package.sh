@@ -17,8 +17,9 @@ work=$(mktemp -d)
 chmod 755 "$work"
 # shellcheck source=system/package/cluster.sh
 . system/package/cluster.sh
-# shellcheck source=deploy/build.sh
-. deploy/build.sh
+home=$repository
+# shellcheck source=deploy/toolchain.sh
+. deploy/toolchain.sh
 jdk=$(find_jdk)
 
 clean_up() {
@@ -125,6 +126,12 @@ tar -xzf "$archive" -C "$work/unpacked"
 mv "$work"/unpacked/stoker-* "$work/installed here"
 installed=$work/installed\ here
 stoker=$installed/bin/stoker
+while IFS=: read -r page link; do
+  [[ -e ${page%/*}/${link#](} ]] || fail "$page links to ${link#](}, which the archive lacks"
+done < <(grep -roE --include='*.md' '\]\([^)#:]+[)#]' "$installed" --exclude-dir=builds | sed 's/.$//')
+if git rev-parse -q --verify HEAD >/dev/null 2>&1; then
+  "$stoker" --version | grep -qE ', commit [0-9a-f]{8}' || fail "--version names no commit"
+fi
 example=$installed/examples/custom-executor/src/main
 "$jdk/bin/javac" -d "$work/classes" -cp "$installed/current/lib/*" "$example"/java/io/stoker/examples/*.java
 "$jdk/bin/jar" -cf "$installed/plugins/primes.jar" -C "$work/classes" . -C "$example/resources" .

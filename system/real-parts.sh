@@ -8,9 +8,4 @@
 # needs: mkfs.ext4 e2fsprogs
 set -uo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.." || exit 2
-started=$(mktemp)
-trap 'rm -f "$started"' EXIT
-mvn -B --fail-at-end -Dfast -Psystem verify
-code=$?
-"$JAVA_HOME/bin/java" .ci/TestReport.java "$started"
-exit "$code"
+exec .ci/test -Dfast -Psystem verify

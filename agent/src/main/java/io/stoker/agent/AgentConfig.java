@@ -164,7 +164,7 @@ public record AgentConfig(
                 GpuProbe.LIBRARY,
                 Path.of("/sys/fs/cgroup"),
                 "",
-                "0.1.0",
+                "unknown",
                 0,
                 0,
                 Isolation.NONE,

@@ -22,6 +22,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
@@ -136,6 +137,7 @@ class JobUserTest {
     }
 
     @Test
+    @Tag("system")
     void containerGetsNoFolderThatItsUserCannotReach() throws Exception {
         JobSpec reads = inside("small", "cat file $STOKER_CHECKPOINT_DIR/file");
 
@@ -144,12 +146,14 @@ class JobUserTest {
     }
 
     @Test
+    @Tag("system")
     void imageIsNoFolderOfTheJobsChoice() throws Exception {
         assertThat(run(inside(top + "/closed/open", "cat /file"))).contains("image: ");
         assertThat(run(inside("small/out/open", "cat /file"))).contains("image: ");
     }
 
     @Test
+    @Tag("system")
     void containerGetsItsFoldersThroughOneThatNoJobCanReplace() throws Exception {
         String text = "pwd; echo saved > $STOKER_CHECKPOINT_DIR/step; cat /proc/self/mounts";
 
@@ -160,6 +164,7 @@ class JobUserTest {
     }
 
     @Test
+    @Tag("system")
     void variablesOfAContainerAreNotLeftForOthersToRead() throws Exception {
         run(inside("small", "true"));
 

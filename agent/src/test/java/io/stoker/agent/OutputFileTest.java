@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -69,6 +70,7 @@ class OutputFileTest {
 
     /// Small images have no more than busybox.
     @Test
+    @Tag("system")
     void getsAllOfItWithTheToolsOfASmallImage() throws IOException {
         Path busybox = Path.of("/usr/bin/busybox");
         assumeTrue(Files.exists(busybox), "there is no busybox; apt-get install busybox-static");

@@ -12,6 +12,7 @@ import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
@@ -121,22 +122,48 @@ public final class Invitations {
         return file.resolveSibling(file.getFileName() + USED);
     }
 
-    private static void forgetOld(Path file, Instant now) throws IOException {
-        try {
-            Instant written = Files.getLastModifiedTime(file).toInstant();
-            if (written.plus(REMEMBERED).isBefore(now)) {
-                Files.deleteIfExists(file);
-            }
-        } catch (NoSuchFileException usedMeanwhile) {
-            // A machine has just joined with it.
-        }
+    /// {@return when the next unused invitation ends, of those that were made for longer than this}
+    public Optional<Instant> nextExpiry(Duration minLife) throws IOException {
+        Instant now = clock.instant();
+        return stored().stream()
+                .filter(one -> !one.file().toString().endsWith(USED) && one.until().isAfter(now))
+                .filter(one -> one.written().plus(minLife).isBefore(one.until()))
+                .map(Stored::until)
+                .min(Instant::compareTo);
     }
 
     private void forgetOld(Instant now) throws IOException {
+        for (Stored one : stored()) {
+            if (one.until().plus(REMEMBERED).isBefore(now)) {
+                Files.deleteIfExists(one.file());
+            }
+        }
+    }
+
+    private record Stored(Path file, Instant written, Instant until) {}
+
+    private List<Stored> stored() throws IOException {
+        List<Stored> all = new ArrayList<>();
         try (DirectoryStream<Path> files = Files.newDirectoryStream(directory)) {
             for (Path file : files) {
-                forgetOld(file, now);
+                try {
+                    Instant written = Files.getLastModifiedTime(file).toInstant();
+                    all.add(new Stored(file, written, until(file).orElse(written)));
+                } catch (NoSuchFileException usedMeanwhile) {
+                    // A machine has just joined with it.
+                }
             }
+        } catch (NoSuchFileException noneYet) {
+            // The first invitation makes the directory.
+        }
+        return all;
+    }
+
+    private static Optional<Instant> until(Path file) {
+        try {
+            return Optional.of(Invitation.read(KeyFiles.read(file)).until());
+        } catch (IOException damaged) {
+            return Optional.empty();
         }
     }
 }

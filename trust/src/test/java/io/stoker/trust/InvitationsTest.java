@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -38,6 +39,25 @@ class InvitationsTest {
         assertThatThrownBy(() -> invitations().find(secret))
                 .hasMessageContaining("expired at 2026-12-17T13:00:00Z")
                 .hasMessageContaining("stoker certs join");
+    }
+
+    @Test
+    void longInvitationIsKeptAndReportedUntilItIsUsed() throws Exception {
+        // Files get the real time.
+        now = Instant.now().truncatedTo(ChronoUnit.MILLIS);
+        Duration life = Duration.ofDays(90);
+        Instant until = now.plus(life);
+        assertThat(invitations().nextExpiry(Duration.ofDays(14))).isEmpty();
+        byte[] secret = invitations().invite(Holder.Kind.NODE, Optional.empty(), life);
+        invitations().invite(Holder.Kind.NODE, Optional.empty(), Duration.ofHours(1));
+        assertThat(invitations().nextExpiry(Duration.ofDays(14))).contains(until);
+
+        now = now.plus(Duration.ofDays(60));
+        invitations().invite(Holder.Kind.NODE, Optional.empty(), Duration.ofHours(1));
+        assertThat(invitations().find(secret).until()).isEqualTo(until);
+
+        invitations().use(secret);
+        assertThat(invitations().nextExpiry(Duration.ofDays(80))).isEmpty();
     }
 
     @Test

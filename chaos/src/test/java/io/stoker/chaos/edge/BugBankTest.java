@@ -26,7 +26,7 @@ class BugBankTest {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "stoker.nightly", matches = "true")
+    @EnabledIfSystemProperty(named = "stoker.nightly", matches = "true", disabledReason = "needs ./verify --nightly")
     void trialsFindEveryBug() {
         int threads = Runtime.getRuntime().availableProcessors();
 

@@ -9,8 +9,11 @@ import io.stoker.server.port.Controller;
 import io.stoker.server.trust.Doorkeeper;
 import io.stoker.server.view.Views;
 import io.stoker.trust.Credentials;
+import java.io.IOException;
 import java.security.cert.X509Certificate;
+import java.time.Duration;
 import java.util.Optional;
+import java.util.function.DoubleSupplier;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
@@ -22,12 +25,13 @@ final class ExpiryMetrics {
 
     private volatile Optional<Credentials> credentials = Optional.empty();
     private volatile Function<String, Optional<X509Certificate>> issued = _ -> Optional.empty();
+    private volatile DoubleSupplier nextJoinToken = () -> Double.POSITIVE_INFINITY;
 
     ExpiryMetrics(PrometheusRegistry registry, Controller controller) {
         GaugeWithCallback.builder()
                 .name("stoker_expiry_timestamp_seconds")
                 .help(
-                        "When the authority, this controller's certificate, and the next token that was made for over 14 days expire")
+                        "When the authority, this controller's certificate, and the next token and join token that were made for over 14 days expire")
                 .labelNames("kind")
                 .callback(gauge -> {
                     gauge.call(
@@ -42,6 +46,7 @@ final class ExpiryMetrics {
                     credentials.ifPresent(own -> {
                         gauge.call(seconds(own.certificate()), "controller");
                         gauge.call(seconds(own.trust().authorities().getFirst()), "authority");
+                        gauge.call(nextJoinToken.getAsDouble(), "join-token");
                     });
                 })
                 .register(registry);
@@ -73,6 +78,16 @@ final class ExpiryMetrics {
     void watch(Doorkeeper door) {
         credentials = Optional.of(door.credentials());
         issued = door::nodeCertificate;
+        nextJoinToken = () -> {
+            try {
+                return door.invitations()
+                        .nextExpiry(Duration.ofMillis(MIN_TOKEN_MILLIS))
+                        .map(until -> (double) until.getEpochSecond())
+                        .orElse(Double.POSITIVE_INFINITY);
+            } catch (IOException unreadable) {
+                return Double.NaN;
+            }
+        };
     }
 
     private static long seconds(X509Certificate certificate) {

@@ -103,6 +103,10 @@ public final class Doorkeeper implements AutoCloseable {
         return new Invitations(authorityIn(data).resolve("invitations"), InstantSource.system());
     }
 
+    public Invitations invitations() {
+        return invitations;
+    }
+
     /// {@return what this controller opens its other ports and channels with}
     public Credentials credentials() {
         return credentials;

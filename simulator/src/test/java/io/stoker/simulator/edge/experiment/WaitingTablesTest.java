@@ -61,7 +61,7 @@ class WaitingTablesTest {
                         || trace.equals("itp-cluster02") && policy.equals("easy");
         Assumptions.assumeTrue(
                 !large || Boolean.getBoolean("stoker.nightly"),
-                trace + " " + policy + " runs with -Dstoker.nightly=true");
+                "needs ./verify --nightly");
         PublishedTraces.assumePresent(
                 TRACES, SwfTrace.names(trace) ? SwfTrace.file(trace) : ItpTrace.file(trace));
 

@@ -1,0 +1,77 @@
+name: CI
+
+on:
+  push:
+    branches: [main]
+    tags: ["v*"]
+  pull_request:
+  schedule:
+    - cron: "17 2 * * *"
+  workflow_dispatch:
+
+permissions:
+  contents: read
+
+jobs:
+  test:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 350
+    # The tests install Debian's packages, and the system tests make namespaces and control groups.
+    container:
+      image: debian:12
+      options: --privileged --init
+    steps:
+      - name: Install what the checkout and micromamba need
+        run: apt-get update -qq && apt-get install -y -qq git ca-certificates curl bzip2 procps iproute2 zip
+      - uses: actions/checkout@v4
+        with:
+          # The upgrade test builds the previous release.
+          fetch-depth: 0
+          persist-credentials: false
+      - uses: mamba-org/setup-micromamba@v2
+        with:
+          micromamba-binary-path: /usr/local/bin/micromamba
+      - uses: actions/setup-java@v4
+        with:
+          distribution: temurin
+          java-version: "25"
+          cache: maven
+      - name: Trust the checkout
+        run: git config --global --add safe.directory '*'
+      - name: Test
+        if: github.event_name != 'schedule'
+        run: .ci/run
+      - name: Nightly tests
+        if: github.event_name == 'schedule'
+        run: ./verify --nightly
+      - uses: actions/upload-artifact@v4
+        if: failure()
+        with:
+          name: logs
+          path: target/verify*.log
+
+  package:
+    needs: test
+    if: github.event_name != 'schedule'
+    strategy:
+      matrix:
+        runner: [ubuntu-24.04, ubuntu-24.04-arm]
+    runs-on: ${{ matrix.runner }}
+    steps:
+      - uses: actions/checkout@v4
+        with:
+          persist-credentials: false
+      - uses: actions/setup-java@v4
+        with:
+          distribution: temurin
+          java-version: "25"
+          cache: maven
+      - name: Build the archive and the Debian package
+        run: STOKER_TRAIN=no ./stoker package
+      - name: The tag names this version
+        if: github.ref_type == 'tag'
+        run: ./stoker --version | grep -F "stoker ${GITHUB_REF_NAME#v} "
+      - uses: actions/upload-artifact@v4
+        with:
+          name: packages-${{ matrix.runner }}
+          path: target/dist/stoker*

@@ -1,0 +1,101 @@
+# shellcheck shell=bash disable=SC2154 # The script that sources this file sets home.
+# Finds JDK 25 and Maven for ./stoker, ./verify and ./mvnw, and installs what is missing into .toolchain, without root.
+
+toolchain="$home/.toolchain"
+
+# Prints the first JDK that is new enough: JAVA_HOME, PATH, the usual places, then the checkout's own.
+find_jdk() {
+    local candidate version path
+    path="$(command -v javac 2>/dev/null)" && path="$(dirname "$(dirname "$(readlink -f "$path")")")"
+    for candidate in "${JAVA_HOME:-}" "$path" /usr/lib/jvm/* /opt/java/* /opt/jdk* "${HOME:-}"/.sdkman/candidates/java/* \
+        "${HOME:-}"/.jdks/* /Library/Java/JavaVirtualMachines/*/Contents/Home "$toolchain/conda/lib/jvm"; do
+        [[ -n $candidate && -x $candidate/bin/javac && -r $candidate/release ]] || continue
+        version="$(sed -n 's/^JAVA_VERSION="\([0-9]*\).*/\1/p' "$candidate/release")"
+        if [ "${version:-0}" -ge 25 ]; then
+            readlink -f -- "$candidate"
+            return 0
+        fi
+    done
+    return 1
+}
+
+find_maven() {
+    local candidate
+    for candidate in "$toolchain/conda/opt/maven/bin/mvn" "$toolchain/debian/usr/share/maven/bin/mvn" "$(type -P mvn)"; do
+        [ -x "$candidate" ] && echo "$candidate" && return 0
+    done
+    return 1
+}
+
+install_with_conda() {
+    local manager
+    for manager in micromamba mamba conda "${MAMBA_EXE:-}" "${CONDA_EXE:-}"; do
+        type -P "$manager" >/dev/null || continue
+        echo "Installing OpenJDK 25 and Maven from conda-forge with ${manager##*/} into $toolchain (1 GiB)..." >&2
+        rm -rf "$toolchain/conda"
+        CONDA_PKGS_DIRS="$toolchain/cache" MAMBA_ROOT_PREFIX="$toolchain/cache" \
+            "$manager" create -y -p "$toolchain/conda" --override-channels -c conda-forge openjdk=25 maven \
+            >>"$toolchain/install.log" 2>&1 </dev/null && : >"$toolchain/conda/complete" &&
+            rm -rf "$toolchain/cache" && return 0
+    done
+    rm -rf "$toolchain/conda"
+    return 1
+}
+
+# Debian's Maven consists of jars and relative links, so it runs wherever it is unpacked.
+install_maven_with_apt() (
+    type -P apt-get >/dev/null || exit 1
+    echo "Unpacking the system's Maven package into $toolchain..." >&2
+    exec >>"$toolchain/install.log" 2>&1
+    rm -rf "$toolchain"/{debian,unpacked}
+    mkdir -p "$toolchain/unpacked" && cd "$toolchain/unpacked" || exit 1
+    apt-cache depends --recurse --important maven | grep -E '^(maven|lib.*-java)$' | grep -v -- -wrapper- |
+        xargs -r apt-get download || exit 1
+    for package in *.deb; do dpkg-deb -x "$package" . && rm "$package" || exit 1; done
+    ln -sfn ../../../etc/maven usr/share/maven/conf && ln -sf ../conf/m2.conf usr/share/maven/bin/m2.conf &&
+        mv "$toolchain/unpacked" "$toolchain/debian"
+)
+
+missing_tools() {
+    local missing=""
+    find_jdk >/dev/null || missing="JDK 25"
+    find_maven >/dev/null || missing+="${missing:+ and }Maven"
+    echo "$missing"
+}
+
+# Exports JAVA_HOME and puts Maven on PATH. With the argument `no`, it installs nothing.
+provide_toolchain() {
+    local missing
+    if [[ -n $(missing_tools) || -d $toolchain ]] && [ "${1:-yes}" = yes ] && mkdir -p "$toolchain" 2>/dev/null &&
+        [ -w "$toolchain" ]; then
+        (
+            if type -P flock >/dev/null; then flock 8; fi
+            # An interrupted installation is not usable.
+            [ -e "$toolchain/conda/complete" ] || rm -rf "$toolchain/conda"
+            missing="$(missing_tools)"
+            [ -n "$missing" ] || exit 0
+            echo "Stoker needs $missing to build, which this machine lacks." >&2
+            : >"$toolchain/install.log"
+            { [ "$missing" = Maven ] && install_maven_with_apt; } || install_with_conda
+        ) 8>"$toolchain/lock"
+    fi
+    missing="$(missing_tools)"
+    if [ -n "$missing" ]; then
+        [ -s "$toolchain/install.log" ] && echo "The installation failed: see $toolchain/install.log" >&2
+        cat >&2 <<TEXT
+Install $missing with one of these commands, and try again:
+  Debian 13, Ubuntu 24.04 or later:  sudo apt-get install openjdk-25-jdk-headless maven
+  Fedora, RHEL 10:                   sudo dnf install java-25-openjdk-devel maven
+  any Linux with conda, no root:     conda create -n stoker -c conda-forge openjdk=25 maven && conda activate stoker
+  any Linux with SDKMAN, no root:    sdk install java 25-tem && sdk install maven
+If you have a JDK 25 elsewhere, point JAVA_HOME at it.
+TEXT
+        return 1
+    fi
+    JAVA_HOME="$(find_jdk)"
+    export JAVA_HOME
+    # Maven's folder may be /usr/bin, which must not move ahead of the user's own.
+    [ "$(find_maven)" = "$(type -P mvn)" ] || PATH="$(dirname "$(find_maven)"):$PATH"
+    # Maven's libraries otherwise warn at every start. Most of a build is over before the optimizing compiler would pay.
+    export MAVEN_OPTS="--sun-misc-unsafe-memory-access=allow --enable-native-access=ALL-UNNAMED -XX:TieredStopAtLevel=1 ${MAVEN_OPTS:-}"
+}
