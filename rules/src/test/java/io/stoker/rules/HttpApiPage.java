@@ -12,6 +12,8 @@ import java.io.InputStream;
 import java.net.URI;
 import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -26,7 +28,15 @@ import java.util.stream.Collectors;
 final class HttpApiPage {
     private static final Set<String> LIST_PARAMETERS = Set.of("continue", "q", "fields");
 
+    /// A smaller object is shorter than a link to it.
+    private static final int MIN_SHARED_FIELDS = 3;
+
+    /// A query parameter that this many routes describe alike is explained once.
+    private static final int MIN_SHARING_ROUTES = 3;
+
     private final List<String> lines = new ArrayList<>();
+
+    private final Map<JsonNode, String> listedObjects = new HashMap<>();
 
     private final JsonNode schemas;
 
@@ -60,16 +70,27 @@ final class HttpApiPage {
     }
 
     private void routes(JsonNode paths) {
+        List<String> all =
+                paths.valueStream()
+                        .flatMap(JsonNode::valueStream)
+                        .flatMap(operation -> parameters(operation).stream())
+                        .toList();
+        List<String> shared =
+                all.stream()
+                        .distinct()
+                        .filter(one -> Collections.frequency(all, one) >= MIN_SHARING_ROUTES)
+                        .toList();
         Map<String, List<String>> byTag = new LinkedHashMap<>();
         for (Map.Entry<String, JsonNode> path : paths.properties()) {
             for (Map.Entry<String, JsonNode> method : path.getValue().properties()) {
                 JsonNode operation = method.getValue();
                 String call = method.getKey().toUpperCase(Locale.ROOT) + " " + path.getKey();
                 byTag.computeIfAbsent(operation.at("/tags/0").asText(), _ -> new ArrayList<>())
-                        .add(route(call, operation));
+                        .add(route(call, operation, shared));
             }
         }
-        lines.addAll(List.of("", "## Routes"));
+        section("## Routes", "Query parameters that a route names without an explanation:");
+        shared.forEach(parameter -> lines.add("- " + parameter));
         byTag.forEach((tag, rows) -> {
             table(
                     "### Routes: " + tag.toLowerCase(Locale.ROOT),
@@ -83,7 +104,7 @@ final class HttpApiPage {
         });
     }
 
-    private String route(String call, JsonNode operation) {
+    private String route(String call, JsonNode operation, List<String> shared) {
         String role =
                 operation
                         .path("description")
@@ -91,13 +112,9 @@ final class HttpApiPage {
                         .replace(", bound to no queue", ", cluster-wide")
                         .replaceAll("Needs the role |\\.$", "");
         StringBuilder text = new StringBuilder(operation.get("summary").asText());
-        for (JsonNode parameter : operation.get("parameters")) {
-            String name = parameter.get("name").asText();
-            String meaning = parameter.path("description").asText();
-            boolean common = LIST_PARAMETERS.contains(name) || meaning.startsWith("page size");
-            if (parameter.get("in").asText().equals("query") && !common) {
-                text.append("<br>`%s`: %s".formatted(name, meaning));
-            }
+        for (String parameter : parameters(operation)) {
+            text.append("<br>")
+                    .append(shared.contains(parameter) ? parameter.split(":")[0] : parameter);
         }
         String json = "/content/application~1json/schema";
         return row(
@@ -106,6 +123,20 @@ final class HttpApiPage {
                 text.toString(),
                 type(operation.at("/requestBody" + json)),
                 type(operation.at("/responses/2XX" + json)));
+    }
+
+    /// {@return name and meaning of each query parameter, without those that all lists take}
+    private static List<String> parameters(JsonNode operation) {
+        List<String> found = new ArrayList<>();
+        for (JsonNode parameter : operation.get("parameters")) {
+            String name = parameter.get("name").asText();
+            String meaning = parameter.path("description").asText();
+            boolean common = LIST_PARAMETERS.contains(name) || meaning.startsWith("page size");
+            if (parameter.get("in").asText().equals("query") && !common) {
+                found.add("`%s`: %s".formatted(name, meaning));
+            }
+        }
+        return found;
     }
 
     private void errors(JsonNode problems) {
@@ -127,52 +158,70 @@ final class HttpApiPage {
     }
 
     private void schemas() {
-        lines.addAll(List.of("", "## Schemas", "", "A `?` marks a type that may be `null`."));
+        section("## Schemas", "A `?` marks a type that may be `null`.");
+        lines.add("The fields of an object, or of a list's or map's items, are indented below it.");
         schemas.forEachEntry((name, schema) -> {
             if (!isPage(name)) {
-                table(
-                        "### " + name,
-                        schema.get("description").asText(),
-                        "field",
-                        "type",
-                        "meaning");
-                fields("", schema);
+                section("### " + name, schema.get("description").asText());
+                lines.addAll(fields(name, "", schema));
             }
         });
     }
 
-    private void fields(String prefix, JsonNode object) {
+    /// {@return a list item for each field of an object, with nested fields indented}
+    private List<String> fields(String schema, String prefix, JsonNode object) {
         List<String> required =
                 object.path("required").valueStream().map(JsonNode::asText).toList();
-        boolean request = object.has("additionalProperties");
-        object.path("properties")
-                .forEachEntry((name, field) -> {
-                    if (request
-                            || !prefix.isEmpty()
-                            || !name.matches("apiVersion|kind")
-                            || !object.get("properties").has("apiVersion")) {
-                        String mark =
-                                required.contains(name)
-                                        ? ", required"
-                                        : field.has("x-optional") ? ", optional" : "";
-                        field(
-                                "`" + prefix + name + "`",
-                                type(field) + mark,
-                                field.path("description").asText());
-                    }
-                    fields(prefix + name + ".", field);
-                    fields(prefix + name + "[].", field.path("items"));
-                    fields(prefix + name + ".*.", field.path("additionalProperties"));
-                    field.path("anyOf").forEach(form -> fields(prefix + name + ".", form));
-                });
+        boolean resource =
+                prefix.isEmpty()
+                        && !object.has("additionalProperties")
+                        && object.path("properties").has("apiVersion");
+        List<String> items = new ArrayList<>();
+        for (Map.Entry<String, JsonNode> entry : object.path("properties").properties()) {
+            String name = entry.getKey();
+            JsonNode field = entry.getValue();
+            if (resource && name.matches("apiVersion|kind")) {
+                continue;
+            }
+            String optional = field.has("x-optional") ? ", optional" : "";
+            String type = type(field) + (required.contains(name) ? ", required" : optional);
+            String meaning = field.path("description").asText();
+            List<String> nested = nested(schema, prefix + name, field);
+            String end = " (" + type + ")" + (meaning.isEmpty() ? "" : ": " + meaning);
+            // Neighbours of one type that need no explanation share an item.
+            boolean joins =
+                    meaning.isEmpty()
+                            && nested.isEmpty()
+                            && !items.isEmpty()
+                            && items.getLast().startsWith("-")
+                            && items.getLast().endsWith("`" + end);
+            String before = joins ? items.removeLast().replace(end, ", ") : "- ";
+            items.add(before + "`" + name + "`" + end);
+            nested.forEach(item -> items.add("  " + item));
+        }
+        return items;
     }
 
-    /// Neighbours of one type that need no explanation share a row.
-    private void field(String name, String type, String meaning) {
-        String end = " " + row(type, "");
-        boolean joins = meaning.isEmpty() && lines.getLast().endsWith(end);
-        String before = joins ? lines.removeLast().substring(2).replace(end, ", ") : "";
-        lines.add(row(before + name, type, meaning));
+    /// {@return the fields inside a field, or a link to where the same ones were listed}
+    private List<String> nested(String schema, String path, JsonNode field) {
+        List<String> items = new ArrayList<>();
+        for (JsonNode object : objects(field)) {
+            String here = "as `%s` in %s".formatted(path, link(schema));
+            String first = listedObjects.computeIfAbsent(object.get("properties"), _ -> here);
+            if (first.equals(here) || object.get("properties").size() < MIN_SHARED_FIELDS) {
+                items.addAll(fields(schema, path + ".", object));
+            } else {
+                items.add("- " + first);
+            }
+        }
+        return items;
+    }
+
+    private static List<JsonNode> objects(JsonNode field) {
+        List<JsonNode> forms = new ArrayList<>();
+        forms.addAll(List.of(field, field.path("items"), field.path("additionalProperties")));
+        field.path("anyOf").forEach(forms::add);
+        return forms.stream().filter(form -> form.has("properties")).toList();
     }
 
     private String type(JsonNode schema) {
@@ -219,11 +268,15 @@ final class HttpApiPage {
         return values.valueStream().map(text).collect(Collectors.joining(between));
     }
 
-    private void table(String heading, String introduction, String... columns) {
+    private void section(String heading, String introduction) {
         lines.addAll(List.of("", heading, ""));
         if (!introduction.isEmpty()) {
             lines.addAll(List.of(introduction, ""));
         }
+    }
+
+    private void table(String heading, String introduction, String... columns) {
+        section(heading, introduction);
         lines.add(row(columns));
         lines.add("|" + " --- |".repeat(columns.length));
     }

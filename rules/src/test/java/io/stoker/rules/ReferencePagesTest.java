@@ -19,7 +19,7 @@ class ReferencePagesTest {
 
     @Test
     void pageOfVerbsSaysWhatTheCodeSays() throws IOException {
-        compare("docs/reference/cli.md", ReferencePages.verbs());
+        compare("docs/reference/cli.md", CliPage.text());
     }
 
     @Test

@@ -1,0 +1,159 @@
+package io.stoker.rules;
+
+import io.stoker.cli.config.Setting;
+import io.stoker.cli.core.Verb;
+import io.stoker.dist.Verbs;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import picocli.CommandLine.Model.ArgSpec;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
+
+/// The reference page of the command line. It explains each option once: on the page of settings,
+/// under "Common options", or under the first verb that takes it.
+final class CliPage {
+    private static final int MIN_VERBS_OF_COMMON_OPTION = 10;
+
+    private static final String HEAD =
+            """
+            # The command line
+
+            %s
+
+            Data goes to standard output, messages to standard error. The exit codes are 0 for success, 1 failure,
+            2 wrong usage or a wrong file, 3 not found, 4 not possible in this state, 5 not allowed, 6 no controller
+            answers, 7 accepted but cannot be scheduled, 8 ended without success (under `--wait`). `run` and `--wait`
+            pass a job's own code through. After Ctrl-C the code is 130, and the results so far have been written.
+
+            ## Common options\
+            """;
+
+    private record Command(String path, Verb verb, CommandSpec spec) {}
+
+    private final List<String> lines = new ArrayList<>();
+
+    /// For the table row of each option, the commands that take it.
+    private final Map<String, List<String>> takenBy = new LinkedHashMap<>();
+
+    private CliPage() {}
+
+    static String text() {
+        CliPage page = new CliPage();
+        Map<Verb.Group, List<Command>> groups = new LinkedHashMap<>();
+        for (Verb.Group group : Verb.Group.values()) {
+            groups.put(
+                    group,
+                    Verbs.all().stream()
+                            .filter(verb -> verb.group() == group && !verb.hidden())
+                            .flatMap(verb -> commands("stoker", verb))
+                            .toList());
+        }
+        groups.values().forEach(commands -> commands.forEach(page::countOptions));
+        page.lines.add(HEAD.formatted(ReferencePages.MADE));
+        page.table(page.takenBy.keySet().stream().filter(page::isCommon).toList());
+        groups.forEach((group, commands) -> {
+            page.paragraph("## " + group.title());
+            commands.forEach(page::describe);
+        });
+        return String.join("\n", page.lines) + "\n";
+    }
+
+    private static Stream<Command> commands(String parent, Verb verb) {
+        String path = parent + " " + verb.name();
+        CommandSpec spec = CommandSpec.create();
+        verb.declare(spec);
+        return Stream.concat(
+                Stream.of(new Command(path, verb, spec)),
+                verb.verbs().stream().flatMap(below -> commands(path, below)));
+    }
+
+    private void countOptions(Command command) {
+        for (OptionSpec option : command.spec().options()) {
+            if (!isSetting(option)) {
+                takenBy.computeIfAbsent(row(option), _ -> new ArrayList<>()).add(command.path());
+            }
+        }
+    }
+
+    private void describe(Command command) {
+        paragraph("### " + command.path());
+        paragraph(command.verb().summary());
+        List<String> examples = new ArrayList<>(command.verb().examples());
+        command.verb().verbs().forEach(below -> examples.removeAll(below.examples()));
+        if (!examples.isEmpty()) {
+            paragraph("```\n" + String.join("\n", examples) + "\n```");
+        }
+        List<String> rows = new ArrayList<>();
+        command.spec().positionalParameters().forEach(one -> rows.add(row(one.paramLabel(), one)));
+        Map<String, List<String>> elsewhere = new LinkedHashMap<>();
+        for (OptionSpec option : command.spec().options()) {
+            String link = explainedAt(option);
+            if (link.equals(link(command.path()))) {
+                rows.add(row(option));
+            } else {
+                elsewhere
+                        .computeIfAbsent(link, _ -> new ArrayList<>())
+                        .add("`" + String.join(", ", longNames(option)) + "`");
+            }
+        }
+        table(rows);
+        elsewhere.forEach((link, names) -> paragraph(link + ": " + String.join(", ", names)));
+    }
+
+    private String explainedAt(OptionSpec option) {
+        if (isSetting(option)) {
+            return "[Settings](settings.md)";
+        }
+        return isCommon(row(option))
+                ? "[Common](#common-options)"
+                : link(takenBy.getOrDefault(row(option), List.of()).getFirst());
+    }
+
+    private boolean isCommon(String row) {
+        return takenBy.getOrDefault(row, List.of()).size() >= MIN_VERBS_OF_COMMON_OPTION;
+    }
+
+    private static boolean isSetting(OptionSpec option) {
+        return Arrays.stream(Setting.values())
+                .filter(setting -> longNames(option).contains(setting.flag()))
+                .anyMatch(setting -> meaning(option).startsWith(setting.meaning()));
+    }
+
+    private static List<String> longNames(OptionSpec option) {
+        return Arrays.stream(option.names())
+                .filter(name -> name.startsWith("--") || name.equals(option.longestName()))
+                .toList();
+    }
+
+    private static String link(String path) {
+        return "As for [%s](#%s)".formatted(path.replace("stoker ", ""), path.replace(' ', '-'));
+    }
+
+    private static String row(OptionSpec option) {
+        String label = option.arity().max() == 0 ? "" : " " + option.paramLabel();
+        return row(String.join(", ", option.names()) + label, option);
+    }
+
+    private static String row(String usage, ArgSpec argument) {
+        return "| `%s` | %s |".formatted(usage, ReferencePages.cell(meaning(argument)));
+    }
+
+    private static String meaning(ArgSpec argument) {
+        return String.join(" ", argument.description());
+    }
+
+    private void table(List<String> rows) {
+        if (!rows.isEmpty()) {
+            paragraph("| option | meaning |\n| --- | --- |");
+            lines.addAll(rows);
+        }
+    }
+
+    private void paragraph(String text) {
+        lines.addAll(List.of("", text));
+    }
+}
