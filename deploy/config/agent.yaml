@@ -17,8 +17,8 @@ dataDir: /var/lib/stoker-agent
 # Placement keeps a gang within a rack where it can.
 #nodeRack: r1
 
-# Jobs run as the Unix account of who submitted them, which every node must know. A name instead runs all jobs as
-# that user. Without this line, every submitter is root on this node.
+# Each job runs as its submitter's Unix account, which must exist on every node. An account name here runs all jobs
+# as that user. Without this line, every submitter is root on this node.
 jobUser: submitter
 
 # System accounts that may run jobs. By default none, not even root.

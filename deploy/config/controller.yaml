@@ -14,7 +14,7 @@ dataDir: /var/lib/stoker
 # Further names in the controller's certificate.
 #certificateNames: stoker.example.org,192.0.2.10
 
-# The address of a reverse proxy before the API and the dashboard.
+# The address of a reverse proxy in front of the API and the dashboard.
 #publicUrl: https://stoker.example.org
 
 # Users of this machine sign in here as submitters, without a token. Every agent should have `jobUser: submitter`.

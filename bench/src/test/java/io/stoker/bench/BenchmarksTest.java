@@ -110,7 +110,7 @@ class BenchmarksTest {
         assertThat(result.ratePerCpuSecond()).isPositive();
     }
 
-    /// The goals of issue 5 for bytes; they are the same on every machine.
+    /// Counts bytes, which are the same on every machine.
     @Test
     void aCheckpointThatChangedALittleCostsALittle() throws Exception {
         BenchResult result = small("checkpoint", "mib=8", "rounds=1");

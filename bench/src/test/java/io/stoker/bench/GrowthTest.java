@@ -11,8 +11,8 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// How the cost of a decision grows, counted in steps and not in time ([CountingLoader]): the goals
-/// of issue 3, which hold on every machine.
+/// How the cost of a decision grows, counted in steps and not in time ([CountingLoader]), so the
+/// bounds hold on every machine.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class GrowthTest {
 

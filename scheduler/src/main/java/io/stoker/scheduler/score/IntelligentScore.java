@@ -16,9 +16,7 @@ import io.stoker.model.WorkerRequest;
 /// the rest follows from what is held: such a node is neither sought nor shunned for its heat. A
 /// share goes to the tightest GPU of the node.
 ///
-/// Source: the four inputs are those of the "intelligent" scheduler of the projects that Stoker
-/// replaces; the formula and its weights are Stoker's own: heat weighs double, because it
-/// throttles.
+/// The formula and its weights are Stoker's own. Heat weighs double, because a hot GPU throttles.
 ///
 /// Worked example: three nodes with nothing held. Node 1 is at 75 degrees with 10 % of memory, 0 %
 /// of time and 20 % of power in use: 400 x 0.25 + 180 + 200 + 160 = 640. Node 2 is at 45 degrees
