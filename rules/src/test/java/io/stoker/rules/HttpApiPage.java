@@ -31,6 +31,9 @@ final class HttpApiPage {
     /// A smaller object is shorter than a link to it.
     private static final int MIN_SHARED_FIELDS = 3;
 
+    /// Small schemas can have the same fields by chance.
+    private static final int MIN_INHERITED_FIELDS = 10;
+
     /// A query parameter that this many routes describe alike is explained once.
     private static final int MIN_SHARING_ROUTES = 3;
 
@@ -163,9 +166,28 @@ final class HttpApiPage {
         schemas.forEachEntry((name, schema) -> {
             if (!isPage(name)) {
                 section("### " + name, schema.get("description").asText());
-                lines.addAll(fields(name, "", schema));
+                lines.addAll(fields(name, "", withoutInherited(name, schema)));
             }
         });
+    }
+
+    /// Links to an earlier schema whose fields this one has too, and returns the other fields.
+    private JsonNode withoutInherited(String name, JsonNode schema) {
+        for (Map.Entry<String, JsonNode> earlier : schemas.properties()) {
+            if (earlier.getKey().equals(name)) {
+                break;
+            }
+            JsonNode inherited = earlier.getValue().path("properties");
+            if (inherited.size() >= MIN_INHERITED_FIELDS
+                    && earlier.getValue().path("required").equals(schema.path("required"))
+                    && schema.path("properties").properties().containsAll(inherited.properties())) {
+                lines.add("- all fields of " + link(earlier.getKey()));
+                JsonNode rest = schema.deepCopy();
+                inherited.fieldNames().forEachRemaining(rest.withObject("/properties")::remove);
+                return rest;
+            }
+        }
+        return schema;
     }
 
     /// {@return a list item for each field of an object, with nested fields indented}

@@ -20,7 +20,7 @@ import io.stoker.server.api.cluster.MetricsRoutes;
 import io.stoker.server.api.cluster.Pulse;
 import io.stoker.server.api.cluster.SeriesRoutes;
 import io.stoker.server.api.cluster.StateRoutes;
-import io.stoker.server.api.compat.SeedRoutes;
+import io.stoker.server.api.compat.ShortRoutes;
 import io.stoker.server.api.compat.SlurmRoutes;
 import io.stoker.server.api.cost.PriceRoutes;
 import io.stoker.server.api.docs.DocsRoutes;
@@ -203,7 +203,7 @@ public final class HttpFaces implements AutoCloseable {
                         new SessionRoutes(asking, caller, tokens, codes, config.secureCookies()),
                         new AuditRoutes(audit),
                         new SlurmRoutes(guarded),
-                        new SeedRoutes(guarded, jobs, cluster));
+                        new ShortRoutes(guarded, jobs, cluster));
         events.describeWith(kinds);
         return kinds;
     }

@@ -19,12 +19,12 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /// Reads the bodies of the short calls.
-final class SeedBodies {
+final class ShortBodies {
 
     private static final long MOST_SIZE = 1_000_000_000L;
     private static final long MOST_MILLIS = 365L * 86_400_000;
 
-    private SeedBodies() {}
+    private ShortBodies() {}
 
     /// {@return the job behind `POST /submit`}
     static JobSpec submission(Fields fields, long now) {

@@ -46,7 +46,7 @@ import java.util.List;
 import java.util.Optional;
 
 /// The short calls: `/submit`, `/status`, `/tasks`, `/cluster/status`, `/nodes`, `/scheduler/run`.
-public final class SeedRoutes implements ResourceApi {
+public final class ShortRoutes implements ResourceApi {
 
     private static final String TAG = "short calls";
 
@@ -55,7 +55,7 @@ public final class SeedRoutes implements ResourceApi {
     private final JobRoutes jobs;
     private final ClusterShape cluster;
 
-    public SeedRoutes(Controller controller, JobRoutes jobs, ClusterShape cluster) {
+    public ShortRoutes(Controller controller, JobRoutes jobs, ClusterShape cluster) {
         this.controller = controller;
         this.views = controller.views();
         this.jobs = jobs;
@@ -105,12 +105,12 @@ public final class SeedRoutes implements ResourceApi {
 
     private Reply submit(Request request) {
         JobSpec spec =
-                Bodies.fields(request, fields -> SeedBodies.submission(fields, controller.now()));
+                Bodies.fields(request, fields -> ShortBodies.submission(fields, controller.now()));
         return submitted(request, spec, false);
     }
 
     private Reply submitTask(Request request) {
-        JobSpec spec = Bodies.fields(request, fields -> SeedBodies.task(fields, controller.now()));
+        JobSpec spec = Bodies.fields(request, fields -> ShortBodies.task(fields, controller.now()));
         return submitted(request, spec, true);
     }
 
