@@ -36,7 +36,7 @@ final class CliPage {
 
     private final List<String> lines = new ArrayList<>();
 
-    /// For the table row of each option, the commands that take it.
+    /// For the list item of each option, the commands that take it.
     private final Map<String, List<String>> takenBy = new LinkedHashMap<>();
 
     private CliPage() {}
@@ -54,7 +54,7 @@ final class CliPage {
         }
         groups.values().forEach(commands -> commands.forEach(page::countOptions));
         page.lines.add(HEAD.formatted(ReferencePages.MADE));
-        page.table(page.takenBy.keySet().stream().filter(page::isCommon).toList());
+        page.commonOptions();
         groups.forEach((group, commands) -> {
             page.paragraph("## " + group.title());
             commands.forEach(page::describe);
@@ -74,9 +74,27 @@ final class CliPage {
     private void countOptions(Command command) {
         for (OptionSpec option : command.spec().options()) {
             if (!isSetting(option)) {
-                takenBy.computeIfAbsent(row(option), _ -> new ArrayList<>()).add(command.path());
+                takenBy.computeIfAbsent(item(option), _ -> new ArrayList<>()).add(command.path());
             }
         }
+    }
+
+    /// Options that the same verbs take form a set, which a verb names by its first option.
+    private void commonOptions() {
+        paragraph("Where a verb names one of these, it also takes those indented below it.\n");
+        takenBy.keySet().stream()
+                .filter(this::isCommon)
+                .forEach(item -> lines.add(isImplied(item) ? "  " + item : item));
+    }
+
+    private boolean isImplied(String item) {
+        List<String> common = takenBy.keySet().stream().filter(this::isCommon).toList();
+        int index = common.indexOf(item);
+        return index > 0 && verbsWith(common.get(index - 1)).equals(verbsWith(item));
+    }
+
+    private List<String> verbsWith(String item) {
+        return takenBy.getOrDefault(item, List.of());
     }
 
     private void describe(Command command) {
@@ -87,20 +105,22 @@ final class CliPage {
         if (!examples.isEmpty()) {
             paragraph("```\n" + String.join("\n", examples) + "\n```");
         }
-        List<String> rows = new ArrayList<>();
-        command.spec().positionalParameters().forEach(one -> rows.add(row(one.paramLabel(), one)));
+        List<String> items = new ArrayList<>();
+        for (ArgSpec positional : command.spec().positionalParameters()) {
+            items.add(item(positional.paramLabel(), positional));
+        }
         Map<String, List<String>> elsewhere = new LinkedHashMap<>();
         for (OptionSpec option : command.spec().options()) {
             String link = explainedAt(option);
             if (link.equals(link(command.path()))) {
-                rows.add(row(option));
-            } else {
+                items.add(item(option));
+            } else if (!isImplied(item(option))) {
                 elsewhere
                         .computeIfAbsent(link, _ -> new ArrayList<>())
                         .add("`" + String.join(", ", longNames(option)) + "`");
             }
         }
-        table(rows);
+        list(items);
         elsewhere.forEach((link, names) -> paragraph(link + ": " + String.join(", ", names)));
     }
 
@@ -108,13 +128,13 @@ final class CliPage {
         if (isSetting(option)) {
             return "[Settings](settings.md)";
         }
-        return isCommon(row(option))
+        return isCommon(item(option))
                 ? "[Common](#common-options)"
-                : link(takenBy.getOrDefault(row(option), List.of()).getFirst());
+                : link(verbsWith(item(option)).getFirst());
     }
 
-    private boolean isCommon(String row) {
-        return takenBy.getOrDefault(row, List.of()).size() >= MIN_VERBS_OF_COMMON_OPTION;
+    private boolean isCommon(String item) {
+        return verbsWith(item).size() >= MIN_VERBS_OF_COMMON_OPTION;
     }
 
     private static boolean isSetting(OptionSpec option) {
@@ -133,23 +153,22 @@ final class CliPage {
         return "As for [%s](#%s)".formatted(path.replace("stoker ", ""), path.replace(' ', '-'));
     }
 
-    private static String row(OptionSpec option) {
+    private static String item(OptionSpec option) {
         String label = option.arity().max() == 0 ? "" : " " + option.paramLabel();
-        return row(String.join(", ", option.names()) + label, option);
+        return item(String.join(", ", option.names()) + label, option);
     }
 
-    private static String row(String usage, ArgSpec argument) {
-        return "| `%s` | %s |".formatted(usage, ReferencePages.cell(meaning(argument)));
+    private static String item(String usage, ArgSpec argument) {
+        return "- `%s`: %s".formatted(usage, meaning(argument));
     }
 
     private static String meaning(ArgSpec argument) {
         return String.join(" ", argument.description());
     }
 
-    private void table(List<String> rows) {
-        if (!rows.isEmpty()) {
-            paragraph("| option | meaning |\n| --- | --- |");
-            lines.addAll(rows);
+    private void list(List<String> items) {
+        if (!items.isEmpty()) {
+            paragraph(String.join("\n", items));
         }
     }
 

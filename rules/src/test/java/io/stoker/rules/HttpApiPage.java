@@ -21,6 +21,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /// The reference page of the HTTP API. Its head is written by hand; routes, errors and schemas come
@@ -199,6 +200,7 @@ final class HttpApiPage {
                         && !object.has("additionalProperties")
                         && object.path("properties").has("apiVersion");
         List<String> items = new ArrayList<>();
+        boolean lastPlain = false;
         for (Map.Entry<String, JsonNode> entry : object.path("properties").properties()) {
             String name = entry.getKey();
             JsonNode field = entry.getValue();
@@ -209,16 +211,14 @@ final class HttpApiPage {
             String type = type(field) + (required.contains(name) ? ", required" : optional);
             String meaning = field.path("description").asText();
             List<String> nested = nested(schema, prefix + name, field);
-            String end = " (" + type + ")" + (meaning.isEmpty() ? "" : ": " + meaning);
-            // Neighbours of one type that need no explanation share an item.
-            boolean joins =
-                    meaning.isEmpty()
-                            && nested.isEmpty()
-                            && !items.isEmpty()
-                            && items.getLast().startsWith("-")
-                            && items.getLast().endsWith("`" + end);
-            String before = joins ? items.removeLast().replace(end, ", ") : "- ";
+            String shown = type.equals("object") && !nested.isEmpty() ? "" : " (" + type + ")";
+            String end = shown + (meaning.isEmpty() ? "" : ": " + meaning);
+            // Neighbours that need no explanation share an item, and their type if it is the same.
+            boolean plain = meaning.isEmpty() && nested.isEmpty();
+            String before = plain && lastPlain ? items.removeLast() + "; " : "- ";
+            before = before.replaceFirst(Pattern.quote(end) + "; $", ", ");
             items.add(before + "`" + name + "`" + end);
+            lastPlain = plain;
             nested.forEach(item -> items.add("  " + item));
         }
         return items;

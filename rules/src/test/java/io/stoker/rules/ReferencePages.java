@@ -90,7 +90,7 @@ final class ReferencePages {
         };
     }
 
-    static String cell(String text) {
+    private static String cell(String text) {
         return text.replace("|", "\\|");
     }
 }
