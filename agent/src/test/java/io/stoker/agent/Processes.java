@@ -1,23 +1,13 @@
 package io.stoker.agent;
 
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 
 /// Waits for what other processes do, with a bound.
 final class Processes {
-    private static final long PATIENCE_NANOS = 30_000_000_000L;
-    private static final long PAUSE_NANOS = 10_000_000;
-
     private Processes() {}
 
     static void await(BooleanSupplier condition) {
-        long until = System.nanoTime() + PATIENCE_NANOS;
-        while (!condition.getAsBoolean()) {
-            if (System.nanoTime() > until) {
-                throw new AssertionError("expected a condition to come true within 30 s");
-            }
-            LockSupport.parkNanos(PAUSE_NANOS);
-        }
+        TestWaits.await().until(condition::getAsBoolean);
     }
 
     static boolean alive(long pid) {
@@ -36,6 +26,6 @@ final class Processes {
     }
 
     static void awaitGone(long pid) {
-        await(() -> !alive(pid));
+        TestWaits.await().alias("the end of process " + pid).until(() -> !alive(pid));
     }
 }

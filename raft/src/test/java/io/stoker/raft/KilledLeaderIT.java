@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -186,7 +187,7 @@ class KilledLeaderIT {
             AtomicLong job = new AtomicLong(ProcessHandle.current().pid() * 1_000_000_000L);
             boolean present = false;
             while (true) {
-                Thread.sleep(2);
+                TestWaits.pause(Duration.ofMillis(2));
                 if (!present && journal.lastIndex() > 0 && behind(journal) < 1_000) {
                     present = true;
                     System.out.println("present");

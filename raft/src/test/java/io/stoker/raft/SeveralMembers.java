@@ -116,15 +116,7 @@ final class SeveralMembers implements AutoCloseable {
     }
 
     static <T> T await(Callable<Optional<T>> wanted) throws Exception {
-        long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(PATIENCE_SECONDS);
-        while (System.nanoTime() < end) {
-            Optional<T> found = wanted.call();
-            if (found.isPresent()) {
-                return found.get();
-            }
-            Thread.sleep(10);
-        }
-        throw new AssertionError("waited for nothing for " + PATIENCE_SECONDS + " s");
+        return TestWaits.await().until(wanted, Optional::isPresent).orElseThrow();
     }
 
     @Override

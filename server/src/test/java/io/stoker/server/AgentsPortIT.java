@@ -321,9 +321,10 @@ class AgentsPortIT {
                 .shell()
                 .propose(at -> new Command.SubmitJob(at, JobSpec.named("a"), Optional.empty()))
                 .get();
-        while (controller.shell().views().node(0).orElseThrow().heldMilli().getFirst() == 0) {
-            controller.shell().upToDate().get();
-        }
+        TestWaits.await()
+                .until(
+                        () -> controller.shell().views().node(0).orElseThrow().heldMilli(),
+                        held -> held.getFirst() != 0);
 
         assertThat(new Line(node("n1").setIncarnation("second")).answer.getRefused().getCode())
                 .isEqualTo("name_taken");

@@ -1,5 +1,6 @@
 package io.stoker.agent.work;
 
+import io.stoker.agent.TestWaits;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
@@ -78,10 +79,8 @@ final class FakeWork implements WorkContext {
         return List.copyOf(lines);
     }
 
-    synchronized void awaitLine() throws InterruptedException {
-        while (lines.isEmpty()) {
-            wait(30_000);
-        }
+    void awaitLine() {
+        TestWaits.await().alias("a line in the log").until(() -> !lines().isEmpty());
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.stoker.agent.workdir;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.stoker.agent.TestWaits;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -125,9 +126,7 @@ class MapProgramTest {
         String slow =
                 "touch begun; while [ ! -e go ]; do sleep 0.02; done; echo old > \"$STOKER_OUTPUT\"";
         Process old = worker(1, 0, slow);
-        while (Files.notExists(directory.resolve("begun"))) {
-            TimeUnit.MILLISECONDS.sleep(10);
-        }
+        TestWaits.await().untilAsserted(() -> assertThat(directory.resolve("begun")).exists());
         assertThat(attempt(2, "echo new > \"$STOKER_OUTPUT\"")).containsOnly(0);
         Files.createFile(directory.resolve("go"));
 

@@ -4,14 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.stoker.cli.Main;
 import io.stoker.cli.core.ExitCode;
+import io.stoker.dist.TestWaits;
 import io.stoker.dist.cluster.LiveProcess;
 import io.stoker.protocol.net.FreePorts;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -24,10 +25,13 @@ class LifetimeIT {
                 .daemon()
                 .start(() -> {
                     // Ratis sets a handler of its own while the journal opens.
-                    while (!String.valueOf(Thread.getDefaultUncaughtExceptionHandler())
-                            .contains(Lifetime.class.getName())) {
-                        LockSupport.parkNanos(50_000_000);
-                    }
+                    TestWaits.await()
+                            .atMost(Duration.ofMinutes(2))
+                            .until(
+                                    () ->
+                                            String.valueOf(
+                                                    Thread.getDefaultUncaughtExceptionHandler()),
+                                    handler -> handler.contains(Lifetime.class.getName()));
                     Arrays.fill(new long[1 << 30], 1);
                 });
         Main.main(words);

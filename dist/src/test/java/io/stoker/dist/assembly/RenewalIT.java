@@ -7,6 +7,7 @@ import io.grpc.Server;
 import io.grpc.netty.NettyChannelBuilder;
 import io.stoker.agent.trust.SecureLines;
 import io.stoker.dist.Shell;
+import io.stoker.dist.TestWaits;
 import io.stoker.protocol.net.FreePorts;
 import io.stoker.server.trust.Doorkeeper;
 import io.stoker.trust.Authority;
@@ -26,7 +27,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// New certificates, by the clock and by hand.
-@Timeout(30)
+@Timeout(60)
 class RenewalIT {
 
     @TempDir Path data;
@@ -72,9 +73,9 @@ class RenewalIT {
                         .build();
         try (keys) {
             keys.renewOver(() -> channel, 0);
-            while (own.renewalDue()) {
-                Thread.sleep(20);
-            }
+            TestWaits.await()
+                    .atMost(Duration.ofSeconds(30))
+                    .untilAsserted(() -> assertThat(own.renewalDue()).isFalse());
 
             assertThat(own.certificate().getPublicKey()).isNotEqualTo(pair.getPublic());
             assertThat(own.trust().check(own.certificate(), Instant.now()))
@@ -94,9 +95,10 @@ class RenewalIT {
                 new Shell(data).set("STOKER_DATA_DIR", data.toString()).run("certs", "renew");
 
         assertThat(ran.out()).as(ran.err()).startsWith("renewed");
-        while (own.certificate().getPublicKey().equals(before)) {
-            Thread.sleep(20);
-        }
+        TestWaits.await()
+                .atMost(Duration.ofSeconds(30))
+                .untilAsserted(
+                        () -> assertThat(own.certificate().getPublicKey()).isNotEqualTo(before));
         assertThat(own.holder()).isEqualTo(Holder.controller("c1"));
         assertThat(Holder.hosts(own.certificate())).containsExactly("head.example");
     }

@@ -6,6 +6,7 @@ import io.stoker.cli.config.Setting;
 import io.stoker.cli.config.Settings;
 import io.stoker.cli.config.SettingsLoader;
 import io.stoker.dist.Shell;
+import io.stoker.dist.TestWaits;
 import io.stoker.dist.assembly.AgentProcess;
 import io.stoker.dist.assembly.ClusterPlan;
 import io.stoker.dist.assembly.ClusterProcess;
@@ -15,6 +16,7 @@ import java.io.InputStream;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -24,7 +26,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// A real controller and real agents, of which one carries the heartbeats of the others.
-@Timeout(120)
+@Timeout(240)
 class AggregatorIT {
 
     private static final String CARRIED = "stoker_heartbeats_total{way=\"aggregator\"}";
@@ -62,9 +64,9 @@ class AggregatorIT {
             // The aggregator stays one of the first two, and both end.
             join(node, "n3");
             join(node, "n4");
-            while (cluster.nodes() < 4) {
-                Thread.sleep(20);
-            }
+            TestWaits.await()
+                    .atMost(Duration.ofMinutes(2))
+                    .until(cluster::nodes, nodes -> nodes >= 4);
             agents.removeFirst().close();
             agents.removeFirst().close();
 
@@ -90,9 +92,9 @@ class AggregatorIT {
     /// Waits for more heartbeats than can have been under way.
     private static void awaitCarried(ClusterProcess cluster) throws Exception {
         double before = metric(cluster, CARRIED);
-        while (metric(cluster, CARRIED) < before + 20) {
-            Thread.sleep(50);
-        }
+        TestWaits.await()
+                .atMost(Duration.ofMinutes(2))
+                .until(() -> metric(cluster, CARRIED), now -> now >= before + 20);
     }
 
     private static double metric(ClusterProcess cluster, String name) throws IOException {

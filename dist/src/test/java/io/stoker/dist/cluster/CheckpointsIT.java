@@ -3,6 +3,7 @@ package io.stoker.dist.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.stoker.dist.Shell;
+import io.stoker.dist.TestWaits;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
@@ -22,14 +23,9 @@ class CheckpointsIT {
         return ran.out().strip();
     }
 
-    private static void await(Shell shell, String job, String text) throws Exception {
-        long until = System.nanoTime() + TimeUnit.SECONDS.toNanos(40);
-        String found = shell.run("job", job).out();
-        while (!found.contains(text)) {
-            assertThat(System.nanoTime()).as("expected '%s' in %s", text, found).isLessThan(until);
-            TimeUnit.MILLISECONDS.sleep(50);
-            found = shell.run("job", job).out();
-        }
+    private static void await(Shell shell, String job, String text) {
+        TestWaits.await()
+                .untilAsserted(() -> assertThat(shell.run("job", job).out()).contains(text));
     }
 
     @Test

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.stoker.dist.Shell;
+import io.stoker.dist.TestWaits;
 import io.stoker.protocol.net.FreePorts;
 import io.stoker.spec.json.Json;
 import io.stoker.spec.json.JsonReader;
@@ -11,6 +12,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -81,15 +83,16 @@ class ElasticTrainingIT {
                 .toList();
     }
 
-    private void awaitWorkers(int workers) throws InterruptedException {
-        long until = System.nanoTime() + TimeUnit.SECONDS.toNanos(PATIENCE_SECONDS);
-        List<String> lines = printed(job, 0);
-        while (lines.isEmpty() || !lines.getLast().endsWith(" workers " + workers)) {
-            String log = String.join("\n", lines);
-            assertThat(System.nanoTime()).as("%d workers: %s", workers, log).isLessThan(until);
-            TimeUnit.MILLISECONDS.sleep(200);
-            lines = printed(job, 0);
-        }
+    private void awaitWorkers(int workers) {
+        TestWaits.await()
+                .alias(workers + " workers")
+                .atMost(Duration.ofSeconds(PATIENCE_SECONDS))
+                .pollInterval(Duration.ofMillis(200))
+                .until(
+                        () -> printed(job, 0),
+                        lines ->
+                                !lines.isEmpty()
+                                        && lines.getLast().endsWith(" workers " + workers));
     }
 
     /// Runs an example's job file, which has no end here, and changes its size twice.

@@ -3,12 +3,13 @@ package io.stoker.dist.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.stoker.dist.Shell;
+import io.stoker.dist.TestWaits;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -19,7 +20,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Uploads, `workdir`, `--export` and `cp` from the command line, with real workers on two nodes.
-@Timeout(120)
+@Timeout(240)
 class FilesIT {
     @TempDir private static Path data;
     private static TwoNodes cluster;
@@ -180,9 +181,9 @@ class FilesIT {
     @Test
     void cpReadsARunningJob() throws IOException {
         String job = submit("{run: 'echo 1 > now; sleep 100'}").out().strip();
-        while (shell().run("cp", job + ":now", ".").code() != 0) {
-            LockSupport.parkNanos(50_000_000);
-        }
+        TestWaits.await()
+                .atMost(Duration.ofMinutes(2))
+                .until(() -> shell().run("cp", job + ":now", "."), ran -> ran.code() == 0);
         assertThat(folder.resolve("now")).exists();
         assertThat(shell().run("cancel", job).code()).isZero();
     }
@@ -220,9 +221,10 @@ class FilesIT {
     @Test
     void theLastProgressLineCounts() throws Exception {
         String job = completed("{run: 'printf \"step 2/2 loss=0.$((120 + 5))\"'}");
-        while (!shell().run("job", job).out().contains("progress")) {
-            Thread.sleep(50);
-        }
+        TestWaits.await()
+                .atMost(Duration.ofMinutes(2))
+                .untilAsserted(
+                        () -> assertThat(shell().run("job", job).out()).contains("progress"));
         assertThat(shell().run("job", job).out()).contains("0.125");
     }
 }

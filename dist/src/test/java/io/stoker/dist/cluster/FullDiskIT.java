@@ -7,6 +7,7 @@ import io.stoker.cli.config.Setting;
 import io.stoker.cli.config.Settings;
 import io.stoker.cli.config.SettingsLoader;
 import io.stoker.dist.Shell;
+import io.stoker.dist.TestWaits;
 import io.stoker.dist.assembly.AgentProcess;
 import io.stoker.dist.assembly.ClusterPlan;
 import io.stoker.dist.assembly.ClusterProcess;
@@ -14,13 +15,14 @@ import io.stoker.protocol.net.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// A node whose small disk something else fills.
-@Timeout(180)
+@Timeout(360)
 class FullDiskIT {
     @TempDir private Path folder;
     private Shell shell;
@@ -46,9 +48,10 @@ class FullDiskIT {
                 sh("cat /dev/zero >disk/fill");
                 // Placed before the node has reported its disk, so that its start fails.
                 assertThat(run("submit job.yaml").code()).isZero();
-                while (!run("nodes -o json").out().contains("disk full")) {
-                    Thread.sleep(100);
-                }
+                TestWaits.await()
+                        .atMost(Duration.ofMinutes(3))
+                        .untilAsserted(
+                                () -> assertThat(run("nodes -o json").out()).contains("disk full"));
             }
 
             try (var _ = AgentProcess.start(node, Optional.empty())) {

@@ -10,6 +10,7 @@ import io.stoker.cli.core.ExitCode;
 import io.stoker.client.StokerClient;
 import io.stoker.client.wire.Transport;
 import io.stoker.dist.Shell;
+import io.stoker.dist.TestWaits;
 import io.stoker.protocol.net.FreePorts;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -22,8 +23,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -56,9 +55,13 @@ class GatewayIT {
         // A worker writes its exit code into the folder that JUnit deletes next.
         Files.deleteIfExists(folder.resolve("web.yaml"));
         String mark = "stoker-worker " + folder;
-        await(() ->
-                ProcessHandle.allProcesses()
-                        .noneMatch(one -> one.info().commandLine().orElse("").contains(mark)));
+        TestWaits.await()
+                .untilAsserted(() ->
+                        assertThat(
+                                        ProcessHandle.allProcesses()
+                                                .flatMap(one -> one.info().commandLine().stream()))
+                                .filteredOn(line -> line.contains(mark))
+                                .isEmpty());
     }
 
     private StokerClient client(LiveProcess up) {
@@ -102,7 +105,9 @@ class GatewayIT {
             Process gateway = startGateway(separate, up, admin);
             try {
                 assertThat(up.shell().run("submit", "web.yaml", "--wait").code()).isZero();
-                await(() -> client.gateways().list().values().size() == 2);
+                TestWaits.await()
+                        .untilAsserted(
+                                () -> assertThat(client.gateways().list().values()).hasSize(2));
                 try (Transport.Answer answer =
                         client.gateways().route("web", "GET", "/web.yaml", "")) {
                     assertThat(answer.body()).hasContent(FILE.formatted(folder));
@@ -118,7 +123,12 @@ class GatewayIT {
                             .containsExactly(200, 200, 404, 401);
                 }
                 client.tokens().revoke(viewer.id());
-                urls.forEach(url -> await(() -> get(url, viewer.secret()).statusCode() == 401));
+                for (String url : urls) {
+                    TestWaits.await()
+                            .until(
+                                    () -> get(url, viewer.secret()).statusCode(),
+                                    status -> status == 401);
+                }
                 assertThat(get(up.url() + "/metrics", admin).body())
                         .contains("stoker_gateway_requests_total{code=\"200\",service=\"web\"}");
                 assertThat(get(up.url() + "/api/v1/audit", admin).body())
@@ -126,10 +136,10 @@ class GatewayIT {
 
                 up.kill();
 
-                await(() ->
-                        get("http://" + separate + "/metrics", admin)
-                                .body()
-                                .contains("stoker_gateway_connected 0"));
+                TestWaits.await()
+                        .until(
+                                () -> get("http://" + separate + "/metrics", admin).body(),
+                                metrics -> metrics.contains("stoker_gateway_connected 0"));
                 assertThat(get(urls.getLast(), admin).statusCode()).isEqualTo(200);
             } finally {
                 gateway.destroyForcibly().waitFor();
@@ -141,8 +151,10 @@ class GatewayIT {
     void simulatedServicesGetNoRequests() throws Exception {
         String address = FreePorts.nextAddress();
         try (LiveProcess demo = LiveProcess.start("demo", folder, "--gateway", address)) {
-            await(() ->
-                    get(demo.url() + "/api/v1/services", "none").body().contains("simulated-chat"));
+            TestWaits.await()
+                    .until(
+                            () -> get(demo.url() + "/api/v1/services", "none").body(),
+                            services -> services.contains("simulated-chat"));
 
             assertThat(get(demo.url() + "/api/v1/routing/table", "none").body())
                     .contains("\"services\":[]");
@@ -168,7 +180,9 @@ class GatewayIT {
                                 address)) {
             StokerClient client = client(first);
 
-            await(() -> !client.gateways().list().values().isEmpty());
+            TestWaits.await()
+                    .untilAsserted(
+                            () -> assertThat(client.gateways().list().values()).isNotEmpty());
 
             assertThat(client.gateways().list().values())
                     .extracting(LiveGateway::url)
@@ -265,13 +279,5 @@ class GatewayIT {
 
         assertThat(ran.code()).isEqualTo(ExitCode.USAGE);
         assertThat(ran.err()).contains(message);
-    }
-
-    private static void await(BooleanSupplier condition) {
-        long until = System.nanoTime() + TimeUnit.SECONDS.toNanos(60);
-        while (!condition.getAsBoolean()) {
-            assertThat(System.nanoTime() - until).as("time left").isNegative();
-            java.util.concurrent.locks.LockSupport.parkNanos(100_000_000);
-        }
     }
 }

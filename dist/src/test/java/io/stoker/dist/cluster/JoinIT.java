@@ -20,6 +20,7 @@ import io.stoker.cli.core.ExitCode;
 import io.stoker.client.wire.HttpWire;
 import io.stoker.client.wire.ServerClient;
 import io.stoker.dist.Shell;
+import io.stoker.dist.TestWaits;
 import io.stoker.dist.assembly.AgentProcess;
 import io.stoker.dist.assembly.ClusterPlan;
 import io.stoker.dist.assembly.ClusterProcess;
@@ -57,7 +58,6 @@ import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -130,9 +130,7 @@ class JoinIT {
     }
 
     private static void awaitNodes(int wanted) {
-        for (int i = 0; i < 600 && cluster.nodes() < wanted; i++) {
-            LockSupport.parkNanos(50_000_000);
-        }
+        TestWaits.await().until(cluster::nodes, nodes -> nodes >= wanted);
     }
 
     /// {@return how many the controller says that it did not let in for this reason}
@@ -165,10 +163,8 @@ class JoinIT {
     }
 
     private static void awaitRefused(Refusal reason) {
-        for (int i = 0; i < 100 && refused(reason) == 0; i++) {
-            LockSupport.parkNanos(100_000_000);
-        }
-        assertThat(refused(reason)).as(reason.word()).isPositive();
+        TestWaits.await()
+                .untilAsserted(() -> assertThat(refused(reason)).as(reason.word()).isPositive());
     }
 
     @Test
@@ -196,10 +192,8 @@ class JoinIT {
             // What is revoked of others reaches every node by itself.
             Path known = folder.resolve("n1/keys/node/revoked");
             assertThat(shell().run("certs", "revoke", "n8").code()).isZero();
-            for (int i = 0; i < 100 && !Files.readString(known).contains("node/n8"); i++) {
-                LockSupport.parkNanos(100_000_000);
-            }
-            assertThat(known).content().contains("stoker://node/n8");
+            TestWaits.await()
+                    .untilAsserted(() -> assertThat(known).content().contains("stoker://node/n8"));
 
             assertThat(shell().run("certs", "revoke", "n1").code()).isZero();
             awaitRefused(Refusal.REVOKED);

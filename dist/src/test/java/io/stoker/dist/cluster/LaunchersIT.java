@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.stoker.cli.core.ExitCode;
 import io.stoker.dist.Shell;
+import io.stoker.dist.TestWaits;
 import java.io.InputStream;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -12,9 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
-import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -70,13 +69,6 @@ class LaunchersIT {
         List<String> lines = shell().run("logs", ran.out().strip()).out().lines().toList();
         assertThat(ran.code()).as("%s%n%s", ran.err(), lines).isEqualTo(expectedCode);
         return lines;
-    }
-
-    private static void await(Callable<Boolean> condition) throws Exception {
-        long until = System.nanoTime() + 60_000_000_000L;
-        while (!condition.call() && System.nanoTime() < until) {
-            LockSupport.parkNanos(20_000_000);
-        }
     }
 
     /// Two ranks on each node; which node comes first is the scheduler's choice.
@@ -258,8 +250,8 @@ class LaunchersIT {
                         folder.resolve("job.yaml"),
                         "gpus: 2\nlauncher: ranks\nrun: [sh, megatron.sh]\nworkdir: " + folder);
         String id = shell().run("submit", job.toString(), "--parsable").out().strip();
-        await(() ->
-                Files.exists(folder.resolve("ready0")) && Files.exists(folder.resolve("ready1")));
+        TestWaits.await().untilAsserted(() -> assertThat(folder.resolve("ready0")).exists());
+        TestWaits.await().untilAsserted(() -> assertThat(folder.resolve("ready1")).exists());
 
         assertThat(shell().run("requeue", id).code()).isZero();
 
@@ -282,7 +274,7 @@ class LaunchersIT {
                 """);
 
         // A job is cancelled at once; its workers still have their grace.
-        await(() -> Files.readString(notes).contains("no more"));
+        TestWaits.await().untilAsserted(() -> assertThat(notes).content().contains("no more"));
         assertThat(notes).hasContent("saved\nafter 0\nno more steps\n");
     }
 

@@ -8,8 +8,10 @@ import io.stoker.chaos.history.JobModel;
 import io.stoker.chaos.history.Linearizability;
 import io.stoker.client.wire.ClientException;
 import io.stoker.client.wire.ServerClient;
+import io.stoker.dist.TestWaits;
 import io.stoker.model.JobState;
 import io.stoker.spec.json.Json;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -18,14 +20,13 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.locks.LockSupport;
 
 /// Callers that submit, look up and cancel the same jobs at real controllers, one at each, and a
 /// watcher who goes from one controller to the next. What they were told is put before the checkers
 /// that trials use.
 final class RealHistory implements AutoCloseable {
 
-    private static final long PAUSE_NANOS = 50_000_000;
+    private static final Duration PAUSE = Duration.ofMillis(50);
     private static final int CALLS_A_JOB = 10;
 
     private final Map<Integer, List<Call<JobCall>>> calls = new ConcurrentHashMap<>();
@@ -40,7 +41,7 @@ final class RealHistory implements AutoCloseable {
     RealHistory(List<ServerClient> controllers) {
         for (ServerClient one : controllers) {
             people.execute(() -> {
-                for (; !over; LockSupport.parkNanos(PAUSE_NANOS)) {
+                for (; !over; TestWaits.pause(PAUSE)) {
                     call(one, turns.getAndIncrement());
                 }
             });

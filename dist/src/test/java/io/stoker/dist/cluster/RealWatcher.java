@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.stoker.chaos.history.Watched;
 import io.stoker.client.wire.ServerClient;
+import io.stoker.dist.TestWaits;
 import io.stoker.spec.json.Json;
 import io.stoker.spec.json.JsonReader;
 import java.io.BufferedReader;
@@ -11,10 +12,10 @@ import java.io.IOException;
 import java.io.InputStreamReader;
 import java.net.URLConnection;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 
 /// Follows the live stream as a browser does, but leaves after every other message and comes back
@@ -42,7 +43,7 @@ final class RealWatcher implements Runnable {
             try (BufferedReader in = open(controllers.get(turn % controllers.size()))) {
                 read(in);
             } catch (IOException away) {
-                LockSupport.parkNanos(50_000_000);
+                TestWaits.pause(Duration.ofMillis(50));
             }
         }
     }

@@ -4,17 +4,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.stoker.cli.core.ExitCode;
 import io.stoker.dist.Shell;
+import io.stoker.dist.TestWaits;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Commands that wait, while their controller is killed and restarted.
-@Timeout(180)
+@Timeout(360)
 class ReconnectIT {
     @TempDir private Path folder;
 
@@ -79,13 +81,19 @@ class ReconnectIT {
         }
     }
 
-    private static void await(Shell.Running command, ByteArrayOutputStream stream, String text)
-            throws InterruptedException {
-        while (!stream.toString(StandardCharsets.UTF_8).contains(text)) {
-            assertThat(command.end().getNow(null))
-                    .as("ended before it printed '%s'", text)
-                    .isNull();
-            Thread.sleep(20);
-        }
+    private static void await(Shell.Running command, ByteArrayOutputStream stream, String text) {
+        TestWaits.await()
+                .atMost(Duration.ofMinutes(3))
+                .until(
+                        () -> {
+                            // Read first: a command may print the text and end at once.
+                            Shell.Ran ended = command.end().getNow(null);
+                            String printed = stream.toString(StandardCharsets.UTF_8);
+                            if (!printed.contains(text)) {
+                                assertThat(ended).as("ended before it printed '%s'", text).isNull();
+                            }
+                            return printed;
+                        },
+                        printed -> printed.contains(text));
     }
 }

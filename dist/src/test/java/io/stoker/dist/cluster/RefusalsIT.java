@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.stoker.cli.core.ExitCode;
 import io.stoker.dist.Shell;
+import io.stoker.dist.TestWaits;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -105,11 +106,10 @@ class RefusalsIT {
                                 "60")
                         .out()
                         .strip();
-        for (int i = 0;
-                i < 200 && !shell.run("queue", "show", "busy").out().contains("holds    2 GPUs");
-                i++) {
-            Thread.sleep(100);
-        }
+        TestWaits.await()
+                .untilAsserted(() ->
+                        assertThat(shell.run("queue", "show", "busy").out())
+                                .contains("holds    2 GPUs"));
         refused(
                 shell.run("queue", "set", "busy", "--quota", "1"),
                 "quota",

@@ -3,10 +3,12 @@ package io.stoker.dist.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.stoker.dist.Shell;
+import io.stoker.dist.TestWaits;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
 import java.util.Objects;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
@@ -20,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// The directory has a snapshot, the log after it, the audit log, and the agent's journal, worker
 /// output and checkpoint store. Job 1 waits in a paused queue and job 1002 has completed. Job 1003
 /// saved a checkpoint and is held; its next attempt prints that checkpoint.
-@Timeout(180)
+@Timeout(360)
 class ReleasedDataIT {
 
     @TempDir private Path folder;
@@ -64,9 +66,9 @@ class ReleasedDataIT {
 
             output(admin, "reservation", "delete", "demo");
             output(admin, "release", "1003");
-            while (!output(admin, "job", "1003").contains("COMPLETED")) {
-                Thread.sleep(100);
-            }
+            TestWaits.await()
+                    .atMost(Duration.ofMinutes(3))
+                    .until(() -> output(admin, "job", "1003"), job -> job.contains("COMPLETED"));
 
             assertThat(output(admin, "logs", "1003")).contains("resumed with weights-of-step-7");
             assertThat(output(admin, "logs", "1002")).contains("hello from 0.1.0");

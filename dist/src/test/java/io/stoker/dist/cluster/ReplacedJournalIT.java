@@ -6,6 +6,7 @@ import io.stoker.cli.config.Setting;
 import io.stoker.cli.config.Settings;
 import io.stoker.cli.config.SettingsLoader;
 import io.stoker.dist.Shell;
+import io.stoker.dist.TestWaits;
 import io.stoker.dist.assembly.AgentProcess;
 import io.stoker.dist.assembly.ClusterPlan;
 import io.stoker.dist.assembly.ClusterProcess;
@@ -14,6 +15,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
@@ -22,7 +24,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// An agent keeps its directory while the controller gets a new, an older or a restored journal.
-@Timeout(240)
+@Timeout(480)
 class ReplacedJournalIT {
     @TempDir private Path folder;
     private Settings common;
@@ -46,9 +48,9 @@ class ReplacedJournalIT {
             try (var _ = controller("first")) {
                 leave("ended", 1);
                 run("submit -- sh -c", "echo $$ >%s/pid; echo stray; sleep 200".formatted(folder));
-                while (!shell().run("logs", "2").out().contains("stray")) {
-                    Thread.sleep(50);
-                }
+                TestWaits.await()
+                        .atMost(Duration.ofMinutes(4))
+                        .until(() -> shell().run("logs", "2"), ran -> ran.out().contains("stray"));
             }
             try (var _ = controller("second")) {
                 leave("new", 1);

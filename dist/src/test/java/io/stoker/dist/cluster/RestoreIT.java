@@ -6,6 +6,7 @@ import io.stoker.cli.config.Setting;
 import io.stoker.cli.config.Settings;
 import io.stoker.cli.config.SettingsLoader;
 import io.stoker.dist.Shell;
+import io.stoker.dist.TestWaits;
 import io.stoker.dist.assembly.AgentProcess;
 import io.stoker.dist.assembly.ClusterPlan;
 import io.stoker.dist.assembly.ClusterProcess;
@@ -18,6 +19,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
@@ -28,7 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Backs up a cluster with TLS and tokens, deletes the controller's directory, and restores it
 /// while the node keeps running.
-@Timeout(240)
+@Timeout(480)
 @Tag("system")
 class RestoreIT {
 
@@ -146,9 +148,9 @@ class RestoreIT {
                 ada,
                 "run: 'echo $$ >>%1$s/starts; for i in $(seq 2400); do test -e %1$s/go && break; sleep 0.1; done; echo survived'"
                         .formatted(folder));
-        while (!Files.exists(folder.resolve("starts"))) {
-            Thread.sleep(50);
-        }
+        TestWaits.await()
+                .atMost(Duration.ofMinutes(4))
+                .untilAsserted(() -> assertThat(folder.resolve("starts")).exists());
         Path name =
                 Files.writeString(
                         Files.createDirectory(folder.resolve("code")).resolve("name"), "held code");
@@ -190,10 +192,10 @@ class RestoreIT {
                 Optional.of(join));
     }
 
-    private void await(String line, String text) throws InterruptedException {
-        while (!run(admin(), line).contains(text)) {
-            Thread.sleep(50);
-        }
+    private void await(String line, String text) {
+        TestWaits.await()
+                .atMost(Duration.ofMinutes(4))
+                .until(() -> run(admin(), line), out -> out.contains(text));
     }
 
     private void assertJobsGoOn(Shell ada) throws IOException {

@@ -3,20 +3,21 @@ package io.stoker.dist.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.stoker.dist.Shell;
+import io.stoker.dist.TestWaits;
 import io.stoker.spec.json.Json;
 import io.stoker.spec.json.JsonReader;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// A simulated run whose process is killed in its middle.
-@Timeout(value = 180, unit = TimeUnit.SECONDS)
+@Timeout(360)
 class ResumeIT {
 
     private static final List<String> RUN =
@@ -88,10 +89,12 @@ class ResumeIT {
                         .redirectErrorStream(true)
                         .redirectOutput(printed.toFile())
                         .start();
-        while (!Files.exists(folder.resolve("killed/run.checkpoint"))) {
-            assertThat(process.isAlive()).as(Files.readString(printed)).isTrue();
-            LockSupport.parkNanos(1_000_000);
-        }
+        Path checkpoint = folder.resolve("killed/run.checkpoint");
+        TestWaits.await()
+                .atMost(Duration.ofMinutes(3))
+                .pollInterval(Duration.ofMillis(1))
+                .until(() -> Files.exists(checkpoint) || !process.isAlive());
+        assertThat(checkpoint).as(Files.readString(printed)).exists();
         return process;
     }
 

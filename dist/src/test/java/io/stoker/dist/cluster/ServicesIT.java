@@ -7,15 +7,13 @@ import io.stoker.api.service.ServiceEndpoint;
 import io.stoker.client.Services;
 import io.stoker.client.StokerClient;
 import io.stoker.client.wire.EventStream;
+import io.stoker.dist.TestWaits;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
-import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -48,11 +46,10 @@ class ServicesIT {
             try {
                 assertThat(up.shell().run("submit", "web.yaml").out())
                         .contains("Created service web");
-                await(() ->
-                        up.shell()
-                                .run("service", "show", "web")
-                                .out()
-                                .contains("GET /ready answered 404"));
+                TestWaits.await()
+                        .until(
+                                () -> up.shell().run("service", "show", "web").out(),
+                                shown -> shown.contains("GET /ready answered 404"));
                 assertThat(services.discover("web").values()).isEmpty();
 
                 Files.createFile(files.resolve("alive"));
@@ -70,10 +67,15 @@ class ServicesIT {
                 up.killAndRestart();
                 assertThat(services.discover("web").values()).containsExactly(first);
                 Files.delete(files.resolve("ready"));
-                await(() -> services.discover("web").values().isEmpty());
+                TestWaits.await()
+                        .untilAsserted(
+                                () -> assertThat(services.discover("web").values()).isEmpty());
 
                 Files.delete(files.resolve("alive"));
-                await(() -> client.jobs().get("1").value().status().state().equals("FAILED"));
+                TestWaits.await()
+                        .until(
+                                () -> client.jobs().get("1").value().status().state(),
+                                "FAILED"::equals);
                 assertThat(up.shell().run("job", "1").out())
                         .contains("liveness probe: GET /alive answered 404");
             } finally {
@@ -92,14 +94,6 @@ class ServicesIT {
             return Files.isSameFile(Path.of("/proc/" + process.pid() + "/cwd"), folder);
         } catch (IOException gone) {
             return false;
-        }
-    }
-
-    private static void await(BooleanSupplier condition) {
-        long until = System.nanoTime() + TimeUnit.SECONDS.toNanos(60);
-        while (!condition.getAsBoolean()) {
-            assertThat(System.nanoTime() - until).as("time left").isNegative();
-            LockSupport.parkNanos(100_000_000);
         }
     }
 }

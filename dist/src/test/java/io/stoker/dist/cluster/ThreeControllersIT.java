@@ -11,6 +11,7 @@ import io.stoker.client.wire.EventStream;
 import io.stoker.client.wire.HttpWire;
 import io.stoker.client.wire.ServerClient;
 import io.stoker.dist.Shell;
+import io.stoker.dist.TestWaits;
 import io.stoker.dist.assembly.AgentProcess;
 import io.stoker.model.FeatureLevel;
 import io.stoker.raft.Backup;
@@ -24,6 +25,7 @@ import java.io.UncheckedIOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -33,9 +35,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
-import java.util.function.BooleanSupplier;
-import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -47,8 +46,6 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(value = 240, unit = TimeUnit.SECONDS)
 @Tag("system")
 class ThreeControllersIT {
-
-    private static final long PATIENCE_NANOS = 60_000_000_000L;
 
     @TempDir private Path folder;
 
@@ -79,7 +76,10 @@ class ThreeControllersIT {
                         // It ends with this test's folder, whatever becomes of its node.
                         "echo $$ >> %1$s/starts; while [ -e %1$s/starts ]; do sleep 0.5; done"
                                 .formatted(folder));
-        await(() -> client.get("/api/v1/jobs/" + job).at("status.state").text().equals("RUNNING"));
+        TestWaits.await()
+                .until(
+                        () -> client.get("/api/v1/jobs/" + job).at("status.state").text(),
+                        "RUNNING"::equals);
         Json before = client.get("/api/v1/jobs/" + job);
 
         history =
@@ -87,14 +87,14 @@ class ThreeControllersIT {
                         new RealHistory(
                                 controllers.stream().map(one -> client(List.of(one))).toList()));
         Thread load = Thread.ofVirtual().start(this::submitUntilInterrupted);
-        await(history.get().watcher()::hasResumed);
+        TestWaits.await().alias("the watcher resumes").until(history.get().watcher()::hasResumed);
         LiveProcess killed = leader();
         killed.kill();
         submitted(20);
         LiveProcess next = leader();
         assertThat(next).isNotSameAs(killed);
         killed.restart();
-        await(() -> caughtUp(client));
+        TestWaits.await().alias("all controllers catch up").until(() -> caughtUp(client));
 
         assertWatcherKeepsUp();
         try (EventStream passedOn = client(List.of(killed)).stream("/api/v1/stream")) {
@@ -113,7 +113,7 @@ class ThreeControllersIT {
         load.join();
         history.get().close();
 
-        await(() -> leaders().size() == 1 && leaders().getFirst() != next);
+        TestWaits.await().until(this::leaders, all -> all.size() == 1 && all.getFirst() != next);
         history.get().check(client(List.of(leader())));
         Json after = client.get("/api/v1/jobs/" + job);
         assertThat(after.at("status.attempt").whole()).as("it ran on").isEqualTo(1);
@@ -149,9 +149,9 @@ class ThreeControllersIT {
 
     private void assertWatcherKeepsUp() {
         long newest = client().get("/api/v1/events?limit=1").at("metadata.lastSequence").whole();
-        await(
-                () -> history.orElseThrow().watcher().last() >= newest,
-                () -> "the watcher is shown event " + newest);
+        TestWaits.await()
+                .alias("the watcher is shown event " + newest)
+                .until(() -> history.orElseThrow().watcher().last(), last -> last >= newest);
     }
 
     /// Three leaders have counted for it.
@@ -159,15 +159,13 @@ class ThreeControllersIT {
         for (LiveProcess one : controllers) {
             ServerClient own = client(List.of(one));
             String held = "status.gpuSeconds.held";
-            await(() -> timeOf(own, job, "AllocationReleased") > 0);
+            TestWaits.await().until(() -> timeOf(own, job, "AllocationReleased"), time -> time > 0);
             long millis = timeOf(own, job, "AllocationReleased") - timeOf(own, job, "GangPlaced");
-            await(
-                    () ->
-                            Math.abs(
-                                            own.get("/api/v1/jobs/" + job).at(held).number()
-                                                    - millis / 1e3)
-                                    < 0.002,
-                    () -> "%d ms in %s".formatted(millis, own.get("/api/v1/jobs/" + job)));
+            TestWaits.await()
+                    .alias("held for %d ms".formatted(millis))
+                    .until(
+                            () -> own.get("/api/v1/jobs/" + job),
+                            found -> Math.abs(found.at(held).number() - millis / 1e3) < 0.002);
         }
     }
 
@@ -259,7 +257,7 @@ class ThreeControllersIT {
     private void submitUntilInterrupted() {
         for (int i = 0; !Thread.currentThread().isInterrupted(); i++) {
             // Slowly enough for controllers to remember every event.
-            LockSupport.parkNanos(50_000_000);
+            TestWaits.pause(Duration.ofMillis(50));
             String name = "load-" + i;
             List<LiveProcess> order = new ArrayList<>(controllers);
             Collections.rotate(order, i);
@@ -284,13 +282,15 @@ class ThreeControllersIT {
 
     private void submitted(int more) {
         int before = acknowledged.size();
-        await(
-                () -> acknowledged.size() >= before + more,
-                () -> "submissions are taken: " + refused);
+        TestWaits.await()
+                .untilAsserted(() ->
+                        assertThat(acknowledged.size())
+                                .as(() -> "submissions are taken: " + refused)
+                                .isGreaterThanOrEqualTo(before + more));
     }
 
     private LiveProcess leader() {
-        await(() -> leaders().size() == 1);
+        TestWaits.await().until(this::leaders, all -> all.size() == 1);
         return leaders().getFirst();
     }
 
@@ -314,19 +314,5 @@ class ThreeControllersIT {
     private static boolean caughtUp(ServerClient client) {
         return client.get("/api/v1/controllers").at("items").items().stream()
                 .allMatch(one -> one.at("status.silentSeconds").number() < 1);
-    }
-
-    private static void await(BooleanSupplier wanted) {
-        await(wanted, () -> "");
-    }
-
-    private static void await(BooleanSupplier wanted, Supplier<String> what) {
-        long until = System.nanoTime() + PATIENCE_NANOS;
-        while (!wanted.getAsBoolean()) {
-            assertThat(System.nanoTime())
-                    .as(() -> "it never came true: " + what.get())
-                    .isLessThan(until);
-            LockSupport.parkNanos(20_000_000);
-        }
     }
 }

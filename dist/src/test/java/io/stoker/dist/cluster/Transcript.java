@@ -3,15 +3,13 @@ package io.stoker.dist.cluster;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.stoker.dist.Shell;
+import io.stoker.dist.TestWaits;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.locks.LockSupport;
 import java.util.regex.Pattern;
 
 /// A recorded terminal session in `src/test/resources/golden`.
@@ -95,14 +93,8 @@ final class Transcript {
         return "";
     }
 
-    private void await(String text, List<String> words) throws IOException {
-        Instant deadline = Instant.now().plusSeconds(60);
-        while (!run(words).out().contains(text)) {
-            if (Instant.now().isAfter(deadline)) {
-                throw new AssertionError("expected %s in %s".formatted(text, run(words)));
-            }
-            LockSupport.parkNanos(Duration.ofMillis(50).toNanos());
-        }
+    private void await(String text, List<String> words) {
+        TestWaits.await().alias(text).until(() -> run(words), ran -> ran.out().contains(text));
     }
 
     private Shell.Ran run(List<String> words) throws IOException {

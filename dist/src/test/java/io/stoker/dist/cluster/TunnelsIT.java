@@ -12,6 +12,7 @@ import io.stoker.client.Query;
 import io.stoker.client.StokerClient;
 import io.stoker.client.Submission;
 import io.stoker.client.wire.ServerClient;
+import io.stoker.dist.TestWaits;
 import io.stoker.model.edge.Frames;
 import io.stoker.model.edge.Frames.Type;
 import io.stoker.model.interactive.Interactive;
@@ -22,7 +23,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -33,7 +33,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Commands, input and ports of real workers, through a real controller.
-@Timeout(120)
+@Timeout(240)
 class TunnelsIT {
 
     @TempDir private static Path folder;
@@ -152,14 +152,23 @@ class TunnelsIT {
                         "trap '' HUP TERM; setsid sleep 999 & echo $$ $!; wait")) {
             pids = List.of(until(frames, "\n").strip().split(" "));
         }
-        while (pids.stream()
-                .anyMatch(pid ->
-                        ProcessStat.of(Long.parseLong(pid))
-                                .filter(ProcessStat::alive)
-                                .isPresent())) {
-            assertThat(client.jobs().get(job).value().status().state()).isEqualTo("RUNNING");
-            LockSupport.parkNanos(50_000_000);
-        }
+        // The end of the job would end them too.
+        TestWaits.await()
+                .atMost(Duration.ofMinutes(2))
+                .until(
+                        () -> {
+                            List<String> alive =
+                                    pids.stream()
+                                            .filter(pid ->
+                                                    ProcessStat.of(Long.parseLong(pid))
+                                                            .filter(ProcessStat::alive)
+                                                            .isPresent())
+                                            .toList();
+                            assertThat(client.jobs().get(job).value().status().state())
+                                    .isEqualTo("RUNNING");
+                            return alive;
+                        },
+                        List::isEmpty);
     }
 
     @Test

@@ -5,6 +5,7 @@ import io.stoker.cli.config.Settings;
 import io.stoker.cli.config.SettingsLoader;
 import io.stoker.cli.core.Session;
 import io.stoker.cli.core.Terminal;
+import io.stoker.dist.TestWaits;
 import io.stoker.dist.assembly.AgentProcess;
 import io.stoker.dist.assembly.ClusterPlan;
 import io.stoker.dist.assembly.ClusterProcess;
@@ -15,12 +16,10 @@ import java.io.PrintStream;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.locks.LockSupport;
 
 /// A real controller and two real agents in this process: nodes `n1` and `n2` with two GPU slots
 /// each.
 final class TwoNodes implements AutoCloseable {
-    private static final long PATIENCE_NANOS = 30_000_000_000L;
 
     private final ClusterProcess first;
     private final AgentProcess second;
@@ -76,13 +75,9 @@ final class TwoNodes implements AutoCloseable {
                                 .with(Setting.DATA_DIR, folder.resolve("n2").toString(), "test")
                                 .with(Setting.NODE_NAME, "n2", "test"),
                         Optional.empty());
-        long until = System.nanoTime() + PATIENCE_NANOS;
-        while (first.nodes() < 2) {
-            if (System.nanoTime() > until) {
-                throw new AssertionError("the second node does not register");
-            }
-            LockSupport.parkNanos(10_000_000);
-        }
+        TestWaits.await()
+                .alias("the second node registers")
+                .until(first::nodes, nodes -> nodes >= 2);
         return new TwoNodes(first, second);
     }
 

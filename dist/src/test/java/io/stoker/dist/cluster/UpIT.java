@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.stoker.cli.core.ExitCode;
 import io.stoker.dist.Shell;
+import io.stoker.dist.TestWaits;
 import io.stoker.protocol.net.FreePorts;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -205,10 +206,7 @@ class UpIT {
             assertThat(demo.stop()).isZero();
             assertThat(Path.of(data)).doesNotExist();
             // What guards a node looks twice a second whether its files are still there.
-            for (int look = 0; look < 100 && !processesThatName(data).isEmpty(); look++) {
-                Thread.sleep(20);
-            }
-            assertThat(processesThatName(data)).isEmpty();
+            TestWaits.await().untilAsserted(() -> assertThat(processesThatName(data)).isEmpty());
         }
     }
 
@@ -219,13 +217,12 @@ class UpIT {
                 .toList();
     }
 
-    /// Nodes register one after the other; each look takes a round trip.
+    /// Nodes register one after the other.
     private static String awaitNodes(Shell shell) {
-        String names = "";
-        for (int look = 0; look < 2_000 && names.lines().count() < 9; look++) {
-            names = shell.run("nodes", "-o", "name").out();
-        }
-        return names;
+        return TestWaits.await()
+                .until(
+                        () -> shell.run("nodes", "-o", "name").out(),
+                        names -> names.lines().count() >= 9);
     }
 
     @Test

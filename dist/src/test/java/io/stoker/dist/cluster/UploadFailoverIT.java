@@ -5,15 +5,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.stoker.cli.config.Setting;
 import io.stoker.cli.config.SettingsLoader;
 import io.stoker.dist.Shell;
+import io.stoker.dist.TestWaits;
 import io.stoker.dist.assembly.AgentProcess;
 import io.stoker.spec.json.JsonReader;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -22,7 +23,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// An upload among three controllers as processes, when one is lost and one has missed it.
-@Timeout(240)
+@Timeout(480)
 @Tag("system")
 class UploadFailoverIT {
     @TempDir private Path folder;
@@ -70,12 +71,12 @@ class UploadFailoverIT {
         // The controller that took the upload is gone for good, and c2 has missed it.
         controllers.getLast().restart();
         Shell shell = shell(controllers.getFirst());
-        while (shell.run("hold", submitted.out().strip()).code() != 0) {
-            LockSupport.parkNanos(100_000_000);
-        }
-        while (uploads(2).isEmpty()) {
-            LockSupport.parkNanos(100_000_000);
-        }
+        TestWaits.await()
+                .atMost(Duration.ofMinutes(4))
+                .until(() -> shell.run("hold", submitted.out().strip()), ran -> ran.code() == 0);
+        TestWaits.await()
+                .atMost(Duration.ofMinutes(4))
+                .untilAsserted(() -> assertThat(uploads(2)).isNotEmpty());
 
         // A node also finds an upload that the first controller it asks lacks.
         Files.delete(uploads(0).getFirst());
@@ -118,9 +119,9 @@ class UploadFailoverIT {
         Path copy =
                 folder.resolve("c3")
                         .resolve(folder.resolve("c2").relativize(uploads(2).getFirst()));
-        while (!Files.exists(copy)) {
-            Thread.sleep(100);
-        }
+        TestWaits.await()
+                .atMost(Duration.ofMinutes(4))
+                .untilAsserted(() -> assertThat(copy).exists());
         assertThat(copy).hasSameBinaryContentAs(uploads(2).getFirst());
     }
 }

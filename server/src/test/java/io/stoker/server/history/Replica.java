@@ -1,18 +1,15 @@
 package io.stoker.server.history;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import io.stoker.control.decide.StateMachine;
 import io.stoker.control.state.ClusterState;
 import io.stoker.control.state.StateRestorer;
 import io.stoker.model.Command;
 import io.stoker.model.StateImage;
+import io.stoker.server.TestWaits;
 import java.time.ZoneOffset;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 
 /// A state with its history, driven as the live shell drives them.
@@ -64,14 +61,14 @@ final class Replica implements AutoCloseable {
     }
 
     void until(BooleanSupplier condition) {
-        long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(60);
-        while (!condition.getAsBoolean()) {
-            assertThat(System.nanoTime())
-                    .as("the time at which the condition holds")
-                    .isLessThan(end);
-            history.recorder().turn(state, leads);
-            LockSupport.parkNanos(2_000_000);
-        }
+        TestWaits.await()
+                .until(() -> {
+                    if (condition.getAsBoolean()) {
+                        return true;
+                    }
+                    history.recorder().turn(state, leads);
+                    return false;
+                });
     }
 
     UsageQuery.Report usage(UsageQuery.Group... by) {

@@ -2,12 +2,12 @@ package io.stoker.server.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.stoker.model.Command;
 import io.stoker.model.QueueSpec;
 import io.stoker.model.Realm;
 import io.stoker.protocol.net.FreePorts;
+import io.stoker.server.TestWaits;
 import io.stoker.server.http.TestServer.Got;
 import io.stoker.server.view.Views;
 import java.io.IOException;
@@ -25,7 +25,6 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeEach;
@@ -233,38 +232,31 @@ class MetricsTest {
     }
 
     // Prometheus scrapes on its own clock: ask until it has.
-    private static String value(int port, String query) throws IOException, InterruptedException {
+    private static String value(int port, String query) {
         URI uri =
                 URI.create(
                         "http://127.0.0.1:"
                                 + port
                                 + "/api/v1/query?query="
                                 + URLEncoder.encode(query, StandardCharsets.UTF_8));
-        long end = System.nanoTime() + Duration.ofSeconds(60).toNanos();
+        HttpRequest request = HttpRequest.newBuilder(uri).timeout(Duration.ofSeconds(5)).build();
+        JsonMapper json = JsonMapper.builder().build();
+        String value = "/data/result/0/value/1";
         try (HttpClient client = HttpClient.newHttpClient()) {
-            while (System.nanoTime() < end) {
-                try {
-                    HttpResponse<String> response =
-                            client.send(
-                                    HttpRequest.newBuilder(uri)
-                                            .timeout(Duration.ofSeconds(5))
-                                            .build(),
-                                    HttpResponse.BodyHandlers.ofString());
-                    JsonNode found =
-                            JsonMapper.builder()
-                                    .build()
-                                    .readTree(response.body())
-                                    .at("/data/result/0/value/1");
-                    if (found.isTextual()) {
-                        return found.asText();
-                    }
-                } catch (IOException notUpYet) {
-                    LockSupport.parkNanos(100_000_000);
-                }
-                LockSupport.parkNanos(200_000_000);
-            }
+            return TestWaits.await()
+                    .pollInterval(Duration.ofMillis(200))
+                    .ignoreExceptionsInstanceOf(IOException.class)
+                    .until(
+                            () ->
+                                    json.readTree(
+                                            client.send(
+                                                            request,
+                                                            HttpResponse.BodyHandlers.ofString())
+                                                    .body()),
+                            answer -> answer.at(value).isTextual())
+                    .at(value)
+                    .asText();
         }
-        return "never scraped";
     }
 
     private static boolean onPath(String program) {

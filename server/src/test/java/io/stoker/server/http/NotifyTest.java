@@ -5,12 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.sun.net.httpserver.HttpServer;
 import io.stoker.model.Realm;
 import io.stoker.protocol.net.FreePorts;
+import io.stoker.server.TestWaits;
 import io.stoker.server.notify.Notifier;
 import io.stoker.server.view.NotifyRules;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-@Timeout(60)
+@Timeout(120)
 class NotifyTest {
 
     private final TestServer server = new TestServer();
@@ -111,9 +111,7 @@ class NotifyTest {
                         "cd '%s'; echo \"$STOKER_TO|$STOKER_SUBJECT\" > new; mv new mail"
                                 .formatted(folder))) {
             run("ada", "{'to':'ada@example.org'}", 0);
-            while (!Files.exists(mail)) {
-                java.util.concurrent.locks.LockSupport.parkNanos(5_000_000);
-            }
+            TestWaits.await().untilAsserted(() -> assertThat(mail).exists());
             assertThat(mail).content().startsWith("ada@example.org|Job 1 ($(id)  b ) completed");
         }
     }

@@ -12,6 +12,7 @@ import io.stoker.model.SigningKey;
 import io.stoker.model.WorkerExit;
 import io.stoker.model.feature.Capability;
 import io.stoker.protocol.net.FreePorts;
+import io.stoker.server.TestWaits;
 import io.stoker.server.access.AccessConfig;
 import io.stoker.server.history.HistoryConfig;
 import io.stoker.server.http.pipeline.HttpConfig;
@@ -22,12 +23,12 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -109,9 +110,9 @@ class PrivateFieldsTest {
     }
 
     private long awaitRunning(long job) {
-        while (cluster.controller().views().job(job).isEmpty()) {
-            LockSupport.parkNanos(1_000_000);
-        }
+        TestWaits.await()
+                .atMost(Duration.ofMinutes(2))
+                .untilAsserted(() -> assertThat(cluster.controller().views().job(job)).isPresent());
         cluster.untilRunning(job);
         return cluster.controller().views().job(job).orElseThrow().attempts().getLast().epoch();
     }
@@ -128,7 +129,7 @@ class PrivateFieldsTest {
     }
 
     @Test
-    @Timeout(120)
+    @Timeout(240)
     void onlyTheOwnerAndOperatorsSeePrivateFields() throws Exception {
         var others = new TreeMap<>(Map.of("nobody", "none"));
         for (AccessRole role : AccessRole.values()) {

@@ -10,6 +10,7 @@ import io.stoker.model.NodeSpec;
 import io.stoker.model.Order;
 import io.stoker.model.Realm;
 import io.stoker.model.WorkerExit;
+import io.stoker.server.TestWaits;
 import io.stoker.server.history.HistoryConfig;
 import io.stoker.server.port.JournalPort;
 import io.stoker.server.port.Members;
@@ -26,7 +27,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongFunction;
 import java.util.function.UnaryOperator;
 
@@ -79,9 +79,7 @@ public final class TestCluster implements AutoCloseable {
         members = all;
         shell.leading(leads, 1);
         shell.image().join();
-        while (shell.views().ready() != leads) {
-            LockSupport.parkNanos(1_000_000);
-        }
+        TestWaits.await().until(() -> shell.views().ready(), ready -> ready == leads);
     }
 
     /// Adds a node and connects it.
@@ -98,13 +96,11 @@ public final class TestCluster implements AutoCloseable {
 
     /// Waits until a job runs.
     void untilRunning(long jobId) {
-        long end = System.nanoTime() + 10_000_000_000L;
-        while (shell.views().job(jobId).orElseThrow().state() != JobState.RUNNING) {
-            if (System.nanoTime() > end) {
-                throw new AssertionError("job %d never ran".formatted(jobId));
-            }
-            LockSupport.parkNanos(1_000_000);
-        }
+        TestWaits.await()
+                .alias("job %d runs".formatted(jobId))
+                .until(
+                        () -> shell.views().job(jobId).orElseThrow().state(),
+                        JobState.RUNNING::equals);
     }
 
     /// Ends one worker of a job's live attempt.

@@ -6,6 +6,7 @@ import io.stoker.api.explain.WhatIfRequest;
 import io.stoker.api.explain.WhatIfResult;
 import io.stoker.model.StateImage;
 import io.stoker.protocol.net.FreePorts;
+import io.stoker.server.TestWaits;
 import io.stoker.server.api.HttpFaces;
 import io.stoker.server.api.node.FaultInjector;
 import io.stoker.server.http.pipeline.HttpConfig;
@@ -18,7 +19,6 @@ import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
 
 /// The faces of a [TestCluster] on a free port, and a client for them.
@@ -121,16 +121,7 @@ public final class TestServer implements AutoCloseable {
 
     /// Waits for the controller, which works on a thread of its own.
     JsonNode until(String path, Predicate<JsonNode> enough) {
-        long end = System.nanoTime() + Duration.ofSeconds(10).toNanos();
-        JsonNode last = get(path).json();
-        while (!enough.test(last)) {
-            if (System.nanoTime() > end) {
-                throw new AssertionError("never came true: " + last);
-            }
-            LockSupport.parkNanos(2_000_000);
-            last = get(path).json();
-        }
-        return last;
+        return TestWaits.await().until(() -> get(path).json(), enough);
     }
 
     public JsonNode untilState(long job, String state) {

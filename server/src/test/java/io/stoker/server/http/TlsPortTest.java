@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.stoker.protocol.net.FreePorts;
+import io.stoker.server.TestWaits;
 import io.stoker.server.http.pipeline.HttpConfig;
 import io.stoker.server.trust.Doorkeeper;
 import io.stoker.trust.Authority;
@@ -85,10 +86,9 @@ class TlsPortTest {
         var before = door.credentials().certificate();
         Doorkeeper.renew(data);
         // Files are looked at once a second.
-        for (int i = 0; i < 60 && door.credentials().certificate().equals(before); i++) {
-            java.util.concurrent.locks.LockSupport.parkNanos(50_000_000);
-        }
-        assertThat(door.credentials().certificate()).isNotEqualTo(before);
+        TestWaits.await()
+                .untilAsserted(
+                        () -> assertThat(door.credentials().certificate()).isNotEqualTo(before));
         assertThat(ask(authority().certificate())).contains("1.2.3");
     }
 }

@@ -2,6 +2,7 @@ package io.stoker.server.listener;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import io.stoker.server.TestWaits;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
@@ -10,7 +11,7 @@ import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.SocketException;
 import java.net.SocketTimeoutException;
-import java.util.concurrent.locks.LockSupport;
+import java.time.Duration;
 
 /// A client that sends exactly the bytes that a test gives it, and reads only when told to.
 final class RawClient implements AutoCloseable {
@@ -50,7 +51,7 @@ final class RawClient implements AutoCloseable {
         try {
             while (!Thread.currentThread().isInterrupted()) {
                 send("x");
-                LockSupport.parkNanos(20_000_000);
+                TestWaits.pause(Duration.ofMillis(20));
             }
         } catch (IOException closed) {
             return;

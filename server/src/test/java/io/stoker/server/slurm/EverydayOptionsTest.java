@@ -9,6 +9,7 @@ import io.stoker.model.JobSpec;
 import io.stoker.model.OutputRules;
 import io.stoker.model.Realm;
 import io.stoker.model.TimeRules;
+import io.stoker.server.TestWaits;
 import io.stoker.server.http.TestCluster;
 import io.stoker.server.port.ScriptCommands;
 import java.util.ArrayList;
@@ -41,9 +42,10 @@ class EverydayOptionsTest {
                         .withUser("ana")
                         .withHeld(true)
                         .withArray(ArrayRules.parse("0-5")));
-        while (cluster.controller().views().job(1).orElseThrow().firstStartedAt() == 0) {
-            cluster.controller().upToDate().join();
-        }
+        TestWaits.await()
+                .until(
+                        () -> cluster.controller().views().job(1).orElseThrow(),
+                        first -> first.firstStartedAt() != 0);
     }
 
     @AfterEach

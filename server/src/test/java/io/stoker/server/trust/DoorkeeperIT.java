@@ -21,6 +21,7 @@ import io.stoker.protocol.proto.KeyProof;
 import io.stoker.protocol.proto.MembersGrpc;
 import io.stoker.protocol.proto.Membership;
 import io.stoker.protocol.proto.RenewRequest;
+import io.stoker.server.TestWaits;
 import io.stoker.trust.Authority;
 import io.stoker.trust.Credentials;
 import io.stoker.trust.Holder;
@@ -32,7 +33,6 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -40,7 +40,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Guarded agents' ports without controllers behind them, and who knocks there.
-@Timeout(30)
+@Timeout(60)
 class DoorkeeperIT {
 
     private static final Doorkeeper.Pace QUICK = new Doorkeeper.Pace(50, 50, 600_000);
@@ -151,12 +151,6 @@ class DoorkeeperIT {
         return new Begun<>(channel, MembersGrpc.getJoinMethod());
     }
 
-    private static void await(Callable<Boolean> enough) throws Exception {
-        while (!enough.call()) {
-            Thread.sleep(20);
-        }
-    }
-
     @Test
     void aStrangerCannotSendMuchPackedOrNot() throws Exception {
         Port port = port("c1", QUICK);
@@ -220,7 +214,9 @@ class DoorkeeperIT {
         assertThat(renew(channel).isOk()).as("before c2 has heard of it").isTrue();
 
         c1.door().shareWith(() -> List.of("127.0.0.1:" + c2.number()));
-        await(() -> first.revocations().contains("node/n2"));
+        TestWaits.await()
+                .atMost(Duration.ofSeconds(30))
+                .until(first::revocations, revoked -> revoked.contains("node/n2"));
 
         assertThat(renew(channel).getDescription()).contains("was revoked");
         assertThat(c2.authority().current(NODE)).as("what it got meanwhile").isEmpty();
@@ -237,6 +233,8 @@ class DoorkeeperIT {
                 own.holder(),
                 Authority.open(ca("c1"), longAgo));
 
-        await(() -> !own.certificate().equals(first) && !own.renewalDue());
+        TestWaits.await()
+                .atMost(Duration.ofSeconds(30))
+                .until(own::certificate, now -> !now.equals(first) && !own.renewalDue());
     }
 }

@@ -17,6 +17,7 @@ import io.stoker.client.clusters.Clusters;
 import io.stoker.client.wire.ClientException;
 import io.stoker.client.wire.ServerClient;
 import io.stoker.dist.Shell;
+import io.stoker.dist.TestWaits;
 import io.stoker.dist.assembly.ClusterPlan;
 import io.stoker.dist.assembly.ClusterProcess;
 import io.stoker.protocol.net.FreePorts;
@@ -35,7 +36,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.function.BooleanSupplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterAll;
@@ -60,7 +60,8 @@ class SeveralClustersIT {
         processes.put("east", start(data.resolve("east"), 2, "auto"));
         processes.put("west", start(data.resolve("west"), 4, "auto"));
         for (String name : processes.keySet()) {
-            await(() -> direct(name).cluster().value().gpus().idle() > 0);
+            TestWaits.await()
+                    .until(() -> direct(name).cluster().value().gpus(), gpus -> gpus.idle() > 0);
         }
     }
 
@@ -118,9 +119,10 @@ class SeveralClustersIT {
                     .list(active, 100)
                     .values()
                     .forEach(job -> cancel(name, job.metadata().id()));
-            await(() ->
-                    direct(name).cluster().value().gpus().idle()
-                            == direct(name).cluster().value().gpus().total());
+            TestWaits.await()
+                    .until(
+                            () -> direct(name).cluster().value().gpus(),
+                            gpus -> gpus.idle() == gpus.total());
         }
     }
 
@@ -149,13 +151,6 @@ class SeveralClustersIT {
                 new ServerClient(URI.create(process(name).url()), Optional.of(token(name))));
     }
 
-    private static void await(BooleanSupplier condition) throws InterruptedException {
-        for (int i = 0; i < 1_200 && !condition.getAsBoolean(); i++) {
-            Thread.sleep(50);
-        }
-        assertThat(condition.getAsBoolean()).isTrue();
-    }
-
     private Shell.Ran run(String line) {
         return shell.run(line.split(" "));
     }
@@ -177,7 +172,10 @@ class SeveralClustersIT {
 
     private void fill(String cluster, int gpus, String limit) throws InterruptedException {
         ok("submit --cluster %s --gpus %d --time %s -- sleep 600".formatted(cluster, gpus, limit));
-        await(() -> direct(cluster).cluster().value().jobs().running() == 1);
+        TestWaits.await()
+                .until(
+                        () -> direct(cluster).cluster().value().jobs(),
+                        counts -> counts.running() == 1);
     }
 
     @Test
@@ -245,7 +243,10 @@ class SeveralClustersIT {
                 .contains("Chose cluster west: the job would start now.", "cluster east refuses: ");
         assertThat(free.out()).contains("on cluster west.", "-f --cluster west");
         assertThat(holders("takes-west")).containsExactly("west");
-        await(() -> direct("west").cluster().value().jobs().running() == 1);
+        TestWaits.await()
+                .until(
+                        () -> direct("west").cluster().value().jobs(),
+                        counts -> counts.running() == 1);
 
         Shell.Ran waits = ok("submit --cluster any --gpus 2 --name waits-least --parsable -- true");
         assertThat(waits.err())
@@ -347,10 +348,13 @@ class SeveralClustersIT {
     void allListsEveryClusterInEveryFormat() throws InterruptedException {
         fill("east", 1, "1h");
         fill("west", 1, "1h");
-        await(() ->
-                processes.keySet().stream()
-                        .noneMatch(
-                                name -> direct(name).usage(Query.NONE).value().items().isEmpty()));
+        for (String name : processes.keySet()) {
+            TestWaits.await()
+                    .alias("usage of " + name)
+                    .until(
+                            () -> direct(name).usage(Query.NONE).value(),
+                            usage -> !usage.items().isEmpty());
+        }
 
         for (String verb : List.of("jobs", "nodes", "status", "usage")) {
             String line = verb + " --cluster all";

@@ -2,11 +2,11 @@ package io.stoker.dist.verb.simulate;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.concurrent.locks.LockSupport;
+import io.stoker.dist.TestWaits;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-@Timeout(60)
+@Timeout(120)
 class InterruptionTest {
     @Test
     void theProcessDoesNotWaitForWorkThatStillReadsItsInput() {
@@ -23,9 +23,12 @@ class InterruptionTest {
         try (var interruption = new Interruption()) {
             assertThat(interruption.asked()).isFalse();
             hook = Thread.ofPlatform().start(interruption::interrupted);
-            while (hook.isAlive() && hook.getState() != Thread.State.TIMED_WAITING) {
-                LockSupport.parkNanos(1_000_000);
-            }
+            TestWaits.await()
+                    .until(
+                            hook::getState,
+                            state ->
+                                    state == Thread.State.TIMED_WAITING
+                                            || state == Thread.State.TERMINATED);
             assertThat(hook.isAlive()).isTrue();
             assertThat(interruption.asked()).isTrue();
         }

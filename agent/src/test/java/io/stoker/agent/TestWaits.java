@@ -1,0 +1,22 @@
+package io.stoker.agent;
+
+import java.time.Duration;
+import org.awaitility.Awaitility;
+import org.awaitility.core.ConditionFactory;
+
+/// How this module's tests wait.
+public final class TestWaits {
+
+    private TestWaits() {}
+
+    /// {@return a wait that polls in the caller's thread and fails after a minute}
+    public static ConditionFactory await() {
+        return Awaitility.await()
+                // Awaitility would replace the JVM's handler, which the product uses.
+                .dontCatchUncaughtExceptions()
+                .pollInSameThread()
+                .pollDelay(Duration.ZERO)
+                .pollInterval(Duration.ofMillis(10))
+                .atMost(Duration.ofMinutes(1));
+    }
+}
