@@ -54,7 +54,9 @@ class AgentDiskTest {
         assertThat(exited.getCause()).isEqualTo("USER_ERROR");
         assertThat(exited.getMessage()).contains("asked for 8 MiB", "scratch");
         assertThat(controller.log(1, 1, 0)).startsWith("filling\n").contains("asked for 8 MiB");
-        Processes.await(() -> !Files.exists(directory.resolve("workers/1.1.0/work/big")));
+        TestWaits.await()
+                .untilAsserted(() ->
+                        assertThat(directory.resolve("workers/1.1.0/work/big")).doesNotExist());
     }
 
     @Test

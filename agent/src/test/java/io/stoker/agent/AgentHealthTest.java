@@ -96,7 +96,8 @@ class AgentHealthTest {
                         500));
         assertThat(verdict(one -> !one.getProblem().isEmpty()).getProblem())
                 .isEqualTo("health check was killed after its time limit of 500 ms");
-        Processes.await(() -> directory.resolve("pid").toFile().length() > 0);
+        TestWaits.await()
+                .untilAsserted(() -> assertThat(directory.resolve("pid")).isNotEmptyFile());
         Processes.awaitGone(Long.parseLong(Files.readString(directory.resolve("pid")).strip()));
     }
 

@@ -50,7 +50,8 @@ class AgentHearsWorkersTest {
                     controller.await("progress", m -> m.getHeartbeat().getProgressCount() > 0);
             first.close();
             Files.createFile(directory.resolve("nobody"));
-            Processes.await(() -> Files.exists(directory.resolve("checkpoints/1/2")));
+            TestWaits.await()
+                    .untilAsserted(() -> assertThat(directory.resolve("checkpoints/1/2")).exists());
 
             Agent second = agent(channel);
             step(controller, 2);

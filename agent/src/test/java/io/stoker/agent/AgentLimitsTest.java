@@ -10,7 +10,6 @@ import io.stoker.model.GpuRequest;
 import io.stoker.model.JobSpec;
 import io.stoker.model.WorkerRequest;
 import io.stoker.protocol.proto.WorkerExited;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
@@ -75,9 +74,9 @@ class AgentLimitsTest {
         assertThat(own).isNotEmpty().allMatch(line -> line.contains("/stoker-"));
         Path mount = Path.of("/sys/fs/cgroup");
         String path = own.getFirst().split(":", 3)[2].substring(1);
-        Processes.await(() ->
-                !Files.exists(mount.resolve(path))
-                        && !Files.exists(mount.resolve("cpu").resolve(path)));
+        TestWaits.await().untilAsserted(() -> assertThat(mount.resolve(path)).doesNotExist());
+        TestWaits.await()
+                .untilAsserted(() -> assertThat(mount.resolve("cpu").resolve(path)).doesNotExist());
     }
 
     @Test
@@ -106,7 +105,7 @@ class AgentLimitsTest {
         controller.awaitExited(1, 1, 0);
 
         assertThat(controller.log(2, 1, 0)).isEqualTo("fine\n");
-        Processes.await(() -> sleepers() == 0);
+        TestWaits.await().untilAsserted(() -> assertThat(sleepers()).isZero());
     }
 
     private static long sleepers() {

@@ -107,11 +107,12 @@ class AgentSurvivalTest {
         Path left = directory.resolve("left");
         controller.start(1, 1, 0, script("setsid sleep 1000 & echo $! > " + left + "; sleep 1000"));
         long pid = controller.awaitStarted(1, 1, 0).getPid();
-        Processes.await(() -> left.toFile().length() > 0);
+        TestWaits.await().untilAsserted(() -> assertThat(left).isNotEmptyFile());
         FileTime started = Files.getLastModifiedTime(left);
         Path lease = directory.resolve("lease");
         // The guard knows the lease that the controller granted.
-        Processes.await(() -> lease.toFile().lastModified() > started.toMillis() + 100);
+        TestWaits.await()
+                .until(lease.toFile()::lastModified, time -> time > started.toMillis() + 100);
 
         new ProcessBuilder("kill", "-" + signal, Long.toString(agent.pid())).start().waitFor();
 
@@ -219,9 +220,9 @@ class AgentSurvivalTest {
         long pid = controller.awaitStarted(2, 1, 0).getPid();
 
         controller.die();
-        Processes.await(() -> !agent.registered());
+        TestWaits.await().untilAsserted(() -> assertThat(agent.registered()).isFalse());
         Files.createFile(go);
-        Processes.await(() -> agent.running().size() == 1);
+        TestWaits.await().untilAsserted(() -> assertThat(agent.running()).hasSize(1));
         controller.forget();
         controller.comeBack();
         var registration = controller.awaitRegistration(1);
@@ -245,7 +246,7 @@ class AgentSurvivalTest {
 
         controller.die();
         Processes.awaitGone(pid);
-        Processes.await(() -> agent.running().isEmpty());
+        TestWaits.await().untilAsserted(() -> assertThat(agent.running()).isEmpty());
         controller.forget();
         controller.comeBack();
 
@@ -329,13 +330,15 @@ class AgentSurvivalTest {
             controller.start(job, 1, 0, spec);
         }
         int busy = Thread.activeCount();
-        Processes.await(() ->
-                controller.said().stream()
-                                .filter(FromAgent::hasExited)
-                                .map(said -> said.getExited().getJobId())
-                                .distinct()
-                                .count()
-                        == sleepers);
+        TestWaits.await()
+                .until(
+                        () ->
+                                controller.said().stream()
+                                        .filter(FromAgent::hasExited)
+                                        .map(said -> said.getExited().getJobId())
+                                        .distinct()
+                                        .count(),
+                        exited -> exited == sleepers);
 
         double seconds = (System.nanoTime() - before) / 1e9;
         System.out.printf(

@@ -65,7 +65,8 @@ class BatchStepsTest {
         start(
                 "srun sh -c 'echo begun; while [ ! -e %s ]; do sleep 0.02; done; exit 4'; echo \"code $?\""
                         .formatted(go));
-        Processes.await(() -> controller.log(1, 1, 0).contains("begun"));
+        TestWaits.await()
+                .untilAsserted(() -> assertThat(controller.log(1, 1, 0)).contains("begun"));
 
         agent.close();
         channel.shutdownNow();
@@ -146,7 +147,8 @@ class BatchStepsTest {
                 echo littered; sleep 1000
                 """,
                 0);
-        Processes.await(() -> controller.log(2, 1, 0).contains("littered"));
+        TestWaits.await()
+                .untilAsserted(() -> assertThat(controller.log(2, 1, 0)).contains("littered"));
 
         start("srun echo step; squeue");
 

@@ -108,7 +108,7 @@ class CheckpointNoticeTest {
     @Test
     void endsRanksInSessionsOfTheirOwnAtTheDeadline() {
         controller.start(1, 1, 0, saving("USR1", "setsid sleep 1000 & echo $!; wait"));
-        Processes.await(() -> controller.log(1, 1, 0).endsWith("\n"));
+        TestWaits.await().untilAsserted(() -> assertThat(controller.log(1, 1, 0)).endsWith("\n"));
         long rank = Long.parseLong(controller.log(1, 1, 0).lines().findFirst().orElseThrow());
 
         controller.stop(1, 1, 0, Cause.CANCELLED, 0);
@@ -153,7 +153,7 @@ class CheckpointNoticeTest {
                 .isEqualTo(CheckpointOutcome.CHECKPOINT_OUTCOME_SAVED);
         assertThat(controller.log(1, 1, 0))
                 .contains("{\"action\":\"checkpoint\",\"reason\":\"REQUEST\",\"until\":");
-        Processes.await(() -> notice().contains("continue"));
+        TestWaits.await().untilAsserted(() -> assertThat(notice()).contains("continue"));
         Files.createFile(directory.resolve("workers/1.1.0/work/go"));
         assertThat(controller.awaitExited(1, 1, 0).getCode()).isZero();
     }

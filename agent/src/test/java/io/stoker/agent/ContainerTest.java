@@ -155,7 +155,7 @@ class ContainerTest {
     void outlivesItsAgentAndLeavesNothingWhenItIsKilled() {
         controller.start(
                 1, 1, 0, inside("trap '' TERM; sleep %1$s & wait; sleep %1$s".formatted(SECONDS)));
-        Processes.await(() -> sleepers() > 0);
+        TestWaits.await().untilAsserted(() -> assertThat(sleepers()).isPositive());
         agent.close();
         assertThat(sleepers()).isPositive();
 
@@ -168,8 +168,8 @@ class ContainerTest {
         assertThat(exited.getCode())
                 .as(exited.getMessage() + controller.log(1, 1, 0))
                 .isEqualTo(137);
-        Processes.await(() -> sleepers() == 0);
-        Processes.await(() -> groups().isEmpty());
+        TestWaits.await().untilAsserted(() -> assertThat(sleepers()).isZero());
+        TestWaits.await().untilAsserted(() -> assertThat(groups()).isEmpty());
     }
 
     @Test

@@ -291,7 +291,7 @@ final class FakeController extends AgentsGrpc.AgentsImplBase implements AutoClos
     /// come first, and the agent sends no checkpoint signal before that report.
     void awaitRunning(long jobId, String text) {
         awaitStarted(jobId, 1, 0);
-        Processes.await(() -> log(jobId, 1, 0).contains(text));
+        TestWaits.await().until(() -> log(jobId, 1, 0), log -> log.contains(text));
     }
 
     WorkerExited awaitExited(long jobId, long epoch, int rank) {

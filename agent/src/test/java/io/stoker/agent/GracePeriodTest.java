@@ -97,7 +97,8 @@ class GracePeriodTest {
     }
 
     private void awaitLines(String line, int count) {
-        Processes.await(() -> log().stream().filter(line::equals).count() >= count);
+        TestWaits.await()
+                .until(this::log, lines -> lines.stream().filter(line::equals).count() >= count);
     }
 
     private Path work(String file) {
@@ -247,7 +248,7 @@ class GracePeriodTest {
         assertThat(agent.running()).hasSize(1);
         controller.stop(1, 1, 0, Cause.TIMEOUT, GRACE_MILLIS);
         Path stopped = work("../stopped");
-        Processes.await(() -> stopped.toFile().length() == "TIMEOUT".length());
+        TestWaits.await().untilAsserted(() -> assertThat(stopped).hasSize("TIMEOUT".length()));
 
         Files.delete(work("hold"));
 
@@ -264,10 +265,12 @@ class GracePeriodTest {
         Files.createFile(work("../timed-out"));
         new ProcessBuilder("sh", "-c", "kill -TERM -" + shim).start().waitFor();
         startAgent();
-        Processes.await(
-                () -> controller.said().stream().filter(FromAgent::hasHeartbeat).count() > 10);
+        TestWaits.await()
+                .until(
+                        () -> controller.said().stream().filter(FromAgent::hasHeartbeat).count(),
+                        heartbeats -> heartbeats > 10);
         controller.stop(1, 1, 0, Cause.TIMEOUT, GRACE_MILLIS);
-        Processes.await(() -> Files.exists(work("../stage")) || agent.running().isEmpty());
+        TestWaits.await().until(() -> Files.exists(work("../stage")) || agent.running().isEmpty());
 
         Files.delete(work("hold"));
 

@@ -50,7 +50,9 @@ class HostSetupTest {
                 Agent agent = Agent.start(config, channel);
                 controller.awaitRegistration(id);
                 controller.start(id, 1, 0, job);
-                Processes.await(() -> controller.log(current, 1, 0).contains("a,b=c"));
+                TestWaits.await()
+                        .untilAsserted(
+                                () -> assertThat(controller.log(current, 1, 0)).contains("a,b=c"));
                 if (id == 1) {
                     agent.close();
                 } else {

@@ -1,14 +1,8 @@
 package io.stoker.agent;
 
-import java.util.function.BooleanSupplier;
-
 /// Waits for what other processes do, with a bound.
 final class Processes {
     private Processes() {}
-
-    static void await(BooleanSupplier condition) {
-        TestWaits.await().until(condition::getAsBoolean);
-    }
 
     static boolean alive(long pid) {
         return ProcessHandle.of(pid).map(ProcessHandle::isAlive).orElse(false) && !zombie(pid);

@@ -99,7 +99,7 @@ class SlurmBehaviourIT {
 
     private List<String> heard(int atLeast) throws IOException {
         Path heard = work.resolve("heard");
-        Processes.await(() -> heard.toFile().length() >= atLeast);
+        TestWaits.await().until(heard.toFile()::length, length -> length >= atLeast);
         Files.createFile(work.resolve("end"));
         controller.awaitExited(1, 1, 0);
         return Files.readAllLines(heard);

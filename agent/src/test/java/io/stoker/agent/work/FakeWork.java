@@ -72,7 +72,6 @@ final class FakeWork implements WorkContext {
     @Override
     public synchronized void log(String line) {
         lines.add(line);
-        notifyAll();
     }
 
     synchronized List<String> lines() {
