@@ -37,8 +37,17 @@ final class Tidy {
     private static final Pattern OPEN_END =
             Pattern.compile("\\b(TODO|FIXME|XXX|HACK)\\b(?!.*#\\d+)");
 
+    /// A home directory, except those of the examples' users, or a way into this checkout. The
+    /// checkout's path alone is no finding: the manual may name it, as with `/opt/stoker`.
     private static final Pattern MACHINE_PATH =
-            Pattern.compile("(^|[^A-Za-z0-9._-])/(work|farm|root)/");
+            Pattern.compile(
+                    "(?<![\\w.-])(/root/|/(home|Users)/(?!(ada|ana)\\b)\\w|"
+                            + Pattern.quote(repository().toString())
+                            + "/(pom\\.xml|(\\w+/)?(src|target)\\b))");
+
+    private static final Pattern SLEEP =
+            Pattern.compile(
+                    "\\bpark(Nanos|Until)\\b|\\b(Thread|[A-Z]*SECONDS|MINUTES)(\\.|::)sleep\\b");
 
     private static final Pattern PACKAGE_HOST =
             Pattern.compile(
@@ -111,8 +120,12 @@ final class Tidy {
         if (QUOTES.contains(name)) {
             return findings;
         }
+        boolean test = file.toString().contains("src/test/java/") && !name.equals("TestWaits.java");
         for (int i = 0; i < lines.size(); i++) {
             int number = i + 1;
+            if (test && SLEEP.matcher(lines.get(i)).find()) {
+                findings.add(new Finding(file, number, "a test that sleeps: use TestWaits"));
+            }
             String above = i == 0 ? "" : lines.get(i - 1).strip();
             for (String what : checkLine(name, above, lines.get(i))) {
                 findings.add(new Finding(file, number, what));
@@ -165,9 +178,6 @@ final class Tidy {
         }
         if (line.startsWith("import org.mockito")) {
             found.add("a mock: write a small fake");
-        }
-        if (name.endsWith("Test.java") && line.contains("Thread.sleep(")) {
-            found.add("a test that sleeps");
         }
     }
 
