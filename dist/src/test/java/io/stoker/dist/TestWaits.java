@@ -21,7 +21,7 @@ public final class TestWaits {
                 .atMost(Duration.ofMinutes(1));
     }
 
-    /// Paces a load or a slow peer; never waits for a result. An interrupt ends it and stays set.
+    /// Paces a load, a slow peer or a child program. An interrupt ends it and stays set.
     public static void pause(Duration time) {
         LockSupport.parkNanos(time.toNanos());
     }

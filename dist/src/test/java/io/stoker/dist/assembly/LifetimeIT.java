@@ -25,13 +25,11 @@ class LifetimeIT {
                 .daemon()
                 .start(() -> {
                     // Ratis sets a handler of its own while the journal opens.
-                    TestWaits.await()
-                            .atMost(Duration.ofMinutes(2))
-                            .until(
-                                    () ->
-                                            String.valueOf(
-                                                    Thread.getDefaultUncaughtExceptionHandler()),
-                                    handler -> handler.contains(Lifetime.class.getName()));
+                    // Not Awaitility: at its end it restores the handler that it found at first.
+                    while (!String.valueOf(Thread.getDefaultUncaughtExceptionHandler())
+                            .contains(Lifetime.class.getName())) {
+                        TestWaits.pause(Duration.ofMillis(50));
+                    }
                     Arrays.fill(new long[1 << 30], 1);
                 });
         Main.main(words);
