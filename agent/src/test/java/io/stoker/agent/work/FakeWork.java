@@ -1,5 +1,6 @@
 package io.stoker.agent.work;
 
+import io.stoker.agent.TestWaits;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
@@ -71,17 +72,14 @@ final class FakeWork implements WorkContext {
     @Override
     public synchronized void log(String line) {
         lines.add(line);
-        notifyAll();
     }
 
     synchronized List<String> lines() {
         return List.copyOf(lines);
     }
 
-    synchronized void awaitLine() throws InterruptedException {
-        while (lines.isEmpty()) {
-            wait(30_000);
-        }
+    void awaitLine() {
+        TestWaits.await().alias("a line in the log").until(() -> !lines().isEmpty());
     }
 
     @Override
