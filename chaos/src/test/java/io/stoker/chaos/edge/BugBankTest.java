@@ -26,7 +26,10 @@ class BugBankTest {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "stoker.nightly", matches = "true", disabledReason = "needs ./verify --nightly")
+    @EnabledIfSystemProperty(
+            named = "stoker.nightly",
+            matches = "true",
+            disabledReason = "needs ./verify --nightly")
     void trialsFindEveryBug() {
         int threads = Runtime.getRuntime().availableProcessors();
 

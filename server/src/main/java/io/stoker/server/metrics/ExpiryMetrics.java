@@ -78,16 +78,17 @@ final class ExpiryMetrics {
     void watch(Doorkeeper door) {
         credentials = Optional.of(door.credentials());
         issued = door::nodeCertificate;
-        nextJoinToken = () -> {
-            try {
-                return door.invitations()
-                        .nextExpiry(Duration.ofMillis(MIN_TOKEN_MILLIS))
-                        .map(until -> (double) until.getEpochSecond())
-                        .orElse(Double.POSITIVE_INFINITY);
-            } catch (IOException unreadable) {
-                return Double.NaN;
-            }
-        };
+        nextJoinToken =
+                () -> {
+                    try {
+                        return door.invitations()
+                                .nextExpiry(Duration.ofMillis(MIN_TOKEN_MILLIS))
+                                .map(until -> (double) until.getEpochSecond())
+                                .orElse(Double.POSITIVE_INFINITY);
+                    } catch (IOException unreadable) {
+                        return Double.NaN;
+                    }
+                };
     }
 
     private static long seconds(X509Certificate certificate) {

@@ -150,7 +150,10 @@ class AnchorsTest {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "stoker.nightly", matches = "true", disabledReason = "needs ./verify --nightly")
+    @EnabledIfSystemProperty(
+            named = "stoker.nightly",
+            matches = "true",
+            disabledReason = "needs ./verify --nightly")
     void llama3AtFullSize() {
         Measures run = run("anchor-llama3", 1);
 
@@ -159,7 +162,10 @@ class AnchorsTest {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "stoker.nightly", matches = "true", disabledReason = "needs ./verify --nightly")
+    @EnabledIfSystemProperty(
+            named = "stoker.nightly",
+            matches = "true",
+            disabledReason = "needs ./verify --nightly")
     void oneGangOfAHundredThousandGpusAtFullSize() {
         Measures run =
                 run(

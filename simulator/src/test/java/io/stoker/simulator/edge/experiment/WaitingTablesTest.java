@@ -60,8 +60,7 @@ class WaitingTablesTest {
                         || trace.equals("swf-lublin_256")
                         || trace.equals("itp-cluster02") && policy.equals("easy");
         Assumptions.assumeTrue(
-                !large || Boolean.getBoolean("stoker.nightly"),
-                "needs ./verify --nightly");
+                !large || Boolean.getBoolean("stoker.nightly"), "needs ./verify --nightly");
         PublishedTraces.assumePresent(
                 TRACES, SwfTrace.names(trace) ? SwfTrace.file(trace) : ItpTrace.file(trace));
 
