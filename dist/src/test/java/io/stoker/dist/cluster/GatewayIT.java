@@ -79,6 +79,10 @@ class GatewayIT {
         return http.sendAsync(request, HttpResponse.BodyHandlers.ofString()).join();
     }
 
+    private void awaitUnauthorized(String url, String token) {
+        TestWaits.await().until(() -> get(url, token).statusCode(), status -> status == 401);
+    }
+
     @Test
     void bothKindsOfGatewayHonourTokensAndTheSeparateOneOutlivesTheController() throws Exception {
         assumeTrue(Files.isExecutable(Path.of("/usr/bin/python3")), "skipped: no python3");
@@ -124,10 +128,7 @@ class GatewayIT {
                 }
                 client.tokens().revoke(viewer.id());
                 for (String url : urls) {
-                    TestWaits.await()
-                            .until(
-                                    () -> get(url, viewer.secret()).statusCode(),
-                                    status -> status == 401);
+                    awaitUnauthorized(url, viewer.secret());
                 }
                 assertThat(get(up.url() + "/metrics", admin).body())
                         .contains("stoker_gateway_requests_total{code=\"200\",service=\"web\"}");
