@@ -18,11 +18,11 @@ import javax.xml.parsers.DocumentBuilderFactory;
 import org.w3c.dom.Element;
 import org.w3c.dom.NodeList;
 
-/// Copies Maven's output and sums up its test reports, in the lines that `./verify` shows: `report:`
-/// as each module ends, then `failure:`, `skipped:` by reason, and `total:`.
+/// Copies Maven's output and sums up its test reports, in the lines that `./verify` shows:
+/// `report:` as each module ends, then `failure:`, `skipped:` by reason, and `total:`.
 ///
-/// usage, in the project's root: `mvn -B verify | java .ci/TestReport.java FILE`; reports older than
-/// FILE are left out.
+/// usage, in the project's root: `mvn -B verify | java .ci/TestReport.java FILE`; reports older
+/// than FILE are left out.
 final class TestReport {
 
     private static final int SLOWEST = 30;
