@@ -71,7 +71,7 @@ class TidyTest {
                 Arguments.of("Job.java", "// TODO: finish", "open end"),
                 Arguments.of("notes.md", "see /home/adam/notes", "path of one machine"),
                 Arguments.of("notes.md", "see /Users/kim", "path of one machine"),
-                Arguments.of("notes.md", "see /root/.m2", "path of one machine"),
+                Arguments.of("notes.md", "see /root/notes", "path of one machine"),
                 Arguments.of("notes.md", "see " + REPOSITORY + "/pom.xml", "path of one machine"),
                 Arguments.of("run.sh", "cd " + REPOSITORY + "/dist/target", "path of one machine"),
                 Arguments.of(
@@ -101,7 +101,7 @@ class TidyTest {
                 Arguments.of("src/main/java/Job.java", "Thread.sleep(100);"),
                 Arguments.of("src/test/java/TestWaits.java", "LockSupport.parkNanos(1);"),
                 Arguments.of("src/test/java/JobTest.java", "Workload.sleep(100);"),
-                Arguments.of("notes.md", "/home/ada/llm, /home/$USER, image/root/opt, /work/data"),
+                Arguments.of("notes.md", "/home/ada/llm, /home/$USER, image/root/opt, /srv/data"),
                 Arguments.of("notes.md", "16 GiB on an A100-SXM4-80GB"),
                 Arguments.of("LICENSE", "anything"));
     }
