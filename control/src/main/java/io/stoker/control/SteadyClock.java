@@ -62,6 +62,14 @@ public final class SteadyClock {
         holdsSteps = holds;
     }
 
+    /// Takes a forward step from before this clock was made for a held one, unless that would put
+    /// the time before `notBefore`.
+    public void holdEarlierStep(long millis, long notBefore) {
+        if (holdsSteps && now() - millis >= notBefore) {
+            nowNanos -= millis * NANOS;
+        }
+    }
+
     /// {@return the forward step that [#now] last left out, in milliseconds; 0 for none}
     public long heldStepMillis() {
         return wallAt - nowNanos > pauseNanos ? (wallAt - nowNanos) / NANOS : 0;

@@ -15,6 +15,19 @@ class SteadyClockTest {
             new SteadyClock(() -> wall, () -> passed * 1_000_000, PAUSE_MILLIS);
 
     @Test
+    void aStepFromBeforeTheStartIsHeldUnlessTheJournalIsPastIt() {
+        long step = 10 * PAUSE_MILLIS;
+        clock.holdSteps(true);
+
+        clock.holdEarlierStep(step, wall - step + 1);
+        assertThat(clock.now()).isEqualTo(wall);
+
+        clock.holdEarlierStep(step, wall - step);
+        assertThat(clock.now()).isEqualTo(wall - step);
+        assertThat(clock.heldStepMillis()).isEqualTo(step);
+    }
+
+    @Test
     void isTheWallClockAsLongAsThatRuns() {
         assertThat(clock.now()).isEqualTo(10_000);
         pass(500);

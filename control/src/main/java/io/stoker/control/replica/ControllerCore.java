@@ -52,6 +52,12 @@ public final class ControllerCore {
         /// {@return whether the cluster has other controllers}
         boolean hasPeers();
 
+        /// {@return the sum of the forward steps that took the wall clock past `at`, also while no
+        /// controller ran}
+        default long clockStepsPast(long at) {
+            return 0;
+        }
+
         /// {@return a number other than 0 that no other timeline of any journal has}
         long newTimelineId();
 
@@ -190,6 +196,11 @@ public final class ControllerCore {
         now();
         if (clock.heldStepMillis() == 0) {
             clock = clocks.get();
+            // With peers, the majority's clock covers a step of this one.
+            if (term == 0 && !host.hasPeers()) {
+                now();
+                clock.holdEarlierStep(host.clockStepsPast(state().lastAt()), state().lastAt());
+            }
         }
         quietUntil = 0;
         nextStepAt = 0;

@@ -1,32 +1,80 @@
 package io.stoker.model.edge;
 
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayDeque;
+import java.util.Arrays;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 
 /// Finds steps of the wall clock by comparing it with a monotonic clock, so that retention does not
 /// take a step for age. Safe for any thread.
 public final class ClockSteps {
 
-    /// The steps of this machine's clock since the process first asked.
+    /// The steps of this machine's clock.
     public static final ClockSteps SYSTEM =
             new ClockSteps(System::currentTimeMillis, () -> System.nanoTime() / 1_000_000);
 
     private static final long MIN_STEP_MILLIS = 60_000;
     private static final int MAX_STEPS = 1_000;
 
-    private record Step(long tick, long millis) {}
+    private static final int MAX_FILE_BYTES = 1 << 17;
+
+    /// @param to what the wall clock showed after the step
+    private record Step(long tick, long millis, long to) {}
 
     private final LongSupplier wall;
     private final LongSupplier ticks;
     private final ArrayDeque<Step> forward = new ArrayDeque<>();
     private long offset;
+    private long savedOffset;
     private long count;
+    private @Nullable Path file;
+    private String boot = "";
 
     /// @param ticks milliseconds of a monotonic clock
     ClockSteps(LongSupplier wall, LongSupplier ticks) {
         this.wall = wall;
         this.ticks = ticks;
         this.offset = wall.getAsLong() - ticks.getAsLong();
+    }
+
+    /// Continues from the last process that used `state`, and writes each step there. The
+    /// monotonic clock starts anew at each boot, so a step across a reboot is not found.
+    public void resume(Path state) {
+        try {
+            resume(state, Files.readString(Path.of("/proc/sys/kernel/random/boot_id")).strip());
+        } catch (IOException noBootId) {
+            count();
+        }
+    }
+
+    /// The file holds the boot id, the offset between the clocks, and three numbers for each step.
+    synchronized void resume(Path state, String bootId) {
+        file = state;
+        boot = bootId;
+        try {
+            String[] words = SmallFile.text(state, MAX_FILE_BYTES).strip().split("\\s+");
+            long[] numbers = Arrays.stream(words).skip(1).mapToLong(Long::parseLong).toArray();
+            if (words[0].equals(boot) && numbers.length % 3 == 1) {
+                offset = numbers[0];
+                forward.clear();
+                for (int i = 1; i < numbers.length; i += 3) {
+                    forward.add(new Step(numbers[i], numbers[i + 1], numbers[i + 2]));
+                }
+            }
+        } catch (IOException | NumberFormatException absentOrDamaged) {
+            // Steps are measured from now on.
+        }
+        look();
+        save();
+    }
+
+    /// {@return the sum of the forward steps that took the wall clock past `at`}
+    public synchronized long forwardPast(long at) {
+        look();
+        return forward.stream().filter(step -> step.to() > at).mapToLong(Step::millis).sum();
     }
 
     /// {@return the number of steps in either direction}
@@ -61,8 +109,25 @@ public final class ClockSteps {
         }
         if (step >= MIN_STEP_MILLIS) {
             long merged = forward.size() == MAX_STEPS ? forward.removeFirst().millis() : 0;
-            forward.add(new Step(tick, step + merged));
+            forward.add(new Step(tick, step + merged, offset + tick));
+        }
+        if (Math.abs(offset - savedOffset) >= MIN_STEP_MILLIS / 2) {
+            save();
         }
         return tick;
+    }
+
+    private void save() {
+        savedOffset = offset;
+        if (file == null) {
+            return;
+        }
+        var text = new StringBuilder(boot + " " + offset + "\n");
+        forward.forEach(step -> text.append(step.tick() + " " + step.millis() + " " + step.to() + "\n"));
+        try {
+            AtomicFile.secret(file).write(text.toString());
+        } catch (IOException full) {
+            // The next process finds the step from the older offset.
+        }
     }
 }

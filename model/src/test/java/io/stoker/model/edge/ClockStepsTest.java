@@ -2,7 +2,10 @@ package io.stoker.model.edge;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.nio.file.Files;
+import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 class ClockStepsTest {
 
@@ -22,6 +25,30 @@ class ClockStepsTest {
         passed = 8 * DAY + 1;
         assertThat(steps.extend(7 * DAY)).isEqualTo(7 * DAY);
         assertThat(steps.count()).isEqualTo(1);
+    }
+
+    private ClockSteps restarted(Path file, String boot) {
+        var next = new ClockSteps(() -> passed + step, () -> passed);
+        next.resume(file, boot);
+        return next;
+    }
+
+    @Test
+    void stepsBeforeAndBetweenRestartsAreKnownUntilAReboot(@TempDir Path folder) throws Exception {
+        Path file = Files.writeString(folder.resolve("clock"), "damaged");
+        steps.resume(file, "boot");
+        step = 10 * DAY;
+        steps.count();
+        passed = DAY;
+        step = 30 * DAY;
+
+        ClockSteps next = restarted(file, "boot");
+
+        assertThat(next.extend(7 * DAY)).isEqualTo(37 * DAY);
+        assertThat(next.forwardPast(0)).isEqualTo(30 * DAY);
+        assertThat(next.forwardPast(10 * DAY)).isEqualTo(20 * DAY);
+        assertThat(restarted(file, "boot").extend(7 * DAY)).isEqualTo(37 * DAY);
+        assertThat(restarted(file, "next boot").extend(7 * DAY)).isEqualTo(7 * DAY);
     }
 
     @Test

@@ -11,6 +11,7 @@ import io.stoker.control.replica.Reply;
 import io.stoker.control.state.ClusterState;
 import io.stoker.model.Command;
 import io.stoker.model.StateImage;
+import io.stoker.model.edge.ClockSteps;
 import io.stoker.raft.api.JournalException;
 import io.stoker.scheduler.explain.PlanNotes;
 import io.stoker.server.history.Recorder;
@@ -344,6 +345,11 @@ final class BrainThread {
                 }
                 case Effect.Answer _, Effect.WakeAt _ -> {}
             }
+        }
+
+        @Override
+        public long clockStepsPast(long at) {
+            return ClockSteps.SYSTEM.forwardPast(at);
         }
 
         @Override

@@ -5,9 +5,10 @@ import io.stoker.cli.config.Settings;
 import io.stoker.cli.core.Session;
 import io.stoker.dist.assembly.DataDirectory;
 import io.stoker.dist.logging.Logging;
+import io.stoker.model.edge.ClockSteps;
 import java.nio.file.Path;
 
-/// Starts a process's log.
+/// Starts a process's log, and its record of clock steps.
 public final class ProcessLog {
     private ProcessLog() {}
 
@@ -31,6 +32,7 @@ public final class ProcessLog {
                         json,
                         file,
                         session.terminal().errColour()));
+        ClockSteps.SYSTEM.resume(settings.dataDirectory().resolve(process + ".clock"));
         return file;
     }
 }
