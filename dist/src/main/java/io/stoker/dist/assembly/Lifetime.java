@@ -3,7 +3,6 @@ package io.stoker.dist.assembly;
 import io.stoker.cli.core.ExitCode;
 import io.stoker.cli.core.Session;
 import io.stoker.dist.logging.Logging;
-import io.stoker.model.edge.ClockSteps;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -48,7 +47,7 @@ public final class Lifetime {
             AutoCloseable process,
             String farewell,
             Session session) {
-        ClockSteps.SYSTEM.count(); // Steps are measured from the first call.
+        Logging.onOutOfMemory(broken::complete);
         Thread.setDefaultUncaughtExceptionHandler(
                 (thread, cause) -> threadFailed(thread, cause, broken));
         return last(broken, process, farewell, session, PATIENCE);

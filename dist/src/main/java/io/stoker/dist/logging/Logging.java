@@ -13,6 +13,7 @@ import ch.qos.logback.core.rolling.SizeBasedTriggeringPolicy;
 import ch.qos.logback.core.util.FileSize;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.function.Consumer;
 import org.slf4j.ILoggerFactory;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -75,6 +76,13 @@ public final class Logging {
         context.getLogger("io.grpc.netty").setLevel(Level.WARN);
         SLF4JBridgeHandler.removeHandlersForRootLogger();
         SLF4JBridgeHandler.install();
+    }
+
+    /// Reports each logged `OutOfMemoryError`, at any level: libraries catch it, log it and go on.
+    public static void onOutOfMemory(Consumer<Throwable> report) {
+        if (LoggerFactory.getILoggerFactory() instanceof LoggerContext context) {
+            context.addTurboFilter(new OutOfMemoryFilter(report));
+        }
     }
 
     /// Lets libraries say only what went wrong, in a command that keeps no log.

@@ -15,7 +15,8 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.slf4j.LoggerFactory;
 
 class LifetimeIT {
 
@@ -30,14 +31,22 @@ class LifetimeIT {
                             .contains(Lifetime.class.getName())) {
                         TestWaits.pause(Duration.ofMillis(50));
                     }
-                    Arrays.fill(new long[1 << 30], 1);
+                    try {
+                        Arrays.fill(new long[1 << 30], 1);
+                    } catch (OutOfMemoryError full) {
+                        if (System.getenv("LOGGED_BY").equals("none")) {
+                            throw full;
+                        }
+                        LoggerFactory.getLogger(System.getenv("LOGGED_BY"))
+                                .debug("channel {} failed", 1, new IllegalStateException(full));
+                    }
                 });
         Main.main(words);
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"controller", "agent"})
-    void aDaemonWithoutMemoryExitsWithACodeThatItsUnitRestarts(String verb, @TempDir Path folder)
+    @CsvSource({"controller,none", "agent,none", "agent,io.netty"})
+    void aDaemonWithoutMemoryExitsWithACodeThatItsUnitRestarts(String verb, String loggedBy, @TempDir Path folder)
             throws Exception {
         List<String> command =
                 LiveProcess.java(
@@ -53,6 +62,7 @@ class LifetimeIT {
         Path log = folder.resolve("log");
         var builder = new ProcessBuilder(command).directory(folder.toFile());
         builder.environment().put("HOME", folder.toString());
+        builder.environment().put("LOGGED_BY", loggedBy);
         Process daemon = builder.redirectErrorStream(true).redirectOutput(log.toFile()).start();
         try {
             assertThat(daemon.waitFor(2, TimeUnit.MINUTES)).isTrue();
