@@ -54,6 +54,7 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
+import java.util.NoSuchElementException;
 import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -477,9 +478,27 @@ class JoinIT {
     }
 
     @Test
+    void theCertificateOfALostNodeHasAMetric() {
+        Settings settings =
+                common.with(Setting.DATA_DIR, folder.resolve("gone").toString(), "test")
+                        .with(Setting.AGENTS, "127.0.0.1:8002", SettingsLoader.BUILT_IN)
+                        .with(Setting.NODE_NAME, "gone", "test")
+                        .with(Setting.LEASE, "5s", "test");
+        try (AgentProcess _ = AgentProcess.start(settings, Optional.of(token()))) {
+            TestWaits.await().until(() -> shell().run("nodes").out().contains("gone"));
+        }
+        String name = "stoker_absent_node_certificate_expiry_timestamp_seconds{node=\"gone\"} ";
+
+        TestWaits.await()
+                .ignoreException(NoSuchElementException.class)
+                .until(() -> metric(name), expiry -> expiry > System.currentTimeMillis() / 1_000);
+    }
+
+    @Test
     void whatExpiresHasAMetric() {
         assertThat(shell().run("token", "create", "ci", "--expires", "20d").code()).isZero();
-        Map.of("authority", 3_650L, "controller", 90L, "token", 20L)
+        token("--valid", "15d");
+        Map.of("authority", 3_650L, "controller", 90L, "token", 20L, "join-token", 15L)
                 .forEach((kind, days) ->
                         assertThat(
                                         (metric(
