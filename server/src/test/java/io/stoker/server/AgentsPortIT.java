@@ -87,6 +87,9 @@ class AgentsPortIT {
                 NettyChannelBuilder.forAddress("127.0.0.1", controller.agentsPort())
                         .usePlaintext()
                         .build();
+        // The controller raises the level by itself, and then tells old agents to register again.
+        TestWaits.await()
+                .until(() -> controller.shell().views().featureLevel(), level -> level == FeatureLevel.NEWEST);
     }
 
     @AfterEach
@@ -119,7 +122,6 @@ class AgentsPortIT {
     @Test
     void anAgentKeepsItsWorkersWhenItsUpgradeAddsCapabilities() throws Exception {
         var shell = controller.shell();
-        shell.propose(at -> new Command.RaiseFeatureLevel(at, FeatureLevel.NEWEST)).get();
         Line old = new Line(node("n1"));
         int lacked = Capability.lackedBy(shell.views().nodeByName("n1").orElseThrow().spec());
         assertThat(Capability.in(lacked)).contains(Capability.UPLOADS, Capability.REPLICAS);
@@ -167,6 +169,7 @@ class AgentsPortIT {
         ToAgent await(Predicate<ToAgent> answers) throws InterruptedException {
             ToAgent next = heard.take();
             while (!answers.test(next)) {
+                assertThat(next.hasRefused()).as("refused: %s", next).isFalse();
                 next = heard.take();
             }
             return next;
