@@ -1,5 +1,6 @@
 #!/bin/bash
 # 3 minutes of controllers that are killed, frozen, cut off, delayed and out of disk.
+# tier: nightly
 # needs: ip iproute2
 # needs: iptables iptables
 # needs: mkfs.ext4 e2fsprogs

@@ -1,6 +1,7 @@
 #!/bin/bash
 # Alert rules under promtool, every dashboard's queries against the demo, and the compose file under podman.
 # STOKER_ARCHIVE names an archive in target/dist to use instead of packing one.
+# tier: system nightly
 # needs: promtool prometheus
 # needs: python3 python3
 # needs: curl curl
@@ -31,6 +32,10 @@ python3 system/monitoring/check.py runbook
 python3 deploy/grafana/generate.py --check
 echo "skipped: Grafana: its queries are tested, its provisioning and rendering are not"
 
+if [[ -v STOKER_SHORT ]]; then
+  echo "skipped: the demo's queries and the compose file: needs ./verify --nightly"
+  exit 0
+fi
 archive=${STOKER_ARCHIVE:-$(./stoker package | sed -n 1p)}
 if has "the demo" gcc; then system/monitoring/demo.sh "$archive"; fi
 

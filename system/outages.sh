@@ -1,6 +1,7 @@
 #!/bin/bash
 # Real processes with default settings: jobs keep their processes through outages of the controller and the agents.
 # OUTAGES (default 6) is their number, LONGEST (default 12) the seconds that the first one lasts.
+# tier: nightly
 # needs: jq jq
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."

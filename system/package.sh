@@ -1,5 +1,6 @@
 #!/bin/bash
 # Installs Stoker as users do, from the archive and from a clone, and restarts and upgrades it under running jobs.
+# tier: system nightly
 # needs: zip zip
 # needs: git git
 # needs: jq jq
@@ -161,6 +162,10 @@ section "restarts under torchrun, from the archive"
 torchrun_outlives_restarts
 stop_cluster
 
+if [[ -v STOKER_SHORT ]]; then
+  echo "skipped: the clone and the upgrade: needs ./verify --nightly"
+  exit 0
+fi
 if ! git rev-parse -q --verify HEAD >/dev/null 2>&1; then
   echo "skipped: the clone and the upgrade: this is no git repository"
   exit 0

@@ -2,6 +2,7 @@
 # PyTorch 2.x, Lightning and submitit from conda-forge, unmodified, on CPUs with virtual GPUs.
 # usage: system/pytorch.sh [CHECK...]     all checks without a name
 # STOKER_TORCH_ENV names an environment to use instead of target/pytorch-env; STOKER_LAUNCHER another launcher.
+# tier: nightly
 # needs: jq jq
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."

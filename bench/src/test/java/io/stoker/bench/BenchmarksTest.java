@@ -100,6 +100,16 @@ class BenchmarksTest {
                         "makespanSeconds",
                         "utilizationRatio",
                         "largest difference");
+        for (var row : result.rows().subList(0, 3)) {
+            double simulated = ((Number) row.get("simulated")).doubleValue();
+            double live = ((Number) row.get("live")).doubleValue();
+            assertThat(simulated).as("simulated %s", row).isPositive();
+            assertThat(live).as("live %s", row).isPositive();
+            assertThat(row.get("differencePercent"))
+                    .isEqualTo(100 * Math.abs(live - simulated) / simulated);
+        }
+        assertThat(((Number) result.rows().getLast().get("differencePercent")).doubleValue())
+                .isPositive();
     }
 
     @Test

@@ -23,7 +23,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class NoStarvationPropertyTest {
 
     private static final long LONGEST_RUN = 20;
-    private static final int SEEDS = 40;
+    private static final int SEEDS = Boolean.getBoolean("stoker.nightly") ? 40 : 15;
 
     private static List<NodeSpec> nodes() {
         List<NodeSpec> nodes = new ArrayList<>();

@@ -73,7 +73,7 @@ class BrainFuzzTest {
     private int started;
 
     static LongStream seeds() {
-        return LongStream.rangeClosed(1, Boolean.getBoolean("stoker.nightly") ? 1_000 : 30);
+        return LongStream.rangeClosed(1, Boolean.getBoolean("stoker.nightly") ? 1_000 : 12);
     }
 
     @ParameterizedTest

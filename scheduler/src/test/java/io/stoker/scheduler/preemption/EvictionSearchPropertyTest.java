@@ -31,7 +31,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /// without them; and none of them is one too many.
 class EvictionSearchPropertyTest {
 
-    private static final int TRIALS = 400;
+    private static final int TRIALS = Boolean.getBoolean("stoker.nightly") ? 2_000 : 200;
     private static final int NODES = 8;
     private static final long NOW = 10_000_000;
     private static final Placement BEST_FIT = Policies.placement("best-fit").orElseThrow();

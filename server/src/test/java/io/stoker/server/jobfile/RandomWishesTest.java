@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 /// Whatever users and operators may ask for, the brain neither throws nor spins, keeps its
 /// invariants, and comes back from a snapshot as it was.
 class RandomWishesTest {
-    private static final int SEEDS = Boolean.getBoolean("stoker.nightly") ? 30_000 : 200;
+    private static final int SEEDS = Boolean.getBoolean("stoker.nightly") ? 30_000 : 80;
     private static final int STEPS = 90;
 
     @Test
