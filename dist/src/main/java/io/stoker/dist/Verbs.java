@@ -13,6 +13,7 @@ import io.stoker.cli.verb.cluster.FaultVerb;
 import io.stoker.cli.verb.cluster.MarkLostVerb;
 import io.stoker.cli.verb.cluster.NodeAction;
 import io.stoker.cli.verb.cluster.NodeLists;
+import io.stoker.cli.verb.cluster.NodeVerb;
 import io.stoker.cli.verb.cluster.PolicyVerb;
 import io.stoker.cli.verb.cluster.PoolVerb;
 import io.stoker.cli.verb.cluster.PowerVerb;
@@ -113,24 +114,25 @@ public final class Verbs {
                 ServiceVerb.listVerb("services"),
                 ServiceVerb.verb(),
                 new StatusVerb(),
+                new EventsVerb(),
                 NodeLists.nodes(),
-                new DecommissionVerb(),
-                PoolVerb.listVerb("pools"),
-                PoolVerb.verb(),
+                new NodeVerb(),
                 NodeLists.gpus(),
-                QueueVerb.listVerb("queues"),
-                new PolicyVerb(),
-                QueueVerb.verb(),
-                PowerVerb.verb(),
-                new UsageVerb(),
-                PriceVerb.listVerb(),
-                PriceVerb.verb(),
-                ReservationVerb.verb(),
+                new HealthVerb(),
                 new NodeAction(true),
                 new NodeAction(false),
                 new MarkLostVerb(),
-                new EventsVerb(),
-                new HealthVerb(),
+                new DecommissionVerb(),
+                PoolVerb.listVerb("pools"),
+                PoolVerb.verb(),
+                QueueVerb.listVerb("queues"),
+                QueueVerb.verb(),
+                ReservationVerb.verb(),
+                new PolicyVerb(),
+                new UsageVerb(),
+                PriceVerb.listVerb(),
+                PriceVerb.verb(),
+                PowerVerb.verb(),
                 FaultVerb.verb(),
                 SimVerb.verb(),
                 new SimulateVerb(),

@@ -44,8 +44,21 @@ class HelpTest {
     }
 
     @Test
-    void overviewNamesEveryVerbThatPeopleUse() {
-        String overview = new Shell(folder).run("--help").out();
+    void overviewFitsOnOneScreenAndNamesRealVerbs() {
+        List<String> lines = new Shell(folder).run("--help").out().lines().toList();
+
+        assertThat(lines).hasSizeLessThanOrEqualTo(30).allMatch(line -> line.length() <= 100);
+        assertThat(lines.getLast()).contains("stoker help --all");
+        assertThat(lines)
+                .filteredOn(line -> line.startsWith("  stoker "))
+                .map(line -> line.strip().split(" ", 3)[1])
+                .contains("submit", "jobs", "cancel")
+                .isSubsetOf(Verbs.all().stream().map(Verb::name).toList());
+    }
+
+    @Test
+    void helpAllNamesEveryVerbThatPeopleUse() {
+        String overview = new Shell(folder).run("help", "--all").out();
 
         Verbs.all().stream()
                 .filter(verb -> !verb.hidden())

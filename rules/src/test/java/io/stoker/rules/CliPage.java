@@ -1,6 +1,7 @@
 package io.stoker.rules;
 
 import io.stoker.cli.config.Setting;
+import io.stoker.cli.core.Alias;
 import io.stoker.cli.core.Verb;
 import io.stoker.dist.Verbs;
 import java.util.ArrayList;
@@ -55,6 +56,7 @@ final class CliPage {
         groups.values().forEach(commands -> commands.forEach(page::countOptions));
         page.lines.add(HEAD.formatted(ReferencePages.MADE));
         page.commonOptions();
+        page.aliases();
         groups.forEach((group, commands) -> {
             page.paragraph("## " + group.title());
             commands.forEach(page::describe);
@@ -85,6 +87,13 @@ final class CliPage {
         takenBy.keySet().stream()
                 .filter(this::isCommon)
                 .forEach(item -> lines.add(isImplied(item) ? "  " + item : item));
+    }
+
+    private void aliases() {
+        paragraph("## Aliases");
+        paragraph("An alias takes the options of the command that it stands for.");
+        paragraph("| alias | command |\n| --- | --- |");
+        Alias.ALL.forEach(one -> lines.add("| `%s` | `%s` |".formatted(one.typed(), one.meaning())));
     }
 
     private boolean isImplied(String item) {

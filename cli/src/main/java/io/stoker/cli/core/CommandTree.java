@@ -98,12 +98,18 @@ public final class CommandTree {
             return ExitCode.OK;
         }
         boolean help = first.equals("-h") || first.equals("--help") || first.equals("help");
+        if (help && words.size() == 2 && List.of("-a", "--all").contains(words.getLast())) {
+            new Help(session).allVerbs(verbs, session.out());
+            return ExitCode.OK;
+        }
         if (help && (words.size() < 2 || !first.equals("help"))) {
-            new Help(session).overview(verbs, words.isEmpty() ? session.err() : session.out());
+            new Help(session).overview(words.isEmpty() ? session.err() : session.out());
             return words.isEmpty() ? ExitCode.USAGE : ExitCode.OK;
         }
         List<String> path = new ArrayList<>();
-        List<String> rest = new ArrayList<>(help ? words.subList(1, words.size()) : words);
+        List<String> typed = help ? words.subList(1, words.size()) : words;
+        Optional<Alias> alias = Alias.find(typed);
+        List<String> rest = new ArrayList<>(alias.isPresent() ? alias.get().expand(typed) : typed);
         Verb verb = descend(verbs, rest, path, session);
         if (help || rest.contains("-h") || rest.contains("--help")) {
             new Help(session).verb(verb, path, session.out());
@@ -121,6 +127,9 @@ public final class CommandTree {
         CommandLine line = new CommandLine(spec(verb, path));
         Arguments arguments = new Arguments(line.parseArgs(rest.toArray(String[]::new)), command);
         arguments.text("-o").ifPresent(OutputFormat::named);
+        if (alias.isPresent() && alias.get().optionsOnly() && !arguments.positionals().isEmpty()) {
+            throw CliFailure.usage("unexpected argument " + arguments.positionals().getFirst());
+        }
         return verb.run(arguments, session);
     }
 
@@ -141,9 +150,10 @@ public final class CommandTree {
         if (found.isEmpty()) {
             List<String> names = level.stream().map(Verb::name).toList();
             String before = path.isEmpty() ? "stoker" : "stoker " + String.join(" ", path);
+            String listing = path.isEmpty() ? "stoker help --all" : before + " --help";
             throw CliFailure.usage(
-                    "%s has no verb %s%s%n  `%s --help` lists them."
-                            .formatted(before, word, Suggestions.hint(word, names), before));
+                    "%s has no verb %s%s%n  `%s` lists them."
+                            .formatted(before, word, Suggestions.hint(word, names), listing));
         }
         path.add(word);
         Verb verb = found.get();

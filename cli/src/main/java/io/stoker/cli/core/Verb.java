@@ -86,11 +86,14 @@ public interface Verb {
 
     /// Headings of the overview, in its order.
     enum Group {
-        CLUSTER("Run a cluster"),
-        JOBS("Submit and follow jobs"),
-        NODES("Look after nodes and queues"),
-        WHAT_IF("Simulate and break things"),
-        TOOLS("Settings and tools");
+        JOBS("Jobs and schedules"),
+        SERVICES("Services"),
+        NODES("Nodes and queues"),
+        ACCOUNTING("Usage, prices and power"),
+        CLUSTER("Cluster administration"),
+        TOOLS("Settings and tools"),
+        WHAT_IF("Simulation"),
+        DEVELOPMENT("Development");
 
         private final String title;
 

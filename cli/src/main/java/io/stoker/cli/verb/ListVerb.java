@@ -46,7 +46,18 @@ public final class ListVerb<T> extends NamedVerb {
             Source<T> source,
             Function<Ink, Listing<T>> listing,
             Filter... filters) {
-        super(name, Group.NODES, summary, examples);
+        this(name, Group.NODES, summary, examples, source, listing, filters);
+    }
+
+    public ListVerb(
+            String name,
+            Group group,
+            String summary,
+            List<String> examples,
+            Source<T> source,
+            Function<Ink, Listing<T>> listing,
+            Filter... filters) {
+        super(name, group, summary, examples);
         this.source = source;
         this.listing = listing;
         this.filters = List.of(filters);

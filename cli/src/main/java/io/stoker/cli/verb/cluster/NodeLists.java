@@ -49,7 +49,7 @@ public final class NodeLists {
                 ListVerb.Filter.REALM);
     }
 
-    private static Listing<Node> nodeColumns(Ink ink) {
+    static Listing<Node> nodeColumns(Ink ink) {
         return new Listing<>(
                 "node",
                 node -> node.metadata().name(),
@@ -90,7 +90,7 @@ public final class NodeLists {
                         .collect(Collectors.joining(","));
     }
 
-    private static Listing<Gpu> gpuColumns(Ink ink) {
+    static Listing<Gpu> gpuColumns(Ink ink) {
         return new Listing<>(
                 "gpu",
                 gpu -> gpu.node() + "/" + gpu.index(),

@@ -31,7 +31,7 @@ public final class PowerVerb {
     public static Verb verb() {
         return Verb.group(
                 "power",
-                Verb.Group.CLUSTER,
+                Verb.Group.ACCOUNTING,
                 "Show, set and lift power budgets of racks, blocks and the cluster.",
                 List.of(
                         "stoker power list",
@@ -84,7 +84,7 @@ public final class PowerVerb {
 
         @Override
         public Group group() {
-            return Group.CLUSTER;
+            return Group.ACCOUNTING;
         }
 
         @Override

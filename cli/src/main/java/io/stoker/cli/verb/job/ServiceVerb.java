@@ -32,6 +32,7 @@ public final class ServiceVerb {
     public static Verb listVerb(String name) {
         return new ListVerb<>(
                 name,
+                Verb.Group.SERVICES,
                 "List services and how many of their replicas are ready.",
                 List.of("stoker services", "stoker services -o json"),
                 (client, filters, max) -> client.services().list(filters, max),
@@ -41,7 +42,7 @@ public final class ServiceVerb {
     public static Verb verb() {
         return Verb.group(
                 "service",
-                Verb.Group.JOBS,
+                Verb.Group.SERVICES,
                 "Show, scale, roll back and delete services.",
                 List.of(
                         "stoker submit chat.yaml   # a file with `kind: Service` creates or updates one",

@@ -21,7 +21,8 @@ public final class CompletionVerb extends NamedVerb {
     private static final List<String> SHELLS = List.of("bash", "zsh", "fish");
     private static final List<String> OF_JOBS =
             List.of("job", "why", "logs", "cancel", "hold", "release", "requeue");
-    private static final List<String> OF_NODES = List.of("drain", "undrain", "mark-lost", "gpus");
+    private static final List<String> OF_NODES =
+            List.of("node", "drain", "undrain", "mark-lost", "gpus");
     private final Supplier<List<Verb>> verbs;
 
     /// @param verbs all verbs

@@ -41,7 +41,7 @@ public final class PriceVerb {
     public static Verb verb() {
         return Verb.group(
                 "price",
-                Verb.Group.CLUSTER,
+                Verb.Group.ACCOUNTING,
                 "Set the prices of GPU types and of energy, and the carbon intensity.",
                 List.of("stoker price set H100 2.50", "stoker price unset H100"),
                 () ->
@@ -76,7 +76,7 @@ public final class PriceVerb {
     public static Verb listVerb() {
         return new NamedVerb(
                 "prices",
-                Verb.Group.CLUSTER,
+                Verb.Group.ACCOUNTING,
                 "List the prices of GPU types and of energy, and the carbon intensity.",
                 List.of("stoker prices", "stoker prices -o json")) {
             @Override

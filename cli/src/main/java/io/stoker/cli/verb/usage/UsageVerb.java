@@ -33,7 +33,7 @@ public final class UsageVerb extends NamedVerb {
     public UsageVerb() {
         super(
                 "usage",
-                Group.CLUSTER,
+                Group.ACCOUNTING,
                 "Show GPU time, energy, carbon and cost by user, queue, GPU type, day or month.",
                 List.of(
                         "stoker usage --since 30d",

@@ -24,7 +24,7 @@ public final class ReplayVerb extends NamedVerb {
     public ReplayVerb() {
         super(
                 "replay",
-                Group.WHAT_IF,
+                Group.DEVELOPMENT,
                 "Apply a stopped controller's journal again, and compare the state at each snapshot.",
                 List.of("stoker replay ~/.local/share/stoker", "stoker replay backup -o json"));
     }

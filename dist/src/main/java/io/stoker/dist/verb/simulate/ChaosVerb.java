@@ -37,7 +37,7 @@ public final class ChaosVerb extends NamedVerb {
     public ChaosVerb() {
         super(
                 "chaos",
-                Group.WHAT_IF,
+                Group.DEVELOPMENT,
                 "Run the cluster's own code through seeded faults and mixes of features, and check what it promises.",
                 List.of(
                         "stoker chaos --seeds 1..100",

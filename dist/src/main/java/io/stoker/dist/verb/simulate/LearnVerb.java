@@ -31,7 +31,7 @@ public final class LearnVerb extends NamedVerb {
     public LearnVerb() {
         super(
                 "learn",
-                Group.WHAT_IF,
+                Group.DEVELOPMENT,
                 "Train the order `learned` on an experiment by deep Q-learning; write its weights.",
                 List.of(
                         "stoker learn experiment.yaml --out ours.weights",

@@ -18,7 +18,7 @@ public final class BenchVerb extends NamedVerb {
     public BenchVerb() {
         super(
                 "bench",
-                Group.TOOLS,
+                Group.DEVELOPMENT,
                 "Measure: placement, queue, gang, submit, latency, restart and more.",
                 List.of(
                         "stoker bench",

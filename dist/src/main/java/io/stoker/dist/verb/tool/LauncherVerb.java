@@ -11,12 +11,14 @@ import picocli.CommandLine.Model.CommandSpec;
 /// not carry it out.
 ///
 /// @param needs what is missing then
-public record LauncherVerb(String name, String summary, String needs) implements Verb {
+public record LauncherVerb(String name, Group group, String summary, String needs)
+        implements Verb {
 
     /// `stoker package`.
     public static final Verb PACKAGE =
             new LauncherVerb(
                     "package",
+                    Group.DEVELOPMENT,
                     "Build the archive and the Debian package of a checkout, in target/dist.",
                     "a checkout; run ./stoker package there");
 
@@ -24,17 +26,13 @@ public record LauncherVerb(String name, String summary, String needs) implements
     public static final Verb OPTIMIZE =
             new LauncherVerb(
                     "optimize",
+                    Group.TOOLS,
                     "Make this installation start faster; run it once after unpacking an archive.",
                     "the launcher; run bin/stoker optimize");
 
     @Override
     public List<String> examples() {
         return List.of("stoker " + name);
-    }
-
-    @Override
-    public Group group() {
-        return Group.TOOLS;
     }
 
     @Override
