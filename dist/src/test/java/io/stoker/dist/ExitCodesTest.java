@@ -14,6 +14,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class ExitCodesTest {
     @TempDir private Path folder;
@@ -85,7 +87,30 @@ class ExitCodesTest {
 
             assertThat(ran.code()).isEqualTo(ExitCode.UNREACHABLE);
             assertThat(ran.err()).contains("the answer is not HTTP");
-            smtp.join(5_000);
+            TestWaits.await().until(() -> !smtp.isAlive());
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aConnectionDroppedInTheHandshakeIsNotBlamedOnTheCertificate(boolean reset)
+            throws Exception {
+        try (ServerSocket other =
+                new ServerSocket(FreePorts.next(), 1, InetAddress.getLoopbackAddress())) {
+            other.setSoTimeout(60_000);
+            String url = "https://127.0.0.1:" + other.getLocalPort();
+            Shell.Running jobs = shell.start("--server", url, "jobs");
+            try (var socket = other.accept()) {
+                assertThat(socket.getInputStream().read(new byte[65_536])).isPositive();
+                socket.setSoLinger(reset, 0);
+            }
+            TestWaits.await().until(jobs.end()::isDone);
+
+            Shell.Ran ran = jobs.end().join();
+            assertThat(ran.code()).isEqualTo(ExitCode.UNREACHABLE);
+            assertThat(ran.err())
+                    .contains("the connection to " + url + " was dropped")
+                    .doesNotContain("certificate");
         }
     }
 

@@ -39,9 +39,9 @@ public final class CliFailure extends RuntimeException {
                     new CliFailure(
                             ExitCode.UNREACHABLE,
                             message
-                                    + "\n  If it is yours, name its certificate with --ca FILE or STOKER_CA:"
+                                    + "\n  Pass the cluster's CA certificate with --ca FILE or STOKER_CA:"
                                     + " `stoker certs export-ca` prints it on the controller."
-                                    + "\n  A named cluster takes it from `stoker clusters add --ca FILE` alone.");
+                                    + "\n  For a named cluster, use `stoker clusters add --ca FILE`.");
         };
     }
 

@@ -3,7 +3,9 @@ package io.stoker.client.wire;
 import io.stoker.client.wire.ClientException.Kind;
 import io.stoker.spec.json.Json;
 import io.stoker.spec.json.JsonReader;
+import java.util.Arrays;
 import java.util.List;
+import java.util.stream.Collectors;
 
 /// An error reply (RFC 9457) as an exception.
 record ApiProblem(int status, String text) {
@@ -22,10 +24,21 @@ record ApiProblem(int status, String text) {
             appendError(words, error);
         }
         if (errors.isEmpty()) {
-            problem.at("help").words().ifPresent(help -> words.append("\n  ").append(help));
+            problem.at("help")
+                    .words()
+                    .map(ApiProblem::withoutRoutes)
+                    .filter(help -> !help.isEmpty())
+                    .ifPresent(help -> words.append("\n  ").append(help));
         }
         problem.at("jobId").words().ifPresent(id -> words.append("\n  kept as job ").append(id));
         return new ClientException(kind(code), code, words.toString());
+    }
+
+    /// Drops the clauses that name an HTTP route, which a user of this client never types.
+    private static String withoutRoutes(String help) {
+        return Arrays.stream(help.split("; "))
+                .filter(clause -> !clause.matches(".*\\b(GET|PUT|POST|PATCH|DELETE) /.*"))
+                .collect(Collectors.joining("; "));
     }
 
     private static void appendError(StringBuilder words, Json error) {

@@ -70,7 +70,11 @@ public final class HttpWire implements Transport {
             javax.net.ssl.SSLParameters parameters = wrapped.getSSLParameters();
             parameters.setEndpointIdentificationAlgorithm("HTTPS");
             wrapped.setSSLParameters(parameters);
-            wrapped.startHandshake();
+            try {
+                wrapped.startHandshake();
+            } catch (java.net.SocketException reset) {
+                throw new javax.net.ssl.SSLHandshakeException("handshake interrupted", reset);
+            }
             return wrapped;
         } catch (IOException | RuntimeException broken) {
             plain.close();

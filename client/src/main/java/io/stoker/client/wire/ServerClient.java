@@ -10,10 +10,12 @@ import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.Socket;
+import java.net.SocketException;
 import java.net.SocketTimeoutException;
 import java.net.URI;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
+import java.security.GeneralSecurityException;
 import java.security.SecureRandom;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
@@ -48,6 +50,7 @@ public final class ServerClient {
     private final Transport transport;
     private final Consumer<String> warnings;
     private int current;
+    private int lastAsked;
     private boolean warned;
     private boolean connected;
 
@@ -318,6 +321,7 @@ public final class ServerClient {
         byte[] bytes = body.getBytes(StandardCharsets.UTF_8);
         boolean repeatable = repeatable(method, path);
         for (int tried = 1; ; tried++) {
+            lastAsked = current;
             boolean last = tried == servers.size();
             headers.remove("Authorization");
             token().ifPresent(secret -> headers.put("Authorization", "Bearer " + secret));
@@ -426,7 +430,7 @@ public final class ServerClient {
         } else if (broken instanceof java.net.UnknownHostException) {
             why = "no such host";
         } else if (broken instanceof SSLException) {
-            return notTrusted(broken);
+            return tlsFailure(broken);
         }
         String message =
                 "no controller at %s: %s"
@@ -441,13 +445,26 @@ public final class ServerClient {
                 : new ClientException(Kind.NO_CONTROLLER, message);
     }
 
-    private ClientException notTrusted(IOException broken) {
+    /// Blames the certificate only when its verification failed.
+    private ClientException tlsFailure(IOException broken) {
         Throwable root = broken;
+        boolean certificate = false;
         while (root.getCause() != null) {
             root = root.getCause();
+            certificate |= root instanceof GeneralSecurityException;
         }
-        return new ClientException(
-                Kind.UNTRUSTED, "%s is not believed: %s".formatted(server(), root.getMessage()));
+        URI server = servers.get(lastAsked);
+        if (certificate) {
+            return new ClientException(
+                    Kind.UNTRUSTED,
+                    "Cannot verify the TLS certificate of %s: %s"
+                            .formatted(server, root.getMessage()));
+        }
+        String format =
+                root instanceof EOFException || root instanceof SocketException
+                        ? "the connection to %s was dropped: %s%n  Try again; the controller may be restarting."
+                        : "the TLS connection to %s failed: %s%n  If the controller does not use TLS, use http://";
+        return new ClientException(Kind.UNAVAILABLE, format.formatted(server, root.getMessage()));
     }
 
     private static ClientException problem(int status, String text) {

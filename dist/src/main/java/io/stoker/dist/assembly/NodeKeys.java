@@ -53,7 +53,7 @@ final class NodeKeys implements AutoCloseable {
                         directory,
                         directory,
                         InstantSource.system(),
-                        stranger -> LOG.warn("not believed: {}", stranger.getMessage()));
+                        stranger -> LOG.warn("certificate not trusted: {}", stranger.getMessage()));
         this.faces = Faces.read(directory).orElse(Faces.NONE);
     }
 

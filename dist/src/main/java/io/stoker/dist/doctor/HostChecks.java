@@ -47,13 +47,23 @@ public final class HostChecks {
         checks.add(gpus());
         checks.addAll(new IsolationChecks(session, settings).all());
         checks.add(clock());
-        checks.add(program("maven", "mvn", "builds Stoker", "apt-get install maven"));
         checks.add(
                 program(
                         "python",
                         "python3",
                         "jobs of the examples",
                         "apt-get install python3-minimal"));
+        String home = session.properties().getOrDefault("stoker.home", "");
+        if (!home.isEmpty() && Files.exists(Path.of(home, "pom.xml"))) {
+            checks.addAll(developmentTools());
+        }
+        return checks;
+    }
+
+    /// Tools that only the build and the tests of a checkout need.
+    private List<Check> developmentTools() {
+        List<Check> checks = new ArrayList<>();
+        checks.add(program("maven", "mvn", "builds Stoker", "apt-get install maven"));
         checks.add(program("gcc", "gcc", "tests of GPU telemetry", "apt-get install gcc"));
         checks.add(
                 program(

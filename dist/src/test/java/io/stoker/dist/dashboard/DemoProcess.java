@@ -2,6 +2,7 @@ package io.stoker.dist.dashboard;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.stoker.dist.TestWaits;
 import io.stoker.protocol.net.FreePorts;
 import java.io.IOException;
 import java.net.URI;
@@ -81,16 +82,9 @@ final class DemoProcess implements AutoCloseable {
                         .method(method, HttpRequest.BodyPublishers.ofString(body)));
     }
 
-    /// {@return the first answer that meets the condition, or the last one when time is over}
-    JsonNode await(String path, Predicate<JsonNode> condition)
-            throws IOException, InterruptedException {
-        long until = System.nanoTime() + READY_WITHIN.toNanos();
-        JsonNode answer = get(path);
-        while (!condition.test(answer) && System.nanoTime() < until) {
-            process.waitFor(100, TimeUnit.MILLISECONDS);
-            answer = get(path);
-        }
-        return answer;
+    /// {@return the first answer that meets the condition} Fails when none does in time.
+    JsonNode await(String path, Predicate<JsonNode> condition) {
+        return TestWaits.await().alias(path).atMost(READY_WITHIN).until(() -> get(path), condition);
     }
 
     /// Stops or continues the process without ending it, so that its stream falls silent.

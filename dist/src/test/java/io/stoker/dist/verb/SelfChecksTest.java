@@ -24,6 +24,16 @@ class SelfChecksTest {
     }
 
     @Test
+    void doctorAsksForTestToolsOnlyInACheckout() throws Exception {
+        Shell shell = new Shell(folder).property("stoker.home", folder.toString());
+        assertThat(shell.run("doctor").out()).doesNotContain("promtool", "chromium", "mvn");
+
+        Files.createFile(folder.resolve("pom.xml"));
+
+        assertThat(shell.run("doctor").out()).contains("promtool", "chromium", "mvn");
+    }
+
+    @Test
     void aTrialIsReplayedByItsSeedAndHasOneDigestInTwoJvms() throws Exception {
         Process other =
                 new ProcessBuilder(LiveProcess.java(List.of("chaos", "--seed", "3")))

@@ -10,6 +10,7 @@ import io.stoker.cli.core.Arguments;
 import io.stoker.cli.core.CliFailure;
 import io.stoker.cli.core.ExitCode;
 import io.stoker.cli.core.Options;
+import io.stoker.cli.core.OutputFormat;
 import io.stoker.cli.core.Session;
 import io.stoker.cli.core.Verb;
 import io.stoker.cli.output.Listing;
@@ -281,17 +282,25 @@ public final class CertsVerb {
                 Holder holder = Holder.of(one).orElseThrow();
                 items.add(item(holder.kind().word(), holder.name(), one, standing(trust, one)));
             }
+            OutputFormat format = Listing.format(arguments);
+            boolean table = format == OutputFormat.TABLE || format == OutputFormat.WIDE;
             new Listing<Json>(
                             "certificate",
                             one -> one.at("name").text(),
                             List.of(
                                     left("KIND", one -> one.at("kind").text()),
                                     left("NAME", one -> one.at("name").text()),
-                                    left("STATUS", one -> one.at("status").text()),
+                                    left("STATUS", one -> statusCell(one, table)),
                                     left("UNTIL", one -> one.at("until").text()),
                                     left("SHA-256", (Json one) -> one.at("sha256").text())
                                             .onlyWide()))
-                    .print(session, Listing.format(arguments), new Json.Arr(items), items);
+                    .print(session, format, new Json.Arr(items), items);
+        }
+
+        /// Scripts read `counts` in JSON and CSV, so only tables say `valid`.
+        private static String statusCell(Json item, boolean table) {
+            String status = item.at("status").text();
+            return table && status.equals("counts") ? "valid" : status;
         }
 
         private static String standing(Trust trust, X509Certificate certificate) {

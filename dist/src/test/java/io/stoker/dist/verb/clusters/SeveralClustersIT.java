@@ -212,7 +212,7 @@ class SeveralClustersIT {
             shell.set("STOKER_CA", data.resolve("ca/ca.pem").toString());
             ok(add);
             assertThat(run("status --cluster north").err())
-                    .contains("is not believed", "stoker clusters add --ca");
+                    .contains("Cannot verify the TLS certificate", "stoker clusters add --ca");
 
             ok("clusters remove north");
             ok(add + " --ca " + data.resolve("ca/ca.pem"));
