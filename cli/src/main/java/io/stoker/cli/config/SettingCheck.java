@@ -201,7 +201,7 @@ final class SettingCheck {
 
     private static void count(String value) {
         if (!value.matches("[1-9]\\d{0,8}")) {
-            throw new IllegalArgumentException("expected a number from 1 on, found " + value);
+            throw new IllegalArgumentException("expected a number of 1 or more, found " + value);
         }
     }
 

@@ -21,7 +21,7 @@ public final class Options {
         text(
                 spec,
                 "URL,...",
-                "The controllers, the first that answers (also STOKER_SERVER). Default http://127.0.0.1:8000.",
+                "Controller URLs, tried in order (also STOKER_SERVER). Default http://127.0.0.1:8000.",
                 "--server");
         text(
                 spec,
@@ -31,7 +31,7 @@ public final class Options {
         text(
                 spec,
                 "FILE",
-                "Certificate by which an https controller is known (also STOKER_CA).",
+                "CA certificate for verifying an https controller (also STOKER_CA).",
                 "--ca");
         text(spec, "FILE", "Read settings from FILE before ./stoker.yaml.", "--config");
     }

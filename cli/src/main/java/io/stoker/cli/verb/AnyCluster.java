@@ -27,7 +27,7 @@ final class AnyCluster {
                 .map(clusters -> {
                     if (arguments.has("--idempotency-key")) {
                         throw CliFailure.usage(
-                                "--idempotency-key: a key holds within one cluster, and --cluster any may choose another next time; name the cluster");
+                                "--idempotency-key: a key is valid in one cluster only, and --cluster any may choose another next time; name the cluster");
                     }
                     Choice choice = clusters.choose(job.get(), ClusterOption.timeout(arguments));
                     // Throws when no cluster takes the job.
@@ -69,7 +69,7 @@ final class AnyCluster {
             return choice.submit(job);
         } catch (UnknownOutcomeException unknown) {
             String look =
-                    "\n  Look with `stoker jobs -a --cluster %s` before you submit it anew."
+                    "\n  Check with `stoker jobs -a --cluster %s` before you submit it again."
                             .formatted(unknown.cluster());
             String repeat =
                     "\n  Or repeat this command with `--cluster %s --idempotency-key %s`, which cannot make a second job."

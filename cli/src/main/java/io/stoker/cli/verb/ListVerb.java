@@ -86,7 +86,7 @@ public final class ListVerb<T> extends NamedVerb {
                 case REALM -> Options.text(spec, "REALM", "real or simulated.", "--realm");
             }
         }
-        Options.text(spec, "TEXT", "Only those with this text.", "--grep");
+        Options.text(spec, "TEXT", "Only items that contain this text.", "--grep");
         Options.outputAndServer(spec);
     }
 

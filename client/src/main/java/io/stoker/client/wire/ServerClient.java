@@ -406,11 +406,11 @@ public final class ServerClient {
     private ClientException uncertain(IOException broken) {
         return new ClientException(
                 Kind.UNAVAILABLE,
-                "%s did not answer: %s%n  It may have been done: look before you ask again.%s"
+                "%s did not answer: %s%n  The request may have succeeded: check before you repeat it.%s"
                         .formatted(
                                 server(),
                                 broken.getMessage(),
-                                maySpeakTls(broken) ? " If it speaks TLS, say https://" : ""));
+                                maySpeakTls(broken) ? " If it needs TLS, use https://" : ""));
     }
 
     private boolean maySpeakTls(IOException broken) {
@@ -441,7 +441,7 @@ public final class ServerClient {
                 ? new ClientException(
                         Kind.UNAVAILABLE,
                         message
-                                + "\n  If it speaks TLS, as it does where other machines reach it, say https://")
+                                + "\n  Controllers that other machines can reach need TLS: use https://")
                 : new ClientException(Kind.NO_CONTROLLER, message);
     }
 

@@ -65,7 +65,7 @@ public record ClusterPlan(
         if (settings.truth(Setting.INSECURE_LOOPBACK)
                 && settings.text(Setting.JOB_USER).equals(Confinement.SUBMITTER)) {
             throw CliFailure.usage(
-                    "jobUser: submitter needs tokens, because with insecureLoopback anybody can submit under any name; leave one of them out");
+                    "jobUser: submitter needs tokens, because with insecureLoopback any user can submit under any name; leave one of them out");
         }
     }
 }

@@ -302,7 +302,7 @@ public final class ClusterProcess implements AutoCloseable {
             controller.close();
             if (tried == MOST_TRIES) {
                 throw new IOException(
-                        "--join: the cluster let this controller in, and did not hear of it in time; can its controllers reach %s?"
+                        "--join: this controller was admitted, but the cluster timed out contacting it; can the other controllers reach %s?"
                                 .formatted(self.raft()));
             }
         }

@@ -63,7 +63,7 @@ public final class Newcomer {
             } catch (CliFailure refused) {
                 if (seat.isPresent() && refused.exitCode() == ExitCode.UNREACHABLE) {
                     LOG.warn(
-                            "--join: {}; going on with the controllers known here",
+                            "--join: {}; continuing with the known controllers",
                             refused.words());
                     return journal;
                 }
@@ -78,7 +78,7 @@ public final class Newcomer {
                 }
                 if (first) {
                     LOG.warn(
-                            "--join: {}; asking again for a while",
+                            "--join: {}; retrying",
                             refused.words().lines().findFirst().orElse(""));
                 }
             }

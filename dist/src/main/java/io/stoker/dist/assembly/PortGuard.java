@@ -71,9 +71,7 @@ final class PortGuard implements AutoCloseable {
             Address address = settings.address(port);
             if (!address.loopback() && !guards(settings, port)) {
                 throw CliFailure.usage(
-                        ("%s (%s): other machines can reach %s, and tls: off (%s) would let everybody listen"
-                                        + " and speak there.%n"
-                                        + "  Leave tls out, so that such ports speak TLS, or use 127.0.0.1.")
+                        ("%s (%s): other machines can reach %s, and tls: off (%s) would leave its traffic unencrypted and unauthenticated.%n  Leave tls out, so that such ports use TLS, or use 127.0.0.1.")
                                 .formatted(
                                         port.key(),
                                         settings.value(port).origin(),
@@ -119,8 +117,7 @@ final class PortGuard implements AutoCloseable {
                 && ports(settings).stream()
                         .noneMatch(port -> advertises(settings, settings.address(port)))) {
             throw CliFailure.usage(
-                    ("advertise (%s): nobody could reach %s, because every port listens on this machine"
-                                    + " alone.%n  Add --listen 0.0.0.0, or an address of this machine.")
+                    ("advertise (%s): other machines cannot reach %s, because every port listens on loopback only.%n  Add --listen 0.0.0.0, or an address of this machine.")
                             .formatted(
                                     settings.value(Setting.ADVERTISE).origin(),
                                     settings.text(Setting.ADVERTISE)));

@@ -105,7 +105,7 @@ public final class HostChecks {
         long mebibytes = memoryMib();
         if (mebibytes == 0) {
             return Check.note(
-                    "memory", "unknown", "Linux tells in /proc/meminfo; here it cannot be read");
+                    "memory", "unknown", "/proc/meminfo cannot be read");
         }
         String found = mebibytes + " MiB available";
         return mebibytes >= 1_024

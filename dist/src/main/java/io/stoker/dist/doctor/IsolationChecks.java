@@ -39,7 +39,7 @@ final class IsolationChecks {
             checks.add(
                     Check.ok(
                             "cgroups",
-                            "%s holds jobs to their limits of: %s"
+                            "%s enforces job limits for: %s"
                                     .formatted(isolation.driver(), isolation.words())));
             for (Held held : Held.values()) {
                 if (!isolation.held().contains(held)) {

@@ -57,7 +57,7 @@ class PortGuardTest {
     @CsvSource({
         "--public-url https://a.example --insecure-loopback, whoever reaches the proxy",
         "--public-url https://a.example/stoker, expected a URL without a path",
-        "--advertise 192.0.2.77, every port listens on this machine alone",
+        "--advertise 192.0.2.77, every port listens on loopback only",
         "--advertise a.example:8000, without a port",
         "--certificate-names a/b, expected a host name",
         "--policy-order fifo --policy-preemption priority, has no priorities"

@@ -264,10 +264,10 @@ class GatewayIT {
 
     @ParameterizedTest
     @CsvSource({
-        "gateway --gateway 0.0.0.0:0 --tls off, would let everybody listen",
+        "gateway --gateway 0.0.0.0:0 --tls off, would leave its traffic unencrypted",
         "gateway --gateway 0.0.0.0:0 --insecure-loopback, without a token",
         "up --gateway 0.0.0.0:0 --insecure-loopback, without a token",
-        "up --gateway 0.0.0.0:0 --tls off, would let everybody listen",
+        "up --gateway 0.0.0.0:0 --tls off, would leave its traffic unencrypted",
         "gateway --gateway 0.0.0.0:0, --gateway-certificate FILE",
         "gateway --gateway-certificate missing.pem, expected a PEM file",
         "gateway --gateway off, expected HOST:PORT"

@@ -257,7 +257,7 @@ class JoinIT {
         Shell.Ran ran =
                 shell().set("STOKER_SERVER", cluster.url().replace("https", "http")).run("jobs");
         assertThat(ran.code()).isEqualTo(ExitCode.UNREACHABLE);
-        assertThat(ran.err()).contains("say https://");
+        assertThat(ran.err()).contains("use https://");
     }
 
     @Test

@@ -58,7 +58,7 @@ class LeaderGoneTest {
 
         assertThat(second.asked()).isEmpty();
         assertThat(ran.code()).isEqualTo(ExitCode.UNREACHABLE);
-        assertThat(ran.err()).contains(first.url(), "may have been done");
+        assertThat(ran.err()).contains(first.url(), "may have succeeded");
     }
 
     @Test

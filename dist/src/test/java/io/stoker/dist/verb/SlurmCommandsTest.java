@@ -143,7 +143,7 @@ class SlurmCommandsTest {
         assertThat(Files.readSymbolicLink(folder.resolve("bin/sbatch"))).isEqualTo(launcher);
         assertThat(again.code()).isZero();
         assertThat(taken.code()).isEqualTo(ExitCode.CONFLICT);
-        assertThat(taken.err()).contains("squeue is there already");
+        assertThat(taken.err()).contains("squeue already exists");
         assertThat(folder.resolve("bin/squeue")).hasContent("the real one");
     }
 }

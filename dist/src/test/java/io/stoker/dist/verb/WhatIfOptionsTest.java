@@ -22,9 +22,9 @@ class WhatIfOptionsTest {
 
     @Test
     void saysWhatGoesTogether() {
-        refuses(ExitCode.USAGE, "say --add-nodes N too", "whatif", "--gpus", "8");
+        refuses(ExitCode.USAGE, "add --add-nodes N", "whatif", "--gpus", "8");
         refuses(ExitCode.USAGE, "name its --data-dir", "whatif", "--since", "2h");
-        refuses(ExitCode.USAGE, "say --load forecast or journal:DIR", "whatif", "--for", "2h");
+        refuses(ExitCode.USAGE, "--for needs --load forecast", "whatif", "--for", "2h");
     }
 
     @Test

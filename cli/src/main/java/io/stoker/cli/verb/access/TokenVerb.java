@@ -37,7 +37,7 @@ public final class TokenVerb {
         return Verb.group(
                 "token",
                 Verb.Group.CLUSTER,
-                "Let people and programs in: create, list, revoke and rotate tokens.",
+                "Create, list, revoke and rotate access tokens.",
                 List.of(
                         "stoker token create ada",
                         "stoker token create ci --queue research --expires 30d --note 'nightly runs'",
@@ -89,17 +89,17 @@ public final class TokenVerb {
     private static Verb createVerb() {
         return Verb.of(
                 "create",
-                "Make a token for somebody and print it, this once.",
+                "Create a token for a user. It is printed only once.",
                 List.of(
                         "stoker token create ada",
                         "stoker token create ada --role operator --queue research",
                         "stoker token create dashboard --role viewer --expires never > token"),
                 spec -> {
-                    Options.words(spec, "USER", "Whose name the holder's jobs bear.");
+                    Options.words(spec, "USER", "User that the token's jobs belong to.");
                     Options.text(
                             spec,
                             "ROLE",
-                            "viewer, submitter (default), operator or admin; each may do what those before it may.",
+                            "viewer, submitter (default), operator or admin; each role includes the ones before it.",
                             "--role");
                     Options.texts(
                             spec,
@@ -111,7 +111,7 @@ public final class TokenVerb {
                             "TIME",
                             "How long it lasts, such as 90d (default), or never.",
                             "--expires");
-                    Options.text(spec, "TEXT", "What it is for.", "--note");
+                    Options.text(spec, "TEXT", "Description of the token.", "--note");
                     Options.outputAndServer(spec);
                 },
                 TokenVerb::create);
@@ -144,7 +144,7 @@ public final class TokenVerb {
                                 made.user(),
                                 made.role(),
                                 made.expiresAt() == null ? "" : " until " + made.expiresAt()));
-        session.say("  Its holder puts it into ~/.config/stoker/token (mode 0600).");
+        session.say("  The user saves it in ~/.config/stoker/token (mode 0600).");
         return ExitCode.OK;
     }
 
@@ -175,7 +175,7 @@ public final class TokenVerb {
     private static Verb revokeVerb() {
         return Verb.of(
                 "revoke",
-                "Make tokens worthless, from the next request on.",
+                "Revoke tokens, with immediate effect.",
                 List.of("stoker token revoke 4f0c2a9e"),
                 spec -> {
                     Options.words(spec, "ID...", "Ids, as `stoker token list` shows them.");
@@ -224,7 +224,7 @@ public final class TokenVerb {
                         .orElseThrow(() ->
                                 new CliFailure(
                                         ExitCode.NOT_FOUND,
-                                        "%s takes everybody in; there is nothing to rotate"
+                                        "%s does not require a token; there is nothing to rotate"
                                                 .formatted(server)));
         NewToken made =
                 client.tokens()

@@ -19,7 +19,7 @@ public final class ExecVerb extends NamedVerb {
         super(
                 "exec",
                 Group.JOBS,
-                "Run a command or a shell in a running job, with its user, GPUs, limits and environment.",
+                "Run a command or a shell inside a running job.",
                 List.of(
                         "stoker exec 12",
                         "stoker exec 12 --rank 3 -- nvidia-smi",
@@ -34,10 +34,10 @@ public final class ExecVerb extends NamedVerb {
     @Override
     public void declare(CommandSpec spec) {
         Options.words(spec, "JOB", "A running job.");
-        Options.text(spec, "N", "The worker; default the first.", "--rank");
+        Options.text(spec, "N", "Rank of the worker; default the first.", "--rank");
         Options.flag(
                 spec,
-                "Give the command a terminal; a shell gets one at a terminal anyway.",
+                "Allocate a terminal; this is the default for an interactive shell.",
                 "--pty");
         Options.server(spec);
     }

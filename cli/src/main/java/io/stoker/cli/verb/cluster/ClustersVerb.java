@@ -51,13 +51,13 @@ public final class ClustersVerb {
                                 "stoker clusters add east https://east.example.org:8000 --token-file east.token --ca east.pem",
                                 "stoker token show | stoker clusters add local http://127.0.0.1:8000 --token-file - --default"),
                         spec -> {
-                            Options.words(spec, "NAME URL,...", "Its name, and its controllers.");
+                            Options.words(spec, "NAME URL,...", "Cluster name and controller URLs.");
                             Options.text(
                                     spec,
                                     "FILE",
-                                    "Its token; - reads standard input.",
+                                    "File with the cluster's token; - reads standard input.",
                                     "--token-file");
-                            Options.text(spec, "FILE", "The certificate of its authority.", "--ca");
+                            Options.text(spec, "FILE", "The cluster's CA certificate.", "--ca");
                             Options.flag(spec, "Make it the default.", "--default");
                         },
                         ClustersVerb::add),
@@ -79,7 +79,7 @@ public final class ClustersVerb {
                         List.of("stoker clusters default east", "stoker clusters default --none"),
                         spec -> {
                             Options.words(spec, "[NAME]", "The cluster.");
-                            Options.flag(spec, "Have no default.", "--none");
+                            Options.flag(spec, "Clear the default cluster.", "--none");
                         },
                         ClustersVerb::setDefault));
     }

@@ -27,7 +27,7 @@ public final class ControllersVerb extends NamedVerb {
         super(
                 "controllers",
                 Group.CLUSTER,
-                "List the controllers, which of them leads and how far each is, or remove one.",
+                "List controllers with their role and replication lag, or remove one.",
                 List.of("stoker controllers", "stoker controllers remove c3"));
     }
 
@@ -36,7 +36,7 @@ public final class ControllersVerb extends NamedVerb {
         Options.words(
                 spec,
                 "[remove NAME]",
-                "Remove this controller: the others go on without it, and it stops.");
+                "Remove this controller from the cluster and stop it.");
         Options.outputAndServer(spec);
     }
 

@@ -41,7 +41,7 @@ public final class DecommissionVerb extends NamedVerb {
                 "Return at once; the cluster removes each node when it is empty.",
                 "--no-wait");
         Options.flag(spec, "Undo it: the node takes work, or may register again.", "--cancel");
-        Options.text(spec, "TEXT", "Why, for everyone who looks at the node.", "--reason");
+        Options.text(spec, "TEXT", "Reason, shown with the node.", "--reason");
         Options.server(spec);
     }
 

@@ -32,7 +32,7 @@ public final class EventsVerb extends NamedVerb {
         super(
                 "events",
                 Group.NODES,
-                "Show what happened in the cluster; -f goes on.",
+                "Show cluster events; -f follows them.",
                 List.of(
                         "stoker events",
                         "stoker events -f",
@@ -42,9 +42,9 @@ public final class EventsVerb extends NamedVerb {
 
     @Override
     public void declare(CommandSpec spec) {
-        Options.flag(spec, "Go on as events happen.", "-f", "--follow");
-        Options.text(spec, "ID", "Only this job's.", "--job");
-        Options.text(spec, "NODE", "Only this node's.", "--node");
+        Options.flag(spec, "Follow new events.", "-f", "--follow");
+        Options.text(spec, "ID", "Only events of this job.", "--job");
+        Options.text(spec, "NODE", "Only events of this node.", "--node");
         Options.text(spec, "TYPE", "Only events of this type, such as JobStarted.", "--type");
         Options.text(spec, "N", "The newest N (default 50).", "--limit");
         Options.outputAndServer(spec);
@@ -83,7 +83,7 @@ public final class EventsVerb extends NamedVerb {
                 EventBatch batch = RecordJson.read(json, EventBatch.class);
                 long skipped = batch.skipped();
                 if (skipped > 0) {
-                    session.say("%d events came too fast and are left out".formatted(skipped));
+                    session.say("%d events were dropped because they came too fast".formatted(skipped));
                 }
                 if (format.forPeople()) {
                     batch.items().forEach(event -> print(event, session));

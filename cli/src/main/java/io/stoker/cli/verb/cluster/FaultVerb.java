@@ -73,9 +73,9 @@ public final class FaultVerb {
                     Options.text(
                             spec,
                             "TIME",
-                            "How long, such as 30s; default as the simulation draws it.",
+                            "Duration, such as 30s; random by default.",
                             "--for");
-                    Options.text(spec, "TEXT", "What to tell people.", "--message");
+                    Options.text(spec, "TEXT", "Message shown with the fault.", "--message");
                     Options.server(spec);
                 },
                 FaultVerb::inject);

@@ -17,7 +17,7 @@ public final class MarkLostVerb extends NamedVerb {
         super(
                 "mark-lost",
                 Group.NODES,
-                "Declare silent nodes dead, so that their jobs run elsewhere.",
+                "Mark unresponsive nodes as lost, so that their jobs restart elsewhere.",
                 List.of("stoker mark-lost n01"));
     }
 

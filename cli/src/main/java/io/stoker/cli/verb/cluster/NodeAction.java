@@ -26,7 +26,7 @@ public record NodeAction(boolean draining) implements Verb {
     @Override
     public String summary() {
         return draining
-                ? "Let nodes finish what they run and give them nothing new."
+                ? "Drain nodes: running jobs finish, and no new jobs start."
                 : "Let drained nodes take work again.";
     }
 
@@ -52,9 +52,9 @@ public record NodeAction(boolean draining) implements Verb {
             Options.text(
                     spec,
                     "TIME",
-                    "From then on; until then only jobs that end before start there.",
+                    "Drain at this time; until then, only jobs that end before it start there.",
                     "--at");
-            Options.text(spec, "TEXT", "Why, for everyone who looks at the node.", "--reason");
+            Options.text(spec, "TEXT", "Reason, shown with the node.", "--reason");
         }
         Options.server(spec);
     }

@@ -37,7 +37,7 @@ public final class PolicyVerb extends NamedVerb {
 
     @Override
     public void declare(CommandSpec spec) {
-        Options.words(spec, "KEY=VALUE...", "What to change; the rest stays as it is.");
+        Options.words(spec, "KEY=VALUE...", "Policies to change; the others are kept.");
         Options.outputAndServer(spec);
     }
 

@@ -53,7 +53,7 @@ public final class PoolVerb {
                 listVerb("list"),
                 Verb.of(
                         "create",
-                        "Create a pool. Its commands run on the leading controller.",
+                        "Create a pool. Its commands run on the leader.",
                         List.of(
                                 "stoker pool create gpu --min 0 --max 8 --resume /etc/stoker/up.sh --suspend /etc/stoker/down.sh"),
                         PoolVerb::settings,
@@ -75,7 +75,7 @@ public final class PoolVerb {
                         "Show one pool: its nodes, failures and decisions.",
                         List.of("stoker pool show gpu"),
                         spec -> {
-                            Options.words(spec, "POOL", "Its name.");
+                            Options.words(spec, "POOL", "Pool name.");
                             Options.outputAndServer(spec);
                         },
                         PoolVerb::show),
@@ -91,7 +91,7 @@ public final class PoolVerb {
     }
 
     private static void settings(CommandSpec spec) {
-        Options.words(spec, "POOL", "Its name.");
+        Options.words(spec, "POOL", "Pool name.");
         Options.text(spec, "N", "Nodes that are always up; default 0.", "--min");
         Options.text(spec, "N", "Maximum number of nodes.", "--max");
         Options.text(
@@ -99,21 +99,21 @@ public final class PoolVerb {
                 "CMD",
                 "Starts nodes. Gets a host list as $1 and the names in $STOKER_NODES.",
                 "--resume");
-        Options.text(spec, "CMD", "Stops nodes. Gets the same.", "--suspend");
+        Options.text(spec, "CMD", "Command that stops nodes. Gets the same arguments as --resume.", "--suspend");
         Options.text(spec, "HOSTLIST", "Names of the nodes; default POOL-[1-max].", "--nodes");
         Options.text(
                 spec,
                 "N",
                 "GPUs of a node. Without it, one node is resumed to find out.",
                 "--gpus");
-        Options.text(spec, "TYPE", "Their type.", "--gpu-type");
+        Options.text(spec, "TYPE", "GPU type.", "--gpu-type");
         Options.text(spec, "N", "Cores of a node.", "--cpus");
         Options.text(spec, "SIZE", "Memory of a node.", "--memory");
-        Options.text(spec, "TIME", "Suspend a node that was empty so long; default 5m.", "--idle");
+        Options.text(spec, "TIME", "Suspend a node after it has been idle this long; default 5m.", "--idle");
         Options.text(
                 spec,
                 "TIME",
-                "Suspend no node so long after the pool grew; default 5m.",
+                "Minimum time between growing the pool and suspending a node; default 5m.",
                 "--cooldown");
         Options.text(
                 spec, "TIME", "Time for a node to join or to stop; default 10m.", "--boot-timeout");

@@ -71,7 +71,7 @@ public final class PowerVerb {
         @Override
         public String summary() {
             return sets
-                    ? "Set the most that the GPUs of a domain may draw."
+                    ? "Set the maximum GPU power draw of a domain."
                     : "Lift the power budget of a domain.";
         }
 
@@ -123,7 +123,7 @@ public final class PowerVerb {
             if (format.forPeople()) {
                 session.out()
                         .printf(
-                                sets ? "%s may draw %s W%n" : "%s may draw what it likes%n",
+                                sets ? "%s may draw %s W%n" : "%s has no power budget%n",
                                 title(changed.value()),
                                 changed.value().watts());
             } else {
@@ -142,7 +142,7 @@ public final class PowerVerb {
     private static Verb showVerb() {
         return Verb.of(
                 "list",
-                "List power budgets and what their domains draw at most now.",
+                "List power budgets and the current peak draw of their domains.",
                 List.of("stoker power list", "stoker power list -o json"),
                 Options::outputAndServer,
                 PowerVerb::show);

@@ -26,20 +26,20 @@ final class QueueOptions {
 
     private static final List<Gpus> GPUS =
             List.of(
-                    new Gpus("--quota", 0, "GPUs it may count on, with those below it; or none."),
+                    new Gpus("--quota", 0, "Guaranteed GPUs, including child queues; or none."),
                     new Gpus(
                             "--borrow",
                             -1,
-                            "GPUs it may hold beyond its quota while others leave them idle; or any."),
+                            "Maximum idle GPUs it may borrow beyond its quota; or any."),
                     new Gpus(
                             "--lend",
                             -1,
-                            "GPUs of its quota that others may hold while it leaves them idle; or any."),
+                            "Maximum idle GPUs of its quota that other queues may borrow; or any."),
                     new Gpus(
                             "--max-gpus",
                             0,
-                            "GPUs its jobs may hold together; or none for no limit."),
-                    new Gpus("--max-gpus-per-user", 0, "The same for each user's jobs in it."));
+                            "Maximum GPUs in use by its jobs; or none."),
+                    new Gpus("--max-gpus-per-user", 0, "Maximum GPUs in use per user; or none."));
 
     private static final long MOST_JOBS = 1_000_000_000;
 
@@ -50,12 +50,12 @@ final class QueueOptions {
 
     static void declare(CommandSpec spec) {
         Options.text(
-                spec, "N", "Its share against the queues beside it, 1 to 1000000.", "--weight");
+                spec, "N", "Share relative to sibling queues, 1 to 1000000.", "--weight");
         for (Gpus each : GPUS) {
             Options.text(spec, "GPUS", each.description(), each.option());
         }
-        Options.text(spec, "N", "Its jobs that may hold a place at once; or none.", "--max-jobs");
-        Options.text(spec, "N", "The same for each user's jobs in it.", "--max-jobs-per-user");
+        Options.text(spec, "N", "Maximum running jobs; or none.", "--max-jobs");
+        Options.text(spec, "N", "Maximum running jobs per user; or none.", "--max-jobs-per-user");
         Options.text(
                 spec,
                 "HOURS/WINDOW",
@@ -69,20 +69,20 @@ final class QueueOptions {
         Options.text(
                 spec,
                 "SIZE",
-                "Memory its jobs may hold together, such as 2Ti; or none.",
+                "Maximum total memory of its jobs, such as 2Ti; or none.",
                 "--max-memory");
         Options.text(
                 spec,
                 "RATE",
-                "Network bandwidth its jobs may hold together, such as 400Gbps; or none.",
+                "Maximum total network bandwidth of its jobs, such as 400Gbps; or none.",
                 "--max-network");
         Options.text(
                 spec,
                 "SIZE",
-                "Scratch space and checkpoints of its jobs together; or none.",
+                "Maximum total scratch and checkpoint space of its jobs; or none.",
                 "--max-storage");
-        Options.text(spec, "NAME", "The order of its own jobs; or cluster.", "--order");
-        Options.text(spec, "NAME", "The placement of its jobs; or cluster.", "--place");
+        Options.text(spec, "NAME", "Ordering policy for its jobs; or cluster for the cluster's policy.", "--order");
+        Options.text(spec, "NAME", "Placement policy for its jobs; or cluster for the cluster's policy.", "--place");
         Options.flag(spec, "Let a quota or limit fall below what its jobs use now.", "--below-use");
     }
 

@@ -45,9 +45,9 @@ public final class QueueVerb {
                 listVerb("list"),
                 showVerb(),
                 new Put("create", "Create a queue."),
-                new Put("set", "Change a queue; what is not named stays as it is."),
-                change("pause", "Keep their jobs from starting.", Queues::pause, "paused"),
-                change("resume", "Let their jobs start again.", Queues::resume, "open"),
+                new Put("set", "Change a queue; other settings are kept."),
+                change("pause", "Pause queues: no new jobs start.", Queues::pause, "paused"),
+                change("resume", "Resume paused queues.", Queues::resume, "open"),
                 change(
                         "delete",
                         "Delete queues that no job and no schedule uses.",
@@ -59,7 +59,7 @@ public final class QueueVerb {
     public static Verb listVerb(String name) {
         return new ListVerb<>(
                 name,
-                "List queues and what waits in them.",
+                "List queues and their pending jobs.",
                 List.of("stoker queues", "stoker queues -o json"),
                 (client, filters, max) -> client.queues().list(filters, max),
                 _ -> QueueText.listing());
@@ -97,7 +97,7 @@ public final class QueueVerb {
 
         @Override
         public void declare(CommandSpec spec) {
-            Options.words(spec, "QUEUE", "Its name, a path such as research/vision.");
+            Options.words(spec, "QUEUE", "Queue name, a path such as research/vision.");
             QueueOptions.declare(spec);
             Options.outputAndServer(spec);
         }
@@ -140,10 +140,10 @@ public final class QueueVerb {
     private static Verb showVerb() {
         return Verb.of(
                 "show",
-                "Show one queue: what it is allowed, and what it holds.",
+                "Show one queue: its limits and usage.",
                 List.of("stoker queue show research/vision", "stoker queue show default -o yaml"),
                 spec -> {
-                    Options.words(spec, "QUEUE", "Its name.");
+                    Options.words(spec, "QUEUE", "Queue name.");
                     Options.outputAndServer(spec);
                 },
                 QueueVerb::show);

@@ -29,7 +29,7 @@ public final class ReservationVerb {
         return Verb.group(
                 "reservation",
                 Verb.Group.NODES,
-                "Keep nodes for a time: for users and queues, or for maintenance.",
+                "Reserve nodes for users, queues or maintenance.",
                 List.of(
                         "stoker reservation create demo --gpus 16 --start +2h --duration 1h --users ada",
                         "stoker reservation create fans --maintenance --rack r7 --start 22:00 --duration 4h",
@@ -67,19 +67,19 @@ public final class ReservationVerb {
     private static Verb createVerb() {
         return Verb.of(
                 "create",
-                "Keep nodes, a domain or so many GPUs from a time on.",
+                "Reserve nodes, a block, a rack or a number of GPUs.",
                 List.of(
                         "stoker reservation create demo --gpus 16 --start +2h --duration 1h",
                         "stoker reservation create weekly --block b1 --cron \"0 22 * * 6\" --duration 4h --maintenance"),
                 spec -> {
-                    Options.words(spec, "NAME", "Its name; jobs say it to run there.");
-                    Options.flag(spec, "Nothing runs there meanwhile.", "--maintenance");
+                    Options.words(spec, "NAME", "Reservation name, which jobs pass to --reservation.");
+                    Options.flag(spec, "Maintenance window: no jobs run on the nodes.", "--maintenance");
                     Options.text(spec, "TIME", "When it begins (default: now).", "--start");
                     Options.text(
                             spec, "SPAN", "How long it lasts (default: no end).", "--duration");
-                    Options.text(spec, "RULE", "It recurs: five cron fields.", "--cron");
+                    Options.text(spec, "RULE", "Repeat on this cron schedule (five fields).", "--cron");
                     Options.text(
-                            spec, "ZONE", "Whose clocks the rule means (default: UTC).", "--zone");
+                            spec, "ZONE", "Time zone of the cron schedule (default: UTC).", "--zone");
                     Options.text(
                             spec,
                             "NAMES",
@@ -87,10 +87,10 @@ public final class ReservationVerb {
                             "--nodes");
                     Options.text(spec, "NAME", "All nodes of a block.", "--block");
                     Options.text(spec, "NAME", "All nodes of a rack.", "--rack");
-                    Options.text(spec, "COUNT", "Whole nodes with so many GPUs.", "--gpus");
+                    Options.text(spec, "COUNT", "Reserve whole nodes with this many GPUs in total.", "--gpus");
                     Options.text(spec, "NAMES", "Queues that may use it, with commas.", "--queues");
                     Options.text(spec, "NAMES", "Users who may use it, with commas.", "--users");
-                    Options.text(spec, "TEXT", "One line for people.", "--note");
+                    Options.text(spec, "TEXT", "Description of the reservation.", "--note");
                     Options.server(spec);
                 },
                 ReservationVerb::create);
@@ -142,7 +142,7 @@ public final class ReservationVerb {
                 "Show one reservation: its time, its nodes and who may use it.",
                 List.of("stoker reservation show demo", "stoker reservation show demo -o yaml"),
                 spec -> {
-                    Options.words(spec, "NAME", "Its name.");
+                    Options.words(spec, "NAME", "Reservation name.");
                     Options.outputAndServer(spec);
                 },
                 ReservationVerb::show);
@@ -175,7 +175,7 @@ public final class ReservationVerb {
     private static Verb deleteVerb() {
         return Verb.of(
                 "delete",
-                "Give the nodes back; jobs on them run on.",
+                "Delete reservations; their running jobs continue.",
                 List.of("stoker reservation delete demo"),
                 spec -> {
                     Options.words(spec, "NAME...", "Names of reservations.");

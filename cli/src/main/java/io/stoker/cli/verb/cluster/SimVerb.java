@@ -27,7 +27,7 @@ public final class SimVerb {
         return Verb.group(
                 "sim",
                 Verb.Group.WHAT_IF,
-                "Steer the job generator of a running cluster.",
+                "Control the job generator of a running cluster.",
                 List.of(
                         "stoker sim rate 5",
                         "stoker sim preset \"High Load\"",
@@ -50,8 +50,8 @@ public final class SimVerb {
     private enum Kind {
         RATE("Set the rate in jobs a minute: 0 for none, or 0.1 to 50.", "stoker sim rate 5"),
         PRESET("Set the rate by name.", "stoker sim preset \"High Load\""),
-        PAUSE("Make no more jobs for now.", "stoker sim pause"),
-        RESUME("Make jobs again, at the rate before the pause.", "stoker sim resume"),
+        PAUSE("Pause the job generator.", "stoker sim pause"),
+        RESUME("Resume the job generator at its previous rate.", "stoker sim resume"),
         STATUS("Show the rate.", "stoker sim status");
 
         private final String summary;

@@ -24,7 +24,7 @@ public final class CheckpointVerb extends NamedVerb {
         super(
                 "checkpoint",
                 Group.JOBS,
-                "Ask a running job to save and go on, and wait until it has.",
+                "Ask a running job to save a checkpoint, and wait until it has.",
                 List.of("stoker checkpoint 12", "stoker checkpoint 12 --timeout 10m"));
     }
 

@@ -32,7 +32,7 @@ public final class DecisionVerb extends NamedVerb {
         super(
                 "decision",
                 Group.JOBS,
-                "Show a decision of the scheduler and what it was made from; without an id, the newest.",
+                "Show a scheduler decision and its inputs; without an id, list the newest.",
                 List.of(
                         "stoker decision 1234.5",
                         "stoker decision 1234",
@@ -157,8 +157,7 @@ public final class DecisionVerb extends NamedVerb {
         if (seen == null) {
             say(
                     session,
-                    "what it was made from is not known any more: only the controller that"
-                            + " decides remembers it, until it is started again");
+                    "its inputs are no longer available: only the controller that decided keeps them, until it restarts");
             return;
         }
         say(

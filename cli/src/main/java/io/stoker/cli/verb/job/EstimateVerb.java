@@ -22,7 +22,7 @@ public final class EstimateVerb extends NamedVerb {
         super(
                 "estimate",
                 Group.JOBS,
-                "Say when a job would start, and what would help; submits nothing.",
+                "Estimate when a job would start, without submitting it.",
                 List.of(
                         "stoker estimate job.yaml",
                         "stoker estimate --gpus 8 --workers 4 -- true"));

@@ -37,7 +37,7 @@ public final class ImportVerb extends NamedVerb {
         super(
                 "import",
                 Group.JOBS,
-                "Print a job file made of one for Slurm, SkyPilot, Kubernetes, TorchX or Ray.",
+                "Convert a Slurm, SkyPilot, Kubernetes, TorchX or Ray job to a job file.",
                 List.of(
                         "stoker import slurm train.sh > train.yaml",
                         "stoker import skypilot task.yaml",

@@ -22,7 +22,7 @@ public record JobAction(Kind kind) implements Verb {
     /// What can be done to a job.
     public enum Kind {
         CANCEL(
-                "Cancel jobs: their workers get TERM, then KILL after the grace.",
+                "Cancel jobs: workers get TERM, then KILL after the grace period.",
                 "cancelled",
                 true),
         HOLD("Keep waiting jobs from starting.", "held", false),
@@ -73,7 +73,7 @@ public record JobAction(Kind kind) implements Verb {
     public void declare(CommandSpec spec) {
         Options.words(spec, "JOB...", "Ids of jobs; job/12 is read as 12.");
         if (kind.hasReason) {
-            Options.text(spec, "TEXT", "Why, for the job's history.", "--reason");
+            Options.text(spec, "TEXT", "Reason, recorded in the job's history.", "--reason");
         }
         Options.outputAndServer(spec);
     }

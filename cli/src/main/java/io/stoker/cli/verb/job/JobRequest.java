@@ -52,7 +52,7 @@ public record JobRequest(
         Options.text(spec, "RATE", "Network per worker, such as 10Gbit.", "--bandwidth");
         Options.text(spec, "SIZE", "Local scratch space per worker.", "--scratch");
         Options.text(
-                spec, "WATTS", "What each GPU draws under this job, where you know.", "--power");
+                spec, "WATTS", "Expected power draw per GPU, if known.", "--power");
         Options.text(
                 spec,
                 "CLASS",
@@ -63,7 +63,7 @@ public record JobRequest(
         Options.text(spec, "NAME", "Run on the nodes of a reservation.", "--reservation");
         Options.text(spec, "TIME", "Time limit, such as 90s, 2h30m or 1-12:00:00.", "-t", "--time");
         Options.text(
-                spec, "TIME", "Begin at the earliest: +2h, tomorrow 06:00 or a time.", "--begin");
+                spec, "TIME", "Earliest start: +2h, tomorrow 06:00 or a time.", "--begin");
         Options.text(spec, "TIME", "Deadline: a time, or a span from now.", "--deadline");
         Options.text(
                 spec,
@@ -79,10 +79,10 @@ public record JobRequest(
         Options.text(
                 spec,
                 "TASKS",
-                "An array: indices and, behind %%, most tasks at once: 0-99%%8.",
+                "Job array: indices and, after %%, the maximum running tasks: 0-99%%8.",
                 "-a",
                 "--array");
-        Options.text(spec, "N", "How often failures of its own are retried.", "--retries");
+        Options.text(spec, "N", "Maximum retries after the job itself fails.", "--retries");
         Options.texts(
                 spec,
                 "NAME=VALUE",
@@ -101,7 +101,7 @@ public record JobRequest(
                 "--node-selector");
         Options.text(spec, "REALM", "real or simulated.", "--realm");
         Options.text(spec, "NAME", "Run in a container of this image.", "--image");
-        Options.text(spec, "DIR", "Where workers start.", "--workdir");
+        Options.text(spec, "DIR", "Working directory of the workers.", "--workdir");
         Options.text(spec, "DIR", "Send this folder to every worker, and start there.", "--upload");
         Options.text(
                 spec,

@@ -25,7 +25,7 @@ public final class JobsVerb extends NamedVerb {
         super(
                 "jobs",
                 Group.JOBS,
-                "List jobs that wait or run; -a shows finished ones too.",
+                "List pending and running jobs; -a includes finished ones.",
                 List.of(
                         "stoker jobs",
                         "stoker jobs --cluster all",
@@ -39,7 +39,7 @@ public final class JobsVerb extends NamedVerb {
         Options.flag(spec, "Finished jobs too.", "-a", "--all");
         Options.text(spec, "STATES", "Only these states, such as RUNNING,PENDING.", "--state");
         Options.text(spec, "QUEUE", "Only this queue.", "-q", "--queue");
-        Options.text(spec, "USER", "Only this user's.", "-u", "--user");
+        Options.text(spec, "USER", "Only jobs of this user.", "-u", "--user");
         Options.text(spec, "REALM", "real or simulated.", "--realm");
         Options.text(
                 spec,

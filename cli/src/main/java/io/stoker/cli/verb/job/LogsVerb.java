@@ -24,7 +24,7 @@ public final class LogsVerb extends NamedVerb {
         super(
                 "logs",
                 Group.JOBS,
-                "Show what a job's workers wrote.",
+                "Show a job's output.",
                 List.of(
                         "stoker logs 12",
                         "stoker logs 12 -f",
@@ -36,7 +36,7 @@ public final class LogsVerb extends NamedVerb {
     @Override
     public void declare(CommandSpec spec) {
         Options.words(spec, "JOB", "The job's id.");
-        Options.flag(spec, "Go on until the job has ended.", "-f", "--follow");
+        Options.flag(spec, "Follow the output until the job ends.", "-f", "--follow");
         Options.text(spec, "N", "Only these ranks, such as 3 or 0-7,12; default all.", "--rank");
         Options.text(spec, "LINES", "Only the last lines of each rank.", "--tail");
         Options.text(
@@ -47,7 +47,7 @@ public final class LogsVerb extends NamedVerb {
         Options.text(
                 spec,
                 "PATTERN",
-                "Only lines with this regular expression in their first 4,096 characters. They are searched where they lie.",
+                "Only lines that match this regular expression in their first 4,096 characters. The search runs on the nodes.",
                 "--grep");
         Options.flag(spec, "Show when each line was printed.", "-t", "--times");
         Options.text(spec, "N", "An earlier attempt; default the newest.", "--attempt");

@@ -57,7 +57,7 @@ final class OutlookText {
             return "\nDeadline %s at risk: %s"
                     .formatted(
                             due,
-                            ends.isEmpty() ? "no place is foreseen" : "expected end by " + ends);
+                            ends.isEmpty() ? "no start is forecast" : "expected end by " + ends);
         }
         return deadline.answer().equals("guaranteed")
                 ? "\nDeadline %s guaranteed: starts by %s, ends by %s"

@@ -49,17 +49,17 @@ public final class ScheduleVerb {
                 showVerb(),
                 change(
                         "pause",
-                        "Let due times pass without a run.",
+                        "Pause schedules: due runs are skipped.",
                         Schedules::pause,
                         _ -> "paused"),
                 change(
                         "resume",
-                        "Run again from the next due time on.",
+                        "Resume schedules from their next due time.",
                         Schedules::resume,
                         one -> "runs again. " + nextTimes(one)),
                 change(
                         "delete",
-                        "Forget schedules; their jobs stay.",
+                        "Delete schedules; their jobs are kept.",
                         Schedules::delete,
                         _ -> "deleted"));
     }
@@ -77,7 +77,7 @@ public final class ScheduleVerb {
                 "Show one schedule: its rule, next times and last runs.",
                 List.of("stoker schedule show nightly", "stoker schedule show nightly -o yaml"),
                 spec -> {
-                    Options.words(spec, "SCHEDULE", "Its name.");
+                    Options.words(spec, "SCHEDULE", "Schedule name.");
                     Options.outputAndServer(spec);
                 },
                 ScheduleVerb::show);

@@ -57,7 +57,7 @@ public final class ServiceVerb {
                 listVerb("list"),
                 Verb.of(
                         "show",
-                        "Show one service: its replicas, and why it has so many.",
+                        "Show one service: its replicas and scaling decisions.",
                         List.of("stoker service show chat", "stoker service show chat -o yaml"),
                         ServiceVerb::oneService,
                         ServiceVerb::show),
@@ -72,7 +72,7 @@ public final class ServiceVerb {
                         "Wait until a service's rollout is complete; fail if it is stopped.",
                         List.of("stoker service wait chat --timeout 10m"),
                         spec -> {
-                            Options.words(spec, NAME, "Its name.");
+                            Options.words(spec, NAME, "Service name.");
                             Options.text(
                                     spec, "TIME", "Fail after this time; default 1h.", "--timeout");
                             Options.server(spec);
@@ -93,11 +93,11 @@ public final class ServiceVerb {
                                 "stoker service rollback chat",
                                 "stoker service rollback chat --to 2"),
                         spec -> {
-                            Options.words(spec, NAME, "Its name.");
+                            Options.words(spec, NAME, "Service name.");
                             Options.text(
                                     spec,
                                     "REVISION",
-                                    "Default: the one before the present.",
+                                    "Revision; default the previous one.",
                                     "--to");
                             Options.outputAndServer(spec);
                         },
@@ -114,12 +114,12 @@ public final class ServiceVerb {
     }
 
     private static void oneService(CommandSpec spec) {
-        Options.words(spec, NAME, "Its name.");
+        Options.words(spec, NAME, "Service name.");
         Options.outputAndServer(spec);
     }
 
     private static void scaleOptions(CommandSpec spec) {
-        Options.words(spec, NAME + " [N]", "Its name, and a fixed number of replicas.");
+        Options.words(spec, NAME + " [N]", "Service name, and a fixed number of replicas.");
         Options.text(spec, "N", "The same as N.", "--replicas");
         Options.text(spec, "N", "Minimum number of replicas.", "--min");
         Options.text(spec, "N", "Maximum number of replicas.", "--max");

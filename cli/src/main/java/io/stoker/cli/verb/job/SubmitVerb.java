@@ -68,10 +68,10 @@ public final class SubmitVerb extends NamedVerb {
                 "[FILE]",
                 "A job file (YAML or JSON), or a script that begins with #!, with its arguments; - reads standard input.");
         JobRequest.declare(spec);
-        Options.flag(spec, "Wait for its end; exit with its code.", "-W", "--wait");
+        Options.flag(spec, "Wait until the job ends; exit with its code.", "-W", "--wait");
         Options.flag(spec, "Follow its logs until its end; exit with its code.", "-f", "--follow");
-        Options.flag(spec, "Print the id alone.", "--parsable");
-        Options.flag(spec, "Check it, submit nothing.", "--dry-run");
+        Options.flag(spec, "Print only the job id.", "--parsable");
+        Options.flag(spec, "Validate the job without submitting it.", "--dry-run");
         Options.flag(
                 spec,
                 "Print the job file that a script becomes, and what became of its options.",
@@ -81,7 +81,7 @@ public final class SubmitVerb extends NamedVerb {
                 "Leave out options of a script that are unknown or not supported.",
                 "--lenient");
         Options.text(
-                spec, "KEY", "Submitting twice with one key makes one job.", "--idempotency-key");
+                spec, "KEY", "Repeated submissions with the same key create only one job.", "--idempotency-key");
         Options.outputAndServer(spec);
         ClusterOption.declareTimeout(spec, "any");
     }

@@ -23,14 +23,14 @@ public final class WhyVerb extends NamedVerb {
         super(
                 "why",
                 Group.JOBS,
-                "Say why a job waits, or where it stands.",
+                "Explain why a job is pending, or show its state.",
                 List.of("stoker why 12", "stoker why 12 --priority", "stoker why 12 -o json"));
     }
 
     @Override
     public void declare(CommandSpec spec) {
         Options.words(spec, "JOB", "The job's id.");
-        Options.flag(spec, "Show what its priority is made of, and its place.", "--priority");
+        Options.flag(spec, "Show the job's priority factors and queue position.", "--priority");
         Options.outputAndServer(spec);
     }
 

@@ -40,7 +40,7 @@ public final class ConfigVerb {
     private static Verb viewVerb() {
         return Verb.of(
                 "view",
-                "Print every setting: flag, STOKER_* variable, --config FILE, ./stoker.yaml, your file, built-in.",
+                "Print every setting. Precedence: flag, STOKER_* variable, --config FILE, ./stoker.yaml, user file, default.",
                 List.of(
                         "stoker config view",
                         "stoker config view --origin",

@@ -26,7 +26,7 @@ public final class VersionVerb extends NamedVerb {
 
     @Override
     public void declare(CommandSpec spec) {
-        Options.flag(spec, "Ask no controller.", "--client");
+        Options.flag(spec, "Do not contact a controller.", "--client");
         Options.server(spec);
     }
 

@@ -104,7 +104,7 @@ public final class PriceVerb {
         Options.text(
                 spec,
                 "OFFSET",
-                "Of the hours of the day, such as +01:00; default this machine's now.",
+                "UTC offset for hourly prices, such as +01:00; default this machine's current offset.",
                 "--utc-offset");
         declareFrom(spec);
     }

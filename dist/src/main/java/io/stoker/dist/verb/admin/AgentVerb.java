@@ -34,7 +34,7 @@ public final class AgentVerb extends NamedVerb {
         Options.text(
                 spec,
                 "TOKEN",
-                "Join a cluster first, with what `stoker certs join` printed on a controller. Once is enough.",
+                "Join a cluster with the token from `stoker certs join`. Needed only once.",
                 "--join");
         Options.flag(
                 spec, "Exit after joining, so that a service can run the agent.", "--join-only");
@@ -119,7 +119,7 @@ public final class AgentVerb extends NamedVerb {
                 .ifPresent(warning -> session.out().println("  warning     " + warning));
         session.out()
                 .println(
-                        "  stop        Ctrl-C; workers go on for 15 minutes, and the next agent adopts them");
+                        "  stop        Ctrl-C; workers keep running for 15 minutes, and the next agent adopts them");
         session.out().flush();
         return Lifetime.last(new CompletableFuture<>(), agent, "stopped", session);
     }

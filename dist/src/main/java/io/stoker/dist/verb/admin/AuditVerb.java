@@ -29,7 +29,7 @@ public final class AuditVerb {
         return Verb.group(
                 "audit",
                 Verb.Group.CLUSTER,
-                "Show who changed what or was refused, and check that the log of it is whole.",
+                "Show and verify the audit log of changes and denied requests.",
                 List.of("stoker audit show", "stoker audit verify"),
                 AuditVerb::verbs);
     }
@@ -44,7 +44,7 @@ public final class AuditVerb {
                 "Show the newest entries of a controller's audit log.",
                 List.of("stoker audit show", "stoker audit show --limit 1000 -o json"),
                 spec -> {
-                    Options.text(spec, "N", "Most entries, 1 to 10000. Default 100.", "--limit");
+                    Options.text(spec, "N", "Maximum entries, 1 to 10000. Default 100.", "--limit");
                     Options.outputAndServer(spec);
                 },
                 AuditVerb::show);
@@ -63,13 +63,13 @@ public final class AuditVerb {
     private static Verb verifyVerb() {
         return Verb.of(
                 "verify",
-                "Look whether a line of the audit log was changed, removed or moved.",
+                "Check that no line of the audit log was changed, removed or moved.",
                 List.of("stoker audit verify", "stoker audit verify /var/lib/stoker"),
                 spec ->
                         Options.words(
                                 spec,
                                 "[DIR]",
-                                "The controller's data directory. Default the usual one."),
+                                "The controller's data directory. Default the dataDir setting."),
                 AuditVerb::verify);
     }
 
@@ -88,7 +88,7 @@ public final class AuditVerb {
         if (!found.damage().isEmpty()) {
             throw new CliFailure(
                     ExitCode.FAILURE,
-                    "%s%n  %d lines before it are whole".formatted(found.damage(), found.lines()));
+                    "%s%n  %d lines before it are intact".formatted(found.damage(), found.lines()));
         }
         session.out().printf("%d lines, whole; the last is %s%n", found.lines(), found.last());
         return ExitCode.OK;

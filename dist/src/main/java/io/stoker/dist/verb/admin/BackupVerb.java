@@ -38,7 +38,7 @@ public final class BackupVerb extends NamedVerb {
         super(
                 "backup",
                 Group.CLUSTER,
-                "Save the cluster's state, history, uploads and audit log into a file, while it runs or from a stopped controller.",
+                "Back up the cluster's state, history, uploads and audit log to a file.",
                 List.of(
                         "stoker backup cluster.backup",
                         "stoker backup cluster.backup --data-dir ~/.local/share/stoker   # of a stopped controller"));
@@ -69,7 +69,7 @@ public final class BackupVerb extends NamedVerb {
         Path file = session.path(arguments.only("file"));
         if (Files.exists(file)) {
             throw CliFailure.usage(
-                    "%s: there is such a file already; choose another name or remove it"
+                    "%s: the file already exists; choose another name or remove it"
                             .formatted(file));
         }
         Path folder = file.toAbsolutePath().getParent();
@@ -123,7 +123,7 @@ public final class BackupVerb extends NamedVerb {
         if (!replay.same()) {
             throw new CliFailure(
                     ExitCode.FAILURE,
-                    "the journal in %s does not lead to the states that it notes; `stoker replay %s` says where"
+                    "the journal in %s does not replay to its recorded states; `stoker replay %s` shows where"
                             .formatted(data, data));
         }
         StateImage image = replay.state().image();

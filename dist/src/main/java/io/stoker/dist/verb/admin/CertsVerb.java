@@ -50,7 +50,7 @@ public final class CertsVerb {
         return Verb.group(
                 "certs",
                 Verb.Group.CLUSTER,
-                "Let machines join, list their certificates, take them back.",
+                "Join machines to the cluster; list, renew and revoke certificates.",
                 List.of(
                         "stoker certs join",
                         "stoker certs list",
@@ -70,22 +70,22 @@ public final class CertsVerb {
     /// What can be done with certificates.
     private enum Word {
         JOIN(
-                "Print the one line that makes a new machine a member. It works once.",
+                "Print a single-use command that joins a new machine to the cluster.",
                 List.of(
                         "stoker certs join",
                         "stoker certs join --name n02 --valid 10m",
                         "stoker certs join --controller")),
         LIST(
-                "List whom this controller gave certificates, and until when they count.",
+                "List the certificates that this controller issued, and when they expire.",
                 List.of("stoker certs list", "stoker certs list -o json")),
         REVOKE(
-                "Take a member's certificates back: it is out within seconds.",
+                "Revoke a member's certificates; it loses access within seconds.",
                 List.of("stoker certs revoke n02", "stoker certs revoke --controller c3")),
         RENEW(
-                "Give this controller a new key and certificate now. It does so itself in time.",
+                "Renew this controller's key and certificate now. Renewal is otherwise automatic.",
                 List.of("stoker certs renew")),
         EXPORT_CA(
-                "Print the certificate by which browsers and curl know this cluster.",
+                "Print the cluster's CA certificate, for browsers and curl.",
                 List.of("stoker certs export-ca > ca.pem"));
 
         private final String summary;
@@ -127,15 +127,15 @@ public final class CertsVerb {
                     Options.text(
                             spec,
                             "NAME",
-                            "The name that the machine shall have. Who had it before is out.",
+                            "Name of the new machine. A previous holder of the name loses access.",
                             "--name");
-                    Options.text(spec, "TIME", "How long the line works. Default 1h.", "--valid");
+                    Options.text(spec, "TIME", "How long the command is valid. Default 1h.", "--valid");
                     Options.text(
                             spec,
                             "HOST:PORT",
-                            "Where the machine reaches this controller's agents' port.",
+                            "Address of this controller's agent port, as the new machine reaches it.",
                             "--address");
-                    Options.flag(spec, "For one more controller, not a node.", "--controller");
+                    Options.flag(spec, "Join a controller instead of a node.", "--controller");
                 }
                 case LIST -> Options.output(spec);
                 case REVOKE -> {
@@ -169,23 +169,23 @@ public final class CertsVerb {
                 case REVOKE -> {
                     Holder holder = new Holder(kind(arguments), arguments.only("the node's name"));
                     authority.revoke(holder);
-                    session.out().println("revoked what " + holder + " had");
+                    session.out().println("revoked the certificates of " + holder);
                     if (authority.issued().stream()
                             .noneMatch(one -> Holder.of(one).filter(holder::equals).isPresent())) {
                         session.say(
-                                "  This controller never gave %s a certificate: look whether the name is right."
+                                "  This controller never issued a certificate to %s: check the name."
                                         .formatted(holder));
                     }
                     if (holder.kind() == Holder.Kind.CONTROLLER) {
                         session.say(
-                                "  Connections that it has open go on until it leaves the cluster: `stoker controllers remove %s`."
+                                "  Its open connections stay open until it leaves the cluster: `stoker controllers remove %s`."
                                         .formatted(holder.name()));
                     }
                 }
                 case RENEW ->
                         session.out()
                                 .println(
-                                        "renewed; the new certificate counts until "
+                                        "renewed; the new certificate is valid until "
                                                 + Doorkeeper.renew(data).getNotAfter().toInstant());
                 case EXPORT_CA -> session.out().print(Authority.pem(authority.certificate()));
             }

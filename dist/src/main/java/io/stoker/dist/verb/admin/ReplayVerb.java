@@ -25,7 +25,7 @@ public final class ReplayVerb extends NamedVerb {
         super(
                 "replay",
                 Group.DEVELOPMENT,
-                "Apply a stopped controller's journal again, and compare the state at each snapshot.",
+                "Replay a stopped controller's journal and verify each snapshot.",
                 List.of("stoker replay ~/.local/share/stoker", "stoker replay backup -o json"));
     }
 
@@ -86,8 +86,7 @@ public final class ReplayVerb extends NamedVerb {
         if (replay.compared().isEmpty()) {
             session.out()
                     .println(
-                            "          nothing to compare with: no snapshot lies behind, and no controller"
-                                    + " stopped in order");
+                            "          nothing to compare with: there is no later snapshot, and no controller shut down cleanly");
         }
         session.out().println("state     " + replay.stateHash());
     }

@@ -44,14 +44,14 @@ public record UpVerb(Kind kind) implements Verb {
                         "stoker up --gpus 8",
                         "stoker up --http 127.0.0.1:9000 --data-dir /var/lib/stoker")),
         DEMO(
-                "Watch a cluster at work: 8 simulated nodes that fail, and jobs that keep coming.",
+                "Run a demo cluster: 8 simulated nodes with failures and a stream of jobs.",
                 List.of(
                         "stoker demo",
                         "stoker demo --real",
                         "stoker demo --nodes 512 --gpu-type B200 --speed 5",
                         "stoker demo --http 127.0.0.1:9000")),
         CONTROLLER(
-                "Run a controller, the first or one more; agents connect to it.",
+                "Run a controller; agents connect to it.",
                 List.of(
                         "stoker controller",
                         "stoker controller --listen 10.0.0.1 --data-dir /var/lib/stoker",
@@ -182,7 +182,7 @@ public record UpVerb(Kind kind) implements Verb {
             Options.text(
                     spec,
                     "URL",
-                    "Come into the cluster of the controller at URL, instead of beginning one. On another machine, give what `stoker certs join --controller` printed.",
+                    "Join the cluster of the controller at URL instead of creating one. On another machine, pass the token from `stoker certs join --controller`.",
                     "--join");
         }
     }

@@ -32,7 +32,7 @@ public final class ProfileVerb extends NamedVerb {
         super(
                 "profile",
                 Group.JOBS,
-                "Show a job's time by phase and operator, its bottleneck, and what a failure would cost.",
+                "Show a job's time by phase and operator, and its bottleneck.",
                 List.of(
                         "stoker profile 12",
                         "stoker profile 12 --trace rank0.pt.trace.json",

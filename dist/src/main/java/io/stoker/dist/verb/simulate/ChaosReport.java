@@ -37,7 +37,7 @@ record ChaosReport(Tally tally, List<BugBank.Found> bank) {
             session.out()
                     .printf(
                             Locale.ROOT,
-                            "%d trials with %d faults and wishes: %d violations%n%.1f trials per CPU second, digest %s%n",
+                            "%d trials with %d faults and requests: %d violations%n%.1f trials per CPU second, digest %s%n",
                             tally.seeds(),
                             tally.steps(),
                             tally.violations().size(),

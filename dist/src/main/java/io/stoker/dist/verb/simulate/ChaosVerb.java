@@ -38,7 +38,7 @@ public final class ChaosVerb extends NamedVerb {
         super(
                 "chaos",
                 Group.DEVELOPMENT,
-                "Run the cluster's own code through seeded faults and mixes of features, and check what it promises.",
+                "Test the cluster's code under seeded faults, and check its invariants.",
                 List.of(
                         "stoker chaos --seeds 1..100",
                         "stoker chaos --seed 17",
@@ -49,10 +49,10 @@ public final class ChaosVerb extends NamedVerb {
 
     @Override
     public void declare(CommandSpec spec) {
-        Options.text(spec, "A..B", "Which trials; 1..100 if nothing is said.", "--seeds");
-        Options.text(spec, "N", "One trial again, with what happened last in it.", "--seed");
+        Options.text(spec, "A..B", "Seeds of the trials; default 1..100.", "--seeds");
+        Options.text(spec, "N", "Repeat one trial and show its last events.", "--seed");
         Options.text(
-                spec, "N", "Trials at a time; all processors if nothing is said.", "--threads");
+                spec, "N", "Parallel trials; default the number of processors.", "--threads");
         Options.flag(
                 spec,
                 "Plant known bugs, one after the other, and see whether trials find them.",
@@ -69,7 +69,7 @@ public final class ChaosVerb extends NamedVerb {
                 "With --seed or --script: the whole script and its events, not shrunk.",
                 "--trace");
         Options.output(spec);
-        Options.flag(spec, "No progress.", "-q", "--quiet");
+        Options.flag(spec, "Do not show progress.", "-q", "--quiet");
     }
 
     @Override
@@ -142,7 +142,7 @@ public final class ChaosVerb extends NamedVerb {
             new ChaosReport(tally, bank).print(format, session);
             session.out().flush();
             if (interruption.asked()) {
-                session.say("interrupted: this is what was done until then");
+                session.say("interrupted: results are partial");
                 return ExitCode.INTERRUPTED;
             }
             boolean good =
@@ -210,7 +210,7 @@ public final class ChaosVerb extends NamedVerb {
                             verdict.digest());
             return ExitCode.OK;
         }
-        session.say("trial %d breaks a promise; looking for the least that does".formatted(seed));
+        session.say("trial %d violates an invariant; searching for a minimal case".formatted(seed));
         Trial least = Shrinking.of(trial, verdict);
         ArrayDeque<String> lines = new ArrayDeque<>();
         Verdict again =

@@ -46,7 +46,7 @@ public final class CompareVerb extends NamedVerb {
         super(
                 "compare",
                 Group.WHAT_IF,
-                "Run an experiment under several settings and seeds; one table with 95 % intervals.",
+                "Compare an experiment across settings and seeds, with 95 % intervals.",
                 List.of(
                         "stoker compare experiment.yaml --vary order=fifo,priority --seeds 1..10",
                         "stoker compare experiment.yaml --vary place=best-fit,spread --vary workload.inflate=1,1.3",
@@ -59,8 +59,8 @@ public final class CompareVerb extends NamedVerb {
         Options.texts(spec, "KEY=A,B", "Values to try; several make a grid.", "--vary");
         Options.text(spec, "A..B", "Seeds, such as 1..10 or 1,5,9 (default 1..5).", "--seeds");
         Options.texts(spec, "KEY=VALUE", "Change one key of every run.", "--set");
-        Options.texts(spec, "NAME", "Measures to show, by their names in the JSON.", "--measure");
-        Options.text(spec, "N", "Runs at one time (default: the cores).", "--threads");
+        Options.texts(spec, "NAME", "Metrics to show, by their names in the JSON.", "--measure");
+        Options.text(spec, "N", "Parallel runs (default: the number of cores).", "--threads");
         Options.output(spec);
     }
 
@@ -97,7 +97,7 @@ public final class CompareVerb extends NamedVerb {
                 session.rawErr().print("\r\u001b[K");
             }
             if (interruption.asked()) {
-                session.say("note: interrupted: these are the runs that had ended by then");
+                session.say("note: interrupted: only finished runs are shown");
                 if (rows.isEmpty()) {
                     return ExitCode.INTERRUPTED;
                 }

@@ -41,7 +41,7 @@ public final class LearnVerb extends NamedVerb {
     @Override
     public void declare(CommandSpec spec) {
         Options.words(spec, "FILE...", "The experiment (YAML); several take turns.");
-        Options.text(spec, "FILE", "Where the weights go.", "--out");
+        Options.text(spec, "FILE", "Output file for the weights.", "--out");
         Options.texts(spec, "KEY=VALUE", "Change one key of every experiment.", "--set");
         Options.text(
                 spec, "N", "Runs of up to 1,500 jobs to learn from (default 1000).", "--episodes");
@@ -50,7 +50,7 @@ public final class LearnVerb extends NamedVerb {
         Options.text(
                 spec,
                 "N",
-                "Runs at one time (default: the cores); the weights do not depend on it.",
+                "Parallel runs (default: the number of cores); does not affect the weights.",
                 "--threads");
     }
 
@@ -104,7 +104,7 @@ public final class LearnVerb extends NamedVerb {
                         arguments
                                 .text("--out")
                                 .orElseThrow(() ->
-                                        CliFailure.usage("say where the weights go: --out FILE")));
+                                        CliFailure.usage("expected --out FILE for the weights")));
         Path folder = out.toAbsolutePath().getParent();
         if (folder == null
                 || !Files.isDirectory(folder)

@@ -86,9 +86,9 @@ public final class SimulateVerb extends NamedVerb {
         Options.text(
                 spec,
                 "TIME",
-                "Keep the run itself in --out so often (wall clock), such as 5m.",
+                "Save the simulation to --out at this wall-clock interval, such as 5m.",
                 "--checkpoint-every");
-        Options.flag(spec, "Go on with the run in --out that was interrupted.", "--resume");
+        Options.flag(spec, "Resume the interrupted run in --out.", "--resume");
         Options.output(spec);
         Options.flag(spec, "No progress bar.", "-q", "--quiet");
     }
@@ -129,7 +129,7 @@ public final class SimulateVerb extends NamedVerb {
         Optional<String> every = arguments.text("--checkpoint-every");
         if ((every.isPresent() || arguments.has("--resume")) && !arguments.has("--out")) {
             throw CliFailure.usage(
-                    "--checkpoint-every and --resume keep a run in a folder: say --out DIR too");
+                    "--checkpoint-every and --resume need --out DIR");
         }
         try {
             long millis = every.map(Spans::millis).orElse(0L);

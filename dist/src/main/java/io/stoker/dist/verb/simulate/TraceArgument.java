@@ -39,7 +39,7 @@ record TraceArgument(String name, TraceSource source, int gpusPerNode, String gp
         Options.text(
                 spec,
                 "FORMAT",
-                "What the file is, where its first line does not tell: "
+                "File format, if it cannot be detected: "
                         + String.join(", ", TraceFormat.words())
                         + ".",
                 "--from");

@@ -31,7 +31,7 @@ final class TraceFit extends NamedVerb {
         super(
                 "fit",
                 Group.WHAT_IF,
-                "Write an experiment that draws jobs like those of a trace, and say how near they come.",
+                "Write an experiment that generates jobs like those of a trace, and report the fit.",
                 List.of(
                         "stoker trace fit slurm.txt --out like-slurm.yaml",
                         "stoker simulate like-slurm.yaml --set workload.jobs=100000 --seed 7"));

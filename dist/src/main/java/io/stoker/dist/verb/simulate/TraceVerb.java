@@ -12,7 +12,7 @@ public final class TraceVerb {
         return Verb.group(
                 "trace",
                 Verb.Group.WHAT_IF,
-                "Look at recorded jobs, convert them, and make up more like them.",
+                "Inspect and convert job traces, and fit workloads to them.",
                 List.of(
                         "stoker trace inspect slurm.txt --html trace.html",
                         "stoker trace convert slurm.txt --out jobs.csv",

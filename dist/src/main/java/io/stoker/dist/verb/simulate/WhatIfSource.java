@@ -52,7 +52,7 @@ record WhatIfSource(Outset outset, String load) {
             return since(data.get(), span(arguments, "--since").orElse(DAY_MILLIS));
         }
         if (load.equals("none") && arguments.has("--for")) {
-            throw CliFailure.usage("--for: nothing comes; say --load forecast or journal:DIR too");
+            throw CliFailure.usage("--for needs --load forecast or --load journal:DIR");
         }
         StateImage image = data.map(WhatIfSource::last).orElseGet(() -> live(arguments, session));
         // A live cluster has gone on since its last command.

@@ -167,7 +167,7 @@ record WhatIfTable(WhatIfSource source, List<Long> jobs, Outlook asItIs, List<Ou
         notes.add(basis());
         notes.add("jobs to come: " + source.load());
         if (changed.stream().anyMatch(each -> !byChance(each).isEmpty())) {
-            notes.add("~ chance may be all of this difference: other draws could turn it round");
+            notes.add("~ this difference may be due to chance: other seeds could reverse it");
         }
         if (asItIs.cutShort() || changed.stream().anyMatch(Outlook::cutShort)) {
             notes.add(

@@ -33,7 +33,7 @@ public final class WhatIfVerb extends NamedVerb {
         super(
                 "whatif",
                 Group.WHAT_IF,
-                "Run a copy of the cluster ahead, as it is and with something changed; compare.",
+                "Simulate the current cluster with and without a change, and compare.",
                 List.of(
                         "stoker whatif --set order=fair --set backfill=easy",
                         "stoker whatif --add-nodes 16 --gpus 8 --type H100 --load forecast --job 12",
@@ -49,10 +49,10 @@ public final class WhatIfVerb extends NamedVerb {
                 "KEY=VALUE,...",
                 "Other policies, as `stoker policy` has them; with commas they change together.",
                 "--set");
-        Options.text(spec, "N", "So many nodes more.", "--add-nodes");
+        Options.text(spec, "N", "Number of nodes to add.", "--add-nodes");
         Options.text(
                 spec, "N", "GPUs of each new node (default: like one that is there).", "--gpus");
-        Options.text(spec, "NAME", "Their type, such as H100.", "--type");
+        Options.text(spec, "NAME", "GPU type of the new nodes, such as H100.", "--type");
         Options.texts(
                 spec,
                 "NODE",
@@ -62,18 +62,18 @@ public final class WhatIfVerb extends NamedVerb {
         Options.texts(spec, "TYPE=DOLLARS", "Another price of a GPU-hour.", "--price");
         Options.text(
                 spec, "N", "Nodes fail N times as often (with --failures).", "--failure-factor");
-        Options.text(spec, "TIME", "All jobs save their work so often.", "--checkpoint");
-        Options.flag(spec, "All of it changes in one column.", "--together");
+        Options.text(spec, "TIME", "Checkpoint interval of all jobs.", "--checkpoint");
+        Options.flag(spec, "Apply all changes together, in one column.", "--together");
         Options.texts(spec, "ID", "Show when this waiting job starts.", "--job");
         Options.text(
                 spec,
                 "LOAD",
-                "Jobs that come: none (default), forecast (like those of the last day), or journal:DIR.",
+                "Future jobs: none (default), forecast (like those of the last day), or journal:DIR.",
                 "--load");
         Options.text(
                 spec,
                 "TIME",
-                "How long they come (default: as long as the history, 24h at most).",
+                "How long jobs keep arriving (default: the length of the history, at most 24h).",
                 "--for");
         Options.text(
                 spec,
@@ -90,7 +90,7 @@ public final class WhatIfVerb extends NamedVerb {
         Options.text(
                 spec,
                 "TIME",
-                "Begin so long before the journal's end, with the jobs that really came.",
+                "Start this long before the journal's end, and replay the recorded jobs.",
                 "--since");
         Options.outputAndServer(spec);
     }
@@ -151,7 +151,7 @@ public final class WhatIfVerb extends NamedVerb {
         Optional<Integer> gpus = arguments.whole("--gpus", 1, 64).map(Long::intValue);
         Optional<Long> nodes = arguments.whole("--add-nodes", 1, Change.MOST_NODES);
         if (nodes.isEmpty() && (gpus.isPresent() || arguments.has("--type"))) {
-            throw CliFailure.usage("--gpus and --type describe new nodes: say --add-nodes N too");
+            throw CliFailure.usage("--gpus and --type describe new nodes: add --add-nodes N");
         }
         nodes.ifPresent(number ->
                 changes.add(

@@ -93,7 +93,7 @@ public final class CompatVerb {
                 if (Files.exists(link, LinkOption.NOFOLLOW_LINKS) && !ours) {
                     throw new CliFailure(
                             ExitCode.CONFLICT,
-                            "%s is there already and is no link of Stoker's; choose another directory"
+                            "%s already exists and is not a link to Stoker; choose another directory"
                                     .formatted(link));
                 }
             }

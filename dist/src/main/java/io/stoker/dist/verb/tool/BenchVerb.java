@@ -19,7 +19,7 @@ public final class BenchVerb extends NamedVerb {
         super(
                 "bench",
                 Group.DEVELOPMENT,
-                "Measure: placement, queue, gang, submit, latency, restart and more.",
+                "Run benchmarks: placement, queue, gang, submit, latency, restart and more.",
                 List.of(
                         "stoker bench",
                         "stoker bench placement",

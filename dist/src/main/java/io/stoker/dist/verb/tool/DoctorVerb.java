@@ -25,7 +25,7 @@ public final class DoctorVerb extends NamedVerb {
         super(
                 "doctor",
                 Group.TOOLS,
-                "Check this machine: each finding comes with its fix.",
+                "Check this machine and suggest fixes.",
                 List.of(
                         "stoker doctor",
                         "stoker doctor --data-dir /var/lib/stoker",
