@@ -46,7 +46,18 @@ public final class ListVerb<T> extends NamedVerb {
             Source<T> source,
             Function<Ink, Listing<T>> listing,
             Filter... filters) {
-        super(name, Group.NODES, summary, examples);
+        this(name, Group.NODES, summary, examples, source, listing, filters);
+    }
+
+    public ListVerb(
+            String name,
+            Group group,
+            String summary,
+            List<String> examples,
+            Source<T> source,
+            Function<Ink, Listing<T>> listing,
+            Filter... filters) {
+        super(name, group, summary, examples);
         this.source = source;
         this.listing = listing;
         this.filters = List.of(filters);
@@ -75,7 +86,7 @@ public final class ListVerb<T> extends NamedVerb {
                 case REALM -> Options.text(spec, "REALM", "real or simulated.", "--realm");
             }
         }
-        Options.text(spec, "TEXT", "Only those with this text.", "--grep");
+        Options.text(spec, "TEXT", "Only items that contain this text.", "--grep");
         Options.outputAndServer(spec);
     }
 

@@ -18,8 +18,8 @@ public final class BenchVerb extends NamedVerb {
     public BenchVerb() {
         super(
                 "bench",
-                Group.TOOLS,
-                "Measure: placement, queue, gang, submit, latency, restart and more.",
+                Group.DEVELOPMENT,
+                "Run benchmarks: placement, queue, gang, submit, latency, restart and more.",
                 List.of(
                         "stoker bench",
                         "stoker bench placement",
