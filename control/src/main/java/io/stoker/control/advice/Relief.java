@@ -28,7 +28,12 @@ record Relief(String change, Runnable make, Runnable undo) {
                     queue(
                             fork,
                             no.queue(),
-                            limits(no.gpuMilli() + no.wantedGpuMilli(), no.jobs() + 1),
+                            limits(
+                                    "",
+                                    no.gpuMilli() + no.wantedGpuMilli(),
+                                    no.maxGpuMilli(),
+                                    no.jobs() + 1,
+                                    no.maxJobs()),
                             spec ->
                                     spec.withLimits(
                                             raised(
@@ -39,8 +44,12 @@ record Relief(String change, Runnable make, Runnable undo) {
                     queue(
                             fork,
                             no.queue(),
-                            limits(no.gpuMilli() + no.wantedGpuMilli(), no.jobs() + 1)
-                                    + " for each user",
+                            limits(
+                                    "-per-user",
+                                    no.gpuMilli() + no.wantedGpuMilli(),
+                                    no.maxGpuMilli(),
+                                    no.jobs() + 1,
+                                    no.maxJobs()),
                             spec ->
                                     spec.withUserLimits(
                                             raised(
@@ -100,8 +109,17 @@ record Relief(String change, Runnable make, Runnable undo) {
         return limit == 0 ? 0 : Math.max(limit, needed);
     }
 
-    private static String limits(long gpuMilli, int jobs) {
-        return "room for %s GPUs in %d jobs".formatted(gpus(gpuMilli), jobs);
+    // Names the options of `stoker queue set` that are too low. A limit of 0 is none.
+    private static String limits(
+            String suffix, long gpuMilli, long maxGpuMilli, int jobs, int maxJobs) {
+        String moreGpus = "--max-gpus%s raised to %s".formatted(suffix, gpus(gpuMilli));
+        String moreJobs = "--max-jobs%s raised to %d".formatted(suffix, jobs);
+        if (maxJobs == 0 || jobs <= maxJobs) {
+            return moreGpus;
+        }
+        return maxGpuMilli == 0 || gpuMilli <= maxGpuMilli
+                ? moreJobs
+                : moreGpus + " and " + moreJobs;
     }
 
     private static String gpus(long milli) {

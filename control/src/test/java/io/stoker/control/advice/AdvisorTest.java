@@ -83,7 +83,7 @@ class AdvisorTest {
                 .contains(
                         new Advice.Help("queue: default", 0),
                         new Advice.Help(
-                                "queue small: room for 2 GPUs in 2 jobs", Advice.Who.OPERATOR, 0));
+                                "queue small: --max-gpus raised to 2", Advice.Who.OPERATOR, 0));
     }
 
     private void queue(long maxGpuMilli) {

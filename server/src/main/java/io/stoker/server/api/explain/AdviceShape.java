@@ -35,7 +35,11 @@ final class AdviceShape {
 
     private static Remedy remedy(Advice.Help help) {
         String startsIn =
-                help.evictions() == 0 ? "now" : "after %d evictions".formatted(help.evictions());
+                switch (help.evictions()) {
+                    case 0 -> "now";
+                    case 1 -> "after 1 eviction";
+                    default -> "after %d evictions".formatted(help.evictions());
+                };
         return new Remedy(help.change(), startsIn, Json.lower(help.who()));
     }
 
