@@ -21,7 +21,7 @@ public sealed interface PendingReason {
         }
 
         public String message() {
-            return "no scheduling cycle has looked at it yet";
+            return "the scheduler has not evaluated it yet";
         }
     }
 
@@ -66,7 +66,7 @@ public sealed interface PendingReason {
         }
 
         public String message() {
-            return "waits for %s, which can not happen any more; cancel it, or change its dependencies"
+            return "waits for %s, which can no longer happen; cancel it, or change its dependencies"
                     .formatted(ReasonWords.shortened(rules));
         }
     }
@@ -78,7 +78,7 @@ public sealed interface PendingReason {
         }
 
         public String message() {
-            return "%d workers of its last attempt are not gone yet".formatted(workers);
+            return "its last attempt is still stopping: %s left".formatted(ReasonWords.count(workers, "worker"));
         }
     }
 
@@ -197,8 +197,8 @@ public sealed interface PendingReason {
         }
 
         public String message() {
-            return "array %d has %d tasks at work and may have %d"
-                    .formatted(arrayId, running, most);
+            return "array %d has %s running; its limit is %d"
+                    .formatted(arrayId, ReasonWords.count(running, "task"), most);
         }
     }
 
@@ -209,8 +209,13 @@ public sealed interface PendingReason {
         }
 
         public String message() {
-            return "no %s node takes work now (%d are lost, suspected, drained or suspended)"
-                    .formatted(realm.name().toLowerCase(java.util.Locale.ROOT), closedNodes);
+            String none =
+                    "no %s node is available"
+                            .formatted(realm.name().toLowerCase(java.util.Locale.ROOT));
+            return closedNodes == 0
+                    ? none
+                    : "%s (%d %s lost, not responding, drained or suspended)"
+                            .formatted(none, closedNodes, closedNodes == 1 ? "is" : "are");
         }
     }
 
@@ -236,8 +241,9 @@ public sealed interface PendingReason {
         }
 
         public String message() {
-            return "no open node has GPUs of type %s with %d MiB or more"
-                    .formatted(types.isEmpty() ? "any" : String.join("|", types), memoryMib);
+            return "no available node has GPUs"
+                    + (types.isEmpty() ? "" : " of type " + String.join("|", types))
+                    + (memoryMib == 0 ? "" : " with %d MiB or more".formatted(memoryMib));
         }
     }
 
@@ -338,7 +344,7 @@ public sealed interface PendingReason {
         }
 
         public String message() {
-            return "it shares no %s with other jobs: those that nobody uses have room for %d of its %d workers"
+            return "it needs exclusive use of each %s: the unused ones have room for %d of its %d workers"
                     .formatted(level.word(), fittingWorkers, wantedWorkers);
         }
     }
@@ -354,7 +360,7 @@ public sealed interface PendingReason {
         }
 
         public String message() {
-            return "jobs apart by %s share no %s: where none of them stands, %d of its %d workers have room"
+            return "jobs kept apart by %s may not share a %s: %d of its %d workers would fit elsewhere"
                     .formatted(key, level.word(), fittingWorkers, wantedWorkers);
         }
     }
@@ -372,7 +378,7 @@ public sealed interface PendingReason {
             return role.isEmpty()
                     ? "each of its roles would fit, but not all %d workers beside each other"
                             .formatted(wantedWorkers)
-                    : "of its role %s %d of %d workers would fit now"
+                    : "role %s: %d of %d workers would fit now"
                             .formatted(role, fittingWorkers, wantedWorkers);
         }
     }
@@ -388,7 +394,7 @@ public sealed interface PendingReason {
         }
 
         public String message() {
-            return "%d of %d workers would fit now; room for %d more is in domains that other jobs keep to themselves"
+            return "%d of %d workers would fit now; room for %d more is in domains that other jobs use exclusively"
                     .formatted(fittingWorkers, wantedWorkers, fencedWorkers);
         }
     }
@@ -426,9 +432,9 @@ public sealed interface PendingReason {
         public String message() {
             String type = types.isEmpty() ? "" : " of type " + String.join("|", types);
             return mig.isEmpty()
-                    ? "no open node shares GPUs%s with %s isolation"
+                    ? "no available node shares GPUs%s with %s isolation"
                             .formatted(type, isolation.word())
-                    : "no open node has GPUs%s in MIG mode that offer %s".formatted(type, mig);
+                    : "no available node has GPUs%s in MIG mode that offer %s".formatted(type, mig);
         }
     }
 
@@ -493,8 +499,8 @@ public sealed interface PendingReason {
         }
 
         public String message() {
-            return "its place is kept (%d workers on %d nodes); it starts when the gangs that were told to stop are gone"
-                    .formatted(workers, nodes);
+            return "resources are reserved for it (%s on %s); it starts when the preempted jobs have stopped"
+                    .formatted(ReasonWords.count(workers, "worker"), ReasonWords.count(nodes, "node"));
         }
     }
 
@@ -533,7 +539,7 @@ public sealed interface PendingReason {
         }
 
         public String message() {
-            return "job %d goes first and still waits; nothing may pass it".formatted(aheadJobId);
+            return "job %d is ahead of it and still pending; no job may overtake it".formatted(aheadJobId);
         }
     }
 
@@ -548,7 +554,7 @@ public sealed interface PendingReason {
         }
 
         public String message() {
-            return "room is kept by reservation %s %s; a job that ends before it begins may start: say `time.limit` or `time.expected`"
+            return "nodes are held by reservation %s %s; a job that ends before it begins may start: set `time.limit` or `time.expected`"
                     .formatted(name, ReasonWords.span(from, until));
         }
     }
@@ -564,7 +570,7 @@ public sealed interface PendingReason {
         }
 
         public String message() {
-            return "room is in maintenance (%s) %s; a job that ends before it begins may start: say `time.limit` or `time.expected`"
+            return "nodes are in maintenance (%s) %s; a job that ends before it begins may start: set `time.limit` or `time.expected`"
                     .formatted(name, ReasonWords.span(from, until));
         }
     }

@@ -29,6 +29,10 @@ final class ReasonWords {
                 : String.format(java.util.Locale.ROOT, "%.3f", milli / 1_000.0);
     }
 
+    static String count(int count, String noun) {
+        return count + " " + noun + (count == 1 ? "" : "s");
+    }
+
     static String hours(long gpuMillis) {
         return String.format(java.util.Locale.ROOT, "%.2f", gpuMillis / 3_600_000.0);
     }

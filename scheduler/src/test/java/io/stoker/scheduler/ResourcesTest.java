@@ -108,7 +108,7 @@ class ResourcesTest {
         assertThat(reason(spec(1, apart)))
                 .isEqualTo(new PendingReason.IsolationUnavailable(Isolation.MEMORY, "", List.of()));
         assertThat(reason(spec(1, mig("2g.20gb"))).message())
-                .isEqualTo("no open node has GPUs in MIG mode that offer 2g.20gb");
+                .isEqualTo("no available node has GPUs in MIG mode that offer 2g.20gb");
     }
 
     @Test
