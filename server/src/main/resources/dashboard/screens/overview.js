@@ -38,7 +38,7 @@ class OverviewScreen extends Part {
 
   render() {
     const c = live.cluster;
-    if (!c) return html`<div class="empty"><b>Reading the cluster…</b>The first numbers come with the live stream.</div>`;
+    if (!c) return html`<div class="empty"><b>Reading the cluster…</b>Waiting for the first data.</div>`;
     return html`<div class="screen-head"><h1>Overview</h1><span class="grow"></span>${timeRange()}</div>
       ${this.headline(c)}
       <div class="overview">

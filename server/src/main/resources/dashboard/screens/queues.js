@@ -35,7 +35,7 @@ class QueuesScreen extends Part {
     const policy = this.policy.value?.spec;
     return html`<div class="screen-head"><h1>Queues</h1><span class="grow"></span>
         ${policy ? html`<span class="muted">order <b>${policy.order}</b> · placement <b>${policy.place}</b> · ${policy.strict
-          ? 'nobody passes the first' : `others may pass for ${duration(policy.reserveAfterSeconds)}`}</span>` : ''}</div>
+          ? 'no job overtakes the first' : `others may pass for ${duration(policy.reserveAfterSeconds)}`}</span>` : ''}</div>
       ${problemMark(this.queues.problem)}
       <section class="panel">${!queues ? html`<div class="empty">Reading queues…</div>` : queues.length ? html`<div class="table-wrap">${this.table(queues)}</div>`
         : empty('No queue yet', html`Add one below; jobs choose it with <code>queue: research/vision</code>.`)}

@@ -125,7 +125,7 @@ class SubmitScreen extends Part {
   }
 
   render() {
-    if (!maySubmit()) return html`<h1>Submit a job</h1>${empty('Your role does not submit jobs', 'Ask an administrator for a token with the role submitter.')}`;
+    if (!maySubmit()) return html`<h1>Submit a job</h1>${empty('Your role may not submit jobs', 'Ask an administrator for a token with the role submitter.')}`;
     return html`<div class="screen-head"><h1>Submit a job</h1><span @click=${() => this.estimate.refresh()}>
         ${segments('Input', 'as', [['', 'Form'], ['yaml', 'YAML']], this.asYaml() ? 'yaml' : '')}</span></div>
       <div class="job"><form class="panel" @input=${this.typed} @submit=${this.submit}><div class="body stack">

@@ -53,7 +53,7 @@ class WhatIfScreen extends Part {
   }
 
   render() {
-    if (!seesAll()) return html`<h1>What-if</h1>${empty('A what-if concerns all queues', 'Your token is bound to some of them.')}`;
+    if (!seesAll()) return html`<h1>What-if</h1>${empty('A what-if needs access to all queues', 'Your token is limited to some queues.')}`;
     const policy = this.policy.value;
     const queues = (this.queues.value?.items ?? []).map((/** @type {{metadata: {name: string}}} */ one) => one.metadata.name);
     /** @type {(name: string, label: string, unchanged: string, choices: string[]) => unknown} */
@@ -67,7 +67,7 @@ class WhatIfScreen extends Part {
           <label class="field"><span>Lose a node or rack</span><input name="loseNode" maxlength="200" placeholder="NAME or rack:NAME"></label>
           ${choice('queue', 'Quota of queue', 'none', queues)}
           <label class="field"><span>Quota in GPUs</span><input name="quotaGpus" type="number" min="0" max="1000000"></label></div>
-        <div class="row"><label class="row"><input type="checkbox" name="forecast">Jobs keep coming like the recent ones</label><span class="grow"></span>
+        <div class="row"><label class="row"><input type="checkbox" name="forecast">Keep submitting jobs like the recent ones</label><span class="grow"></span>
           <button class="primary" ?disabled=${this.run.running}>${this.run.running ? 'Simulating…' : 'Compare'}</button></div>
         ${problemMark(this.run.problem ?? this.policy.problem)}</div></form>
       <section class="panel" aria-live="polite">${this.run.result ? this.table(this.run.result) : empty('No comparison yet', 'Choose a change, then Compare.')}</section></div>`;
