@@ -76,7 +76,7 @@ sbatch --wait inner.sh
 
 def names_without_a_personal_account() -> None:
     refused("'root' is a system account", "root", "run", "--", "id")
-    refused("as nobody else", "bob", "submit", job_file("bob", "claim", user="ada", run="id"))
+    refused("as another user", "bob", "submit", job_file("bob", "claim", user="ada", run="id"))
     number = re.findall(r"stoker_\w{72}", output("root", "token", "create", "0"))[0]
     job = output("root", "submit", "--parsable", "--", "id", STOKER_TOKEN=number)
     until("the job of an unknown account fails", lambda: state(job) == "FAILED")

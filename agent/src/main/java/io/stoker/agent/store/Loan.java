@@ -45,7 +45,7 @@ public final class Loan implements CheckpointSource, AutoCloseable {
             int length = chunks.storedLength(id);
             bytes += length;
             if (bytes > MOST_ASKED_BYTES && found.size() > 0) {
-                throw new IOException("more chunks were asked for than may be at once");
+                throw new IOException("too many chunks were requested at once");
             }
             stored = length > stored.length ? new byte[length] : stored;
             chunks.read(id, stored);

@@ -8,7 +8,7 @@ import io.stoker.api.schema.Timestamp;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-@Doc("The whole cluster in numbers.")
+@Doc("Summary statistics of the cluster.")
 public record Cluster(
         String apiVersion,
         String kind,

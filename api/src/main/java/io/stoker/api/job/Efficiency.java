@@ -4,7 +4,7 @@ import io.stoker.api.schema.Doc;
 import org.jspecify.annotations.Nullable;
 
 @Doc(
-        "What a job used of what it held, and where its time went. What was not "
+        "A job's resource use against its allocation, and where its time went. What was not "
                 + "measured is null.")
 public record Efficiency(
         String apiVersion,

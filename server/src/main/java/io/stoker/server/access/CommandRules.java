@@ -129,7 +129,7 @@ final class CommandRules {
                     Command.SetSigningKey _,
                     Command.StartTimeline _,
                     Command.RaiseFeatureLevel _ ->
-                    throw new NotAllowedException("only the cluster itself says such a thing");
+                    throw new NotAllowedException("this command is internal to the cluster");
         }
     }
 
@@ -169,7 +169,7 @@ final class CommandRules {
         boolean own = spec.user().equals(NOBODY) || spec.user().equals(who.user());
         if (!own && !who.unlimited()) {
             throw new NotAllowedException(
-                    "user: %s submits as nobody else, found %s; leave it out"
+                    "user: %s cannot submit as another user, found %s; leave it out"
                             .formatted(name(who), spec.user()));
         }
         for (long id : spec.inputs()) {
@@ -180,7 +180,7 @@ final class CommandRules {
             }
             if (left.isPresent() && !who.reads(left.get())) {
                 throw new NotAllowedException(
-                        "inputs: what job %d left is for %s and operators"
+                        "inputs: only %2$s and operators may read the outputs of job %1$d"
                                 .formatted(id, left.get().spec().user()));
             }
         }
@@ -203,7 +203,7 @@ final class CommandRules {
                                 new NotAllowedException("job %d is not known here".formatted(id)));
         if (!who.changes(job)) {
             throw new NotAllowedException(
-                    "job %d belongs to %s; %s changes jobs of his own, operators those of others"
+                    "job %d belongs to %s; %s may change only their own jobs"
                             .formatted(id, job.spec().user(), name(who)));
         }
         return job;
@@ -229,7 +229,7 @@ final class CommandRules {
         boolean own = job.user().equals(who.user()) && who.jobId() == 0;
         if (!who.uses(job.queue()) || !own && !who.role().includes(AccessRole.OPERATOR)) {
             throw new NotAllowedException(
-                    "schedule %s belongs to somebody else; choose another name".formatted(name));
+                    "schedule %s belongs to another user; choose another name".formatted(name));
         }
     }
 
@@ -252,7 +252,7 @@ final class CommandRules {
         boolean own = job.user().equals(who.user()) && who.jobId() == 0;
         if (!who.uses(job.queue()) || !own && !who.role().includes(AccessRole.OPERATOR)) {
             throw new NotAllowedException(
-                    "service %s belongs to somebody else; only its user and operators change it"
+                    "service %s belongs to another user; only its user and operators change it"
                             .formatted(service));
         }
     }
@@ -296,7 +296,7 @@ final class CommandRules {
     private void token(Identity who, AccessToken token) {
         if (!who.role().includes(token.role()) || !who.reaches(token)) {
             throw new NotAllowedException(
-                    "%s, who is %s%s, gives nobody more than that"
+                    "%s, who is %s%s, cannot grant more than that"
                             .formatted(
                                     name(who),
                                     who.role().word(),

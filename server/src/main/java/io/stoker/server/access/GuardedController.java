@@ -170,7 +170,7 @@ public final class GuardedController implements Controller {
                                         "job %d is not known here".formatted(jobId)));
         if (!who.reads(job)) {
             throw new NotAllowedException(
-                    "what job %d prints is for %s and operators"
+                    "permission denied: only %2$s and operators may read the output of job %1$d"
                             .formatted(jobId, job.spec().user()));
         }
     }

@@ -70,7 +70,7 @@ public record Problem(
                 rejection instanceof Rejection.DeadlineInfeasible no ? no.earliestEndAt() : 0;
         return new Problem(
                 ProblemCode.of(rejection),
-                rejection.message(),
+                StoredText.plain(rejection.message()),
                 List.of(),
                 jobOf(rejection),
                 0,

@@ -24,11 +24,11 @@ public enum ProblemCode {
             "Ask an administrator for another one; `stoker token create` makes it. After `stoker token rotate`, copy the new file `token` to the data directories of the other controllers."),
     EXPIRED_TOKEN(
             401,
-            "The token is over",
+            "The token has expired or was revoked",
             "Ask an administrator for another one; `stoker token create` makes it."),
     FORBIDDEN(
             403,
-            "The token does not allow this",
+            "Permission denied",
             "Ask an administrator for a token with that role or queue; `GET /api/v1/identity` shows what yours allows."),
     FOREIGN_HOST(
             403,
@@ -71,7 +71,7 @@ public enum ProblemCode {
             "`GET /api/v1/decisions` lists the decisions that are kept."),
     UNKNOWN_FAULT(404, "There is no such fault", "`GET /api/v1/faults` lists the faults."),
     METHOD_NOT_ALLOWED(
-            405, "The path does not know this method", "The `Allow` header lists the methods."),
+            405, "The method is not allowed for this path", "The `Allow` header lists the methods."),
     DUPLICATE_TASK_ID(409, "The task_id is taken", "Choose another one, or leave it out."),
     QUEUE_IN_USE(
             409, "The queue is in use", "End or move what still uses the queue, then delete it."),
@@ -84,7 +84,7 @@ public enum ProblemCode {
             409, "The node's state does not allow it", "`stoker nodes` shows the node's state."),
     RESERVATION_REFUSED(
             409,
-            "The reservation can not be made or used so",
+            "The reservation cannot be made or used in this way",
             "`stoker reservation list` shows the reservations."),
     POOL_REFUSED(
             409,
@@ -95,7 +95,7 @@ public enum ProblemCode {
             "The service cannot be made or changed in this way",
             "`stoker services` shows the services."),
     CONTROLLERS_REFUSED(
-            409, "The controllers cannot be changed so", "`stoker controllers` lists them."),
+            409, "The controllers cannot be changed in this way", "`stoker controllers` lists them."),
     NOTHING_TO_DO(409, "Nothing would change", "No action is needed."),
     PLACEMENT_STALE(
             409, "The placement no longer holds", "Nothing to do: the scheduler plans again."),
@@ -123,7 +123,7 @@ public enum ProblemCode {
             "The errors name each field and what is expected."),
     UNKNOWN_FIELD(422, "A field is not known", "The errors name the nearest field that is."),
     MISSING_FIELD(422, "A field is missing", "The errors name it."),
-    UNSUPPORTED_FIELD(422, "A field is not supported yet", "The errors name the way out."),
+    UNSUPPORTED_FIELD(422, "A field is not supported yet", "The errors name an alternative."),
     UNKNOWN_DEPENDENCY(
             422,
             "A job that is to be waited for is not known",
@@ -133,7 +133,7 @@ public enum ProblemCode {
             "Jobs would wait for each other in a circle",
             "Remove one of the dependencies in the circle."),
     TOO_MANY_SCHEDULES(
-            422, "There are as many schedules as there may be", "Delete one that is not needed."),
+            422, "The maximum number of schedules is reached", "Delete one that is not needed."),
     NOT_BY_INDEX(
             422,
             "aftercorr needs two arrays with the same indices",
@@ -163,25 +163,25 @@ public enum ProblemCode {
             "Ask for smaller or fewer workers, or add nodes; `stoker nodes` shows their sizes."),
     IDEMPOTENCY_KEY_REUSED(
             422,
-            "The Idempotency-Key came before with another request",
+            "The Idempotency-Key was already used for another request",
             "Use a new key for a new request."),
     TOO_MANY_REQUESTS(
             429,
-            "You ask more often than you may",
-            "Come again after the seconds in `Retry-After`; `requestRate` sets the limit."),
-    OVERLOADED(429, "Too many requests wait", "Come again after the seconds in `Retry-After`."),
+            "Rate limit exceeded",
+            "Retry after the seconds in `Retry-After`; `requestRate` sets the limit."),
+    OVERLOADED(429, "Too many requests are queued", "Retry after the seconds in `Retry-After`."),
     INTERNAL(
             500,
-            "A mistake of this server",
+            "Internal server error",
             "The server's log has it under the request's id; please report it."),
     NO_LEADER(
             503,
-            "No controller leads",
-            "Come again after `Retry-After`; `stoker controllers` says which of them are there."),
+            "There is no leader",
+            "Retry after `Retry-After`; `stoker controllers` shows which are reachable."),
     UNCERTAIN(
             503,
-            "Whether it was done is not known",
-            "Look, then ask again. A submission with an `Idempotency-Key` can be repeated at once."),
+            "The outcome of the request is unknown",
+            "Check whether it took effect before you retry. A submission with an `Idempotency-Key` can be repeated at once."),
     HISTORY_UNAVAILABLE(
             503,
             "The history database cannot be used",
@@ -190,11 +190,11 @@ public enum ProblemCode {
             503,
             "The worker cannot be reached",
             "`stoker nodes` shows its node. An agent of an older version opens no tunnels."),
-    NOT_LEADER(503, "Another member leads", "Ask another member, or this one after `Retry-After`."),
+    NOT_LEADER(503, "Another controller is the leader", "Ask another member, or this one after `Retry-After`."),
     NOT_READY(
             503,
             "The server is not ready",
-            "It reads its journal or waits for a disk; come again after `Retry-After`.");
+            "It is replaying its journal or waiting for a disk; retry after `Retry-After`.");
 
     private final int status;
     private final String title;

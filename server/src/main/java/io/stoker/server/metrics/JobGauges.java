@@ -68,7 +68,7 @@ final class JobGauges {
                 ClusterGauges.gauge(
                         registry,
                         "stoker_jobs_held",
-                        "Waiting jobs that somebody holds",
+                        "Pending jobs that are held",
                         "queue",
                         "by");
         depth =

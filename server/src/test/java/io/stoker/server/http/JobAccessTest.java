@@ -80,7 +80,7 @@ class JobAccessTest {
                 .isEqualTo("ada");
         Got asRoot = door.post(ada, "/api/v1/jobs", "{\"run\":\"true\",\"user\":\"root\"}");
         assertThat(asRoot.status()).isEqualTo(403);
-        assertThat(asRoot.body()).contains("ada submits as nobody else");
+        assertThat(asRoot.body()).contains("ada cannot submit as another user");
         assertThat(
                         door.post(root, "/api/v1/jobs?user=cy", "{\"run\":\"true\"}")
                                 .json()

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.stoker.model.Realm;
 import io.stoker.protocol.net.FreePorts;
+import io.stoker.server.TestWaits;
 import io.stoker.server.api.node.FaultInjector;
 import io.stoker.server.http.TestServer.Got;
 import io.stoker.server.http.pipeline.HttpConfig;
@@ -60,6 +61,20 @@ class JobActionsTest {
         JsonNode events = server.get("/api/v1/jobs/" + id + "/events").json();
         assertThat(events.get("items").findValuesAsText("type"))
                 .contains("JobSubmitted", "GangPlaced", "JobStarted", "JobFinished");
+    }
+
+    @Test
+    void whyNamesTheNodeWhoseDiskIsFull() {
+        server.post("/api/v1/nodes/n00/drain", "{\"reason\":\"automatic: disk full: /data\"}");
+        long id = server.submit("{\"run\":\"x\",\"gpus\":1}");
+
+        TestWaits.await()
+                .untilAsserted(
+                        () ->
+                                assertThat(server.get("/api/v1/jobs/" + id + "/why").json().toString())
+                                        .contains(
+                                                "ReqNodeNotAvail",
+                                                "; node n00 is drained because its disk is full"));
     }
 
     @Test

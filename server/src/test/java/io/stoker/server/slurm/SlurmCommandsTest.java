@@ -239,7 +239,7 @@ class SlurmCommandsTest {
 
         assertThat(sbatch(script, "n", "next.sh").errors())
                 .isEqualTo(
-                        "sbatch: note: 1 options approximated, 0 ignored: `stoker submit --explain next.sh` lists them\n");
+                        "sbatch: note: 1 option approximated, 0 ignored: `stoker submit --explain next.sh` lists them\n");
         assertThat(sbatch(script, "q", "--quiet", "next.sh").errors()).isEmpty();
     }
 

@@ -104,8 +104,12 @@ public final class SlurmScript {
             return near + ignored == 0
                     ? Optional.empty()
                     : Optional.of(
-                            "%d options approximated, %d ignored: `stoker submit --explain %s` lists them"
-                                            .formatted(near, ignored, name)
+                            "%d %s approximated, %d ignored: `stoker submit --explain %s` lists them"
+                                            .formatted(
+                                                    near,
+                                                    near == 1 ? "option" : "options",
+                                                    ignored,
+                                                    name)
                                     + warnings);
         }
 

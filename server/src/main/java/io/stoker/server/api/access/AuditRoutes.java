@@ -35,10 +35,10 @@ public final class AuditRoutes implements ResourceApi {
                 Route.get(
                                 "/api/v1/audit",
                                 "access",
-                                "Who changed what here or was refused, the newest last",
+                                "The audit log of changes and denied requests, newest last",
                                 this::list)
                         .needsClusterWide(AccessRole.ADMIN)
-                        .query("limit", "integer", "most entries, default 100, at most 10000")
+                        .query("limit", "integer", "maximum number of entries, default 100, at most 10000")
                         .from(Route.Source.SELF)
                         .replies(AuditList.class));
     }

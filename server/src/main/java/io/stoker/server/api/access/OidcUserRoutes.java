@@ -29,7 +29,7 @@ public record OidcUserRoutes(Asking asking) implements ResourceApi {
                 Route.get(
                                 PATH,
                                 "access",
-                                "Which person of the issuer has which user name",
+                                "The mapping of OIDC identities to user names",
                                 this::list)
                         .needsClusterWide(AccessRole.ADMIN)
                         .paged()
@@ -37,7 +37,7 @@ public record OidcUserRoutes(Asking asking) implements ResourceApi {
                 Route.delete(
                                 PATH + "/{name}",
                                 "access",
-                                "Frees a name; the next person who comes with it gets its jobs and secrets",
+                                "Unlinks a user name; the next person to sign in with it gets its jobs and secrets",
                                 this::unlink)
                         .needsClusterWide(AccessRole.ADMIN)
                         .replies(OidcUser.class));

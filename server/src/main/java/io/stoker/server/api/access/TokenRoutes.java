@@ -70,7 +70,7 @@ public final class TokenRoutes implements ResourceApi {
                         .needs(AccessRole.VIEWER)
                         .paged()
                         .lists(Token.class),
-                Route.post(PATH, TAG, "Makes a token; only this answer shows it", this::create)
+                Route.post(PATH, TAG, "Creates a token; only this response shows it", this::create)
                         .needs(AccessRole.ADMIN)
                         .takes(TokenRequest.class)
                         // A cached reply would keep the secret in memory.
@@ -90,12 +90,12 @@ public final class TokenRoutes implements ResourceApi {
         return switch (event) {
             case Event.TokenCreated(AccessToken token, String by) ->
                     EventText.of(
-                                    "token %s lets %s in as %s, said %s",
+                                    "token %s was created for %s with role %s by %s",
                                     token.id(), token.user(), token.role().word(), by)
                             .by(by);
             case Event.TokenRevoked(String id, String user, String by) ->
                     EventText.of(
-                                    "token %s of %s is over%s",
+                                    "token %s of %s is no longer valid%s",
                                     id, user, by.isEmpty() ? "" : ", revoked by " + by)
                             .by(by);
             case Event.SigningKeySet _ -> EventText.of("tokens of jobs are signed from now on");

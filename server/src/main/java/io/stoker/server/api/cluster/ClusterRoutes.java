@@ -52,7 +52,7 @@ public final class ClusterRoutes implements ResourceApi {
                 Route.get(
                                 "/api/v1/cluster",
                                 "cluster",
-                                "The whole cluster in numbers",
+                                "Summary statistics of the cluster",
                                 request -> Listing.one(request, cluster.cluster()))
                         .needs(AccessRole.VIEWER)
                         .fields()
@@ -73,14 +73,14 @@ public final class ClusterRoutes implements ResourceApi {
                 Route.get(
                                 "/healthz",
                                 "health",
-                                "200 while the process lives",
+                                "200 while the process is running",
                                 request -> Reply.json(new Health("ok")))
                         .replies(Health.class)
                         .open(),
                 Route.get(
                                 "/readyz",
                                 "health",
-                                "200 when this controller leads, or knows who does and has applied its journal",
+                                "200 when this controller is the leader, or knows the leader and has applied its journal",
                                 request -> ready())
                         .replies(Readiness.class)
                         .open(),

@@ -45,14 +45,14 @@ public final class ControllerRoutes implements ResourceApi {
                 Route.get(
                                 PATH,
                                 TAG,
-                                "The controllers, which of them leads and how far each is",
+                                "The controllers, the leader and each one's replication progress",
                                 this::list)
                         .needs(AccessRole.VIEWER)
                         .lists(ControllerMember.class),
                 Route.post(
                                 PATH,
                                 TAG,
-                                "Lets a controller in that is about to start, and tells it with whom it will be",
+                                "Admits a controller that is about to start, and returns its peers",
                                 this::admit)
                         .needsClusterWide(AccessRole.ADMIN)
                         .query("clock", "integer", "what its clock shows, epoch milliseconds")
@@ -61,7 +61,7 @@ public final class ControllerRoutes implements ResourceApi {
                 Route.delete(
                                 PATH + "/{name}",
                                 TAG,
-                                "Removes a controller; the others go on without it",
+                                "Removes a controller from the cluster",
                                 this::remove)
                         .needsClusterWide(AccessRole.ADMIN)
                         .lists(ControllerMember.class));

@@ -80,7 +80,7 @@ public final class ShortRoutes implements ResourceApi {
                         .replies(TaskSubmitted.class),
                 Route.get("/tasks", TAG, "The newest tasks", this::tasks)
                         .needs(AccessRole.VIEWER)
-                        .query("limit", "integer", "most tasks, 1 to 1000, default 100")
+                        .query("limit", "integer", "maximum number of tasks, 1 to 1000, default 100")
                         .replies(TaskList.class),
                 Route.get("/tasks/{task_id}", TAG, "Where a task stands", this::task)
                         .needs(AccessRole.VIEWER)
@@ -98,7 +98,7 @@ public final class ShortRoutes implements ResourceApi {
                 Route.get("/nodes/{id}", TAG, "A node in short", this::node)
                         .needs(AccessRole.VIEWER)
                         .replies(ShortNode.class),
-                Route.post("/scheduler/run", TAG, "Plans at once", request -> plan())
+                Route.post("/scheduler/run", TAG, "Runs a scheduling cycle now", request -> plan())
                         .needs(AccessRole.SUBMITTER)
                         .replies(Planned.class));
     }

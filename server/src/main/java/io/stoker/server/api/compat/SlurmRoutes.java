@@ -42,7 +42,7 @@ public final class SlurmRoutes implements ResourceApi {
                                 "Does what squeue, sinfo, sacct, scontrol or scancel does",
                                 this::answer)
                         .needs(AccessRole.VIEWER)
-                        .query("user", "string", "who asks; changes only jobs of his own")
+                        .query("user", "string", "the calling user; only that user's jobs are changed")
                         .takes(SlurmRequest.class)
                         .replies(SlurmReply.class));
     }

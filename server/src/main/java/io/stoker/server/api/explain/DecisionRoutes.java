@@ -50,7 +50,7 @@ public final class DecisionRoutes implements ResourceApi {
                 Route.get(
                                 "/api/v1/plans/{id}",
                                 TAG,
-                                "All that one plan decided, such as 1234",
+                                "All decisions of one plan, such as 1234",
                                 this::plan)
                         .needsClusterWide(AccessRole.VIEWER)
                         .fields()

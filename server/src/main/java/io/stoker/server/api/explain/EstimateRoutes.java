@@ -56,7 +56,7 @@ public final class EstimateRoutes implements ResourceApi {
                 Route.get(
                                 "/api/v1/jobs/{id}/why",
                                 "jobs",
-                                "Why a job waits, or where it stands",
+                                "Why a job is pending, or its current status",
                                 this::why)
                         .needs(AccessRole.VIEWER)
                         .query("quick", "boolean", "only what is known without trying changes")
@@ -68,7 +68,7 @@ public final class EstimateRoutes implements ResourceApi {
                                 "What would happen to a job file, without submitting it",
                                 request -> turns.take(request, () -> estimate(request)))
                         .needs(AccessRole.VIEWER)
-                        .query("user", "string", "who would submit, when the file names nobody")
+                        .query("user", "string", "the submitting user, if the file names none")
                         .takesFile(JobSubmission.class)
                         .idempotency(Route.Idempotency.BY_HANDLER)
                         .replies(Estimate.class),

@@ -44,7 +44,7 @@ final class ForkTurns {
                 throw new ProblemException(
                         Problem.of(
                                 ProblemCode.OVERLOADED,
-                                "too many estimates are being worked out; come again in a second"));
+                                "too many estimates are in progress; retry in a second"));
             }
         } catch (InterruptedException stopping) {
             Thread.currentThread().interrupt();

@@ -16,6 +16,7 @@ import io.stoker.server.api.job.JobShape;
 import io.stoker.server.api.job.Reasons;
 import io.stoker.server.history.JobTimes;
 import io.stoker.server.http.Json;
+import io.stoker.server.http.StoredText;
 import io.stoker.server.port.Controller;
 import io.stoker.server.view.DecisionId;
 import io.stoker.server.view.Views;
@@ -72,7 +73,8 @@ public final class WhyShape {
     /// {@return the scheduler's reason, followed by the others that the fork found}
     private List<WaitReason> reasons(JobImage job, Optional<Advice> advice) {
         PendingReason primary = Reasons.of(views, job);
-        List<WaitReason> all = new ArrayList<>(List.of(AdviceShape.reason(primary)));
+        String message = primary.message() + FullDisks.note(primary, job.spec(), views.nodes());
+        List<WaitReason> all = new ArrayList<>(List.of(new WaitReason(primary.code(), message)));
         advice.stream()
                 .flatMap(tried -> tried.reasons().stream())
                 .filter(more -> !more.code().equals(primary.code()))
@@ -150,7 +152,7 @@ public final class WhyShape {
                     "ended as %s%s"
                             .formatted(
                                     job.state(),
-                                    job.message().isEmpty() ? "" : ": " + job.message());
+                                    job.message().isEmpty() ? "" : ": " + StoredText.plain(job.message()));
         };
     }
 }

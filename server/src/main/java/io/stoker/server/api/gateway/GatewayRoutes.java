@@ -47,7 +47,7 @@ public record GatewayRoutes(GatewayHub hub, Views views) implements ResourceApi 
                         .needsClusterWide(AccessRole.OPERATOR)
                         .routine()
                         .takes(GatewayUpdate.class),
-                Route.get("/api/v1/routing/table", TAG, "What gateways route by", this::poll)
+                Route.get("/api/v1/routing/table", TAG, "The routing table for gateways", this::poll)
                         .needsClusterWide(AccessRole.OPERATOR)
                         .from(Route.Source.LEADER)
                         .query(
@@ -59,7 +59,7 @@ public record GatewayRoutes(GatewayHub hub, Views views) implements ResourceApi 
                 Route.post(
                                 "/api/v1/routing/caller",
                                 TAG,
-                                "Tells a gateway who holds the token of this call",
+                                "Identifies the user of this request's token, for gateways",
                                 request -> Reply.json(GatewayHub.caller(request.caller())))
                         .needs(AccessRole.VIEWER)
                         .from(Route.Source.SELF)

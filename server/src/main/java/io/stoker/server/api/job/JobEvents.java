@@ -16,6 +16,7 @@ import io.stoker.model.recovery.Recovery;
 import io.stoker.server.api.resource.EventText;
 import io.stoker.server.api.resource.Names;
 import io.stoker.server.http.Json;
+import io.stoker.server.http.StoredText;
 import io.stoker.server.view.Views;
 import java.time.Instant;
 import java.util.LinkedHashMap;
@@ -32,9 +33,9 @@ final class JobEvents {
         return switch (event) {
             case Event.KeyUsed e ->
                     of(
-                            "an idempotency key now names %s",
+                            "idempotency key recorded for %s",
                             e.jobId() == 0 ? "a schedule" : Names.job(views, e.jobId()));
-            case Event.KeyForgotten _ -> of("an idempotency key grew old");
+            case Event.KeyForgotten _ -> of("an idempotency key expired");
         };
     }
 
@@ -43,7 +44,7 @@ final class JobEvents {
         return switch (event) {
             case Event.JobSubmitted e -> submitted(e);
             case Event.TaskDiverged e ->
-                    of("%s got a record of its own in array %d", job, e.arrayId())
+                    of("%s is now tracked as a separate task of array %d", job, e.arrayId())
                             .with("arrayId", e.arrayId());
             case Event.JobHeld e -> of("%s is held by %s", job, e.by()).by(e.by());
             case Event.JobReleased e -> of("%s was released by %s", job, e.by()).by(e.by());
@@ -92,7 +93,7 @@ final class JobEvents {
                             e.rank());
             case Event.JobRequeued e -> requeued(job, e);
             case Event.JobFinished e -> finished(job, e);
-            case Event.JobForgotten e -> of("job %d left the memory of finished jobs", e.jobId());
+            case Event.JobForgotten e -> of("job %d was dropped from the list of recently finished jobs", e.jobId());
         };
     }
 
@@ -132,7 +133,7 @@ final class JobEvents {
         EventText text =
                 e.workers() == 0
                         ? of("the scheduler chooses the size of %s again", job)
-                        : of("%s is to have %d worker(s), said %s", job, e.workers(), e.by());
+                        : of("%s is to have %d worker(s), set by %s", job, e.workers(), e.by());
         return text.with("workers", e.workers()).by(e.by());
     }
 
@@ -312,7 +313,7 @@ final class JobEvents {
         boolean completed = e.state() == JobState.COMPLETED;
         return of(
                         "%s %s%s",
-                        job, completed ? "completed" : "ended as " + e.state(), tail(e.message()))
+                        job, completed ? "completed" : "ended as " + e.state(), tail(StoredText.plain(e.message())))
                 .with("state", e.state().name())
                 .with("cause", e.cause().name())
                 .with("exitCode", e.exitCode())

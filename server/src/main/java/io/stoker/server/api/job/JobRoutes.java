@@ -127,7 +127,7 @@ public final class JobRoutes implements ResourceApi {
                                 "dryRun",
                                 "boolean",
                                 "answer as a submission would, and submit nothing")
-                        .query("user", "string", "who submits, when the file names nobody")
+                        .query("user", "string", "the submitting user, if the file names none")
                         .takesFile(JobSubmission.class)
                         .idempotency(Route.Idempotency.BY_HANDLER)
                         .replies(Job.class)
@@ -149,13 +149,13 @@ public final class JobRoutes implements ResourceApi {
                                 "A job's events, oldest first",
                                 this::events)
                         .needs(AccessRole.VIEWER)
-                        .query("limit", "integer", "most events, default 100")
+                        .query("limit", "integer", "maximum number of events, default 100")
                         .query("after", "integer", "only events with a higher sequence")
                         .replies(EventList.class),
                 Route.get(
                                 "/api/v1/jobs/{id}/series",
                                 TAG,
-                                "Steps, loss and other numbers that a job told, over time",
+                                "A job's reported metrics over time, such as steps and loss",
                                 this::series)
                         .needs(AccessRole.VIEWER)
                         .from(Route.Source.LEADER)
@@ -163,7 +163,7 @@ public final class JobRoutes implements ResourceApi {
                 Route.get(
                                 "/api/v1/jobs/{id}/efficiency",
                                 TAG,
-                                "What a job used of what it held, and where its time went",
+                                "A job's resource use against its allocation, and where its time went",
                                 this::efficiency)
                         .needs(AccessRole.VIEWER)
                         .from(Route.Source.LEADER)
@@ -207,7 +207,7 @@ public final class JobRoutes implements ResourceApi {
                 Route.post(
                                 "/api/v1/jobs/{id}/checkpoint",
                                 TAG,
-                                "Asks a running job to save and go on; `status.checkpointAsked` is null again once it has answered",
+                                "Asks a running job to save a checkpoint and continue; `status.checkpointAsked` is null again once it has answered",
                                 this::checkpoint)
                         .needs(AccessRole.SUBMITTER)
                         .takes(CheckpointRequest.class)

@@ -26,6 +26,7 @@ import io.stoker.server.api.resource.Names;
 import io.stoker.server.cost.Costs;
 import io.stoker.server.history.JobTimes;
 import io.stoker.server.http.Json;
+import io.stoker.server.http.StoredText;
 import io.stoker.server.view.DecisionId;
 import io.stoker.server.view.Views;
 import java.util.ArrayList;
@@ -116,7 +117,7 @@ public final class JobShape {
                 onVirtualGpu(job),
                 job.cause().map(Cause::name).orElse(null),
                 exitCode(job),
-                job.message(),
+                StoredText.plain(job.message()),
                 job.avoidNodes().stream().map(id -> Names.node(views, id)).toList(),
                 gpuSeconds(job.tasks().map(ArrayImage::account).orElse(job.account())),
                 costs.job(job),

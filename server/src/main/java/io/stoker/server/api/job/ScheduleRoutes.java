@@ -76,7 +76,7 @@ public final class ScheduleRoutes implements ResourceApi {
                                 "Creates or replaces a schedule: a job file with `schedule`",
                                 this::put)
                         .needs(AccessRole.SUBMITTER)
-                        .query("user", "string", "who submits, when the file names nobody")
+                        .query("user", "string", "the submitting user, if the file names none")
                         .takesFile(JobSubmission.class)
                         .replies(Schedule.class),
                 Route.delete(
@@ -89,14 +89,14 @@ public final class ScheduleRoutes implements ResourceApi {
                 Route.post(
                                 "/api/v1/schedules/{name}/pause",
                                 TAG,
-                                "Lets due times pass without a run",
+                                "Pauses a schedule; runs that fall due are skipped",
                                 request -> pause(request, true))
                         .needs(AccessRole.SUBMITTER)
                         .replies(Schedule.class),
                 Route.post(
                                 "/api/v1/schedules/{name}/resume",
                                 TAG,
-                                "Runs a schedule again from its next due time",
+                                "Resumes a schedule from its next due time",
                                 request -> pause(request, false))
                         .needs(AccessRole.SUBMITTER)
                         .replies(Schedule.class));

@@ -107,7 +107,7 @@ public record ServiceRoutes(Asking asking) implements ResourceApi {
     private static Route submission(Route route) {
         return route.needs(AccessRole.SUBMITTER)
                 .query("dryRun", "boolean", "answer as a submission would, and submit nothing")
-                .query("user", "string", "who submits, when the file names nobody")
+                .query("user", "string", "the submitting user, if the file names none")
                 .takesFile(ServiceSubmission.class)
                 .idempotency(Route.Idempotency.BY_HANDLER)
                 .replies(InferenceService.class);

@@ -43,14 +43,14 @@ public final class WorkflowRoutes implements ResourceApi {
                 Route.post(
                                 "/api/v1/workflows",
                                 TAG,
-                                "Submits jobs that need each other",
+                                "Submits a workflow of dependent jobs",
                                 request -> submit(request, Bodies.tree(request)))
                         .needs(AccessRole.SUBMITTER)
                         .query(
                                 "dryRun",
                                 "boolean",
                                 "answer as a submission would, and submit nothing")
-                        .query("user", "string", "who submits, when the file names nobody")
+                        .query("user", "string", "the submitting user, if the file names none")
                         .takesFile(WorkflowSubmission.class)
                         .idempotency(Route.Idempotency.BY_HANDLER)
                         .replies(SubmittedWorkflow.class));

@@ -44,7 +44,7 @@ public final class LogRoutes implements ResourceApi {
                 Route.get(
                                 "/api/v1/jobs/{id}/lines",
                                 TAG,
-                                "What a job's workers printed, line by line in the order of time",
+                                "The log lines of a job's workers, in time order",
                                 request -> lines.read(request, JobNumbers.job(request, views)))
                         .needs(AccessRole.VIEWER)
                         .from(Route.Source.LEADER)
@@ -59,8 +59,8 @@ public final class LogRoutes implements ResourceApi {
                                 "string",
                                 "only lines with this regular expression in their first 4,096 characters")
                         .query("tail", "integer", "only this many lines of each rank")
-                        .query("cursor", "string", "goes on where an earlier answer ended")
-                        .query("follow", "boolean", "lines without an end wait for it")
+                        .query("cursor", "string", "continues where an earlier response ended")
+                        .query("follow", "boolean", "holds back an incomplete last line until it ends")
                         .replies(LogLines.class));
     }
 }

@@ -104,7 +104,7 @@ public final class FaultRoutes implements ResourceApi {
                 Route.post(
                                 "/api/v1/faults/{id}/clear",
                                 TAG,
-                                "Says that a fault is over",
+                                "Clears a fault",
                                 this::clear)
                         .needsClusterWide(AccessRole.OPERATOR)
                         .replies(Fault.class));

@@ -27,7 +27,7 @@ final class NodeEvents {
             case Event.NodeReturned e ->
                     of("node %s is back", e.spec().name()).with("gpus", e.spec().gpus().size());
             case Event.NodeSuspected _ -> of("node %s is silent", node).warning(true);
-            case Event.NodeCleared _ -> of("node %s speaks again", node);
+            case Event.NodeCleared _ -> of("node %s is responding again", node);
             case Event.NodeLeaseChanged e -> lease(node, e.lease(), views);
             case Event.NodeLost e ->
                     of("node %s is lost%s", node, tail(e.reason()))
@@ -39,7 +39,7 @@ final class NodeEvents {
                             .with("reason", e.reason())
                             .warning(true);
             case Event.NodeUndrained e ->
-                    of("node %s takes work again, said %s", node, e.by()).by(e.by());
+                    of("node %s was returned to service by %s", node, e.by()).by(e.by());
             case Event.ForeignUseChanged e ->
                     of(
                                     "node %s has %d GPU(s) that other schedulers use or Kubernetes withholds",

@@ -93,7 +93,7 @@ public final class NodeRoutes implements ResourceApi {
                 Route.get(
                                 "/api/v1/nodes/{id}/jobs",
                                 TAG,
-                                "Jobs that hold something on a node",
+                                "Jobs with resources allocated on a node",
                                 this::jobs)
                         .needs(AccessRole.VIEWER)
                         .paged()
@@ -104,13 +104,13 @@ public final class NodeRoutes implements ResourceApi {
                                 "A node's events, oldest first",
                                 this::events)
                         .needs(AccessRole.VIEWER)
-                        .query("limit", "integer", "most events, default 100")
+                        .query("limit", "integer", "maximum number of events, default 100")
                         .query("after", "integer", "only events with a higher sequence")
                         .replies(EventList.class),
                 Route.post(
                                 "/api/v1/nodes/{id}/drain",
                                 TAG,
-                                "Keeps new work off a node",
+                                "Drains a node: no new jobs start on it",
                                 this::drain)
                         .needsClusterWide(AccessRole.OPERATOR)
                         .takes(ReasonRequest.class)
@@ -118,7 +118,7 @@ public final class NodeRoutes implements ResourceApi {
                 Route.post(
                                 "/api/v1/nodes/{id}/undrain",
                                 TAG,
-                                "Lets new work onto a node again",
+                                "Returns a drained node to service",
                                 this::undrain)
                         .needsClusterWide(AccessRole.OPERATOR)
                         .replies(Node.class),

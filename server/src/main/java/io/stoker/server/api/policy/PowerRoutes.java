@@ -51,7 +51,7 @@ public final class PowerRoutes implements ResourceApi {
                 Route.delete(
                                 PATH,
                                 TAG,
-                                "Lifts the power budget of a domain; level and domain in the body",
+                                "Removes the power budget of a domain; level and domain in the body",
                                 this::delete)
                         .needsClusterWide(AccessRole.OPERATOR)
                         .takes(PowerDomainRequest.class)
@@ -67,7 +67,7 @@ public final class PowerRoutes implements ResourceApi {
         return switch (event) {
             case Event.PowerBudgetChanged(PowerBudget budget, String by) -> {
                 String title = PowerBudget.title(budget.level(), budget.domain());
-                yield EventText.of("%s may draw %d W, said %s", title, budget.watts(), by)
+                yield EventText.of("%s may draw %d W, set by %s", title, budget.watts(), by)
                         .with("watts", budget.watts())
                         .by(by)
                         .about("PowerBudget", null, title);

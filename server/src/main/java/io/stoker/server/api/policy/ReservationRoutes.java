@@ -59,7 +59,7 @@ public final class ReservationRoutes implements ResourceApi {
                         .needs(AccessRole.VIEWER)
                         .paged()
                         .lists(Reservation.class),
-                Route.post(PATH, TAG, "Keeps nodes for a time", this::create)
+                Route.post(PATH, TAG, "Reserves nodes for a period", this::create)
                         .needsClusterWide(AccessRole.OPERATOR)
                         .takes(NewReservation.class)
                         .replies(Reservation.class),

@@ -79,7 +79,7 @@ public final class TunnelRoutes implements ResourceApi {
                 Route.get(
                                 "/api/v1/jobs/{id}/outputs",
                                 "jobs",
-                                "Where a worker's outputs lie on its node",
+                                "The location of a worker's outputs on its node",
                                 this::outputs)
                         .needs(AccessRole.SUBMITTER)
                         .from(Route.Source.LEADER)

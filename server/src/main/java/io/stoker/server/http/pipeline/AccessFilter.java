@@ -52,7 +52,7 @@ final class AccessFilter implements Filter {
             throw new ProblemException(
                     new Problem(
                             ProblemCode.TOO_MANY_REQUESTS,
-                            "%s asked more than is allowed; come again in %d s"
+                            "%s exceeded the rate limit; retry in %d s"
                                     .formatted(who.user(), seconds),
                             List.of(),
                             0,
