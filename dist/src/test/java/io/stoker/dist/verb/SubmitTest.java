@@ -267,7 +267,7 @@ class SubmitTest {
 
         assertThat(ran.out()).startsWith("Submitted job 12");
         assertThat(ran.err())
-                .contains("1 options approximated, 0 ignored: `stoker submit --explain train.sh`");
+                .contains("1 option approximated, 0 ignored: `stoker submit --explain train.sh`");
         assertThat(sent().at("run").text()).isEqualTo(script);
         assertThat(sent().at("args").items())
                 .extracting(Json::text)
