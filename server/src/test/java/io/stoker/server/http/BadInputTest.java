@@ -211,7 +211,7 @@ class BadInputTest {
         JsonNode node =
                 problem(submit("{\"run\":\"x\",\"workers\":3,\"gpus\":1}"), 422, "gang_too_large");
 
-        assertThat(node.get("detail").asText()).contains("3 asked for").contains("at most 2");
+        assertThat(node.get("detail").asText()).contains("3 requested").contains("at most 2");
         JsonNode job = server.get("/api/v1/jobs/" + node.get("jobId").asLong()).json();
         assertThat(job.at("/status/state").asText()).isEqualTo("REJECTED");
     }

@@ -47,7 +47,7 @@ class RefusalsTest {
                     """
                     "topology":{"required":"rack","preferred":"block"}          | topology    | found block      | rack or a smaller level
                     "topology":{"exclusive":"island"}                           | topology    | found island     | node or a larger level
-                    "workers":3,"gpus":1,"topology":{"required":"node"}         | workers     | 3 asked for      | at most 2
+                    "workers":3,"gpus":1,"topology":{"required":"node"}         | workers     | 3 requested      | at most 2
                     "workers":4,"topology":{"segment":3}                        | topology    | 4                | divide
                     "time":{"deadline":"2020-01-01T00:00:00Z"}                  | time.deadline | found 2020-01-01 | a time to come
                     "time":{"expected":"2h","deadline":"1h"}                    | time.deadline | run time of 7200 s | or later
