@@ -69,11 +69,11 @@ final class JobEvents {
             case Event.DeadlineAtRisk e -> atRisk(job, e.promise());
             case Event.GangPlaced e -> placed(job, e);
             case Event.GangGrown e ->
-                    of("%s grows by %d worker(s)", job, e.joining().size())
+                    of("%s grows by %s", job, EventText.count(e.joining().size(), "worker"))
                             .with("epoch", e.epoch())
                             .with("joining", e.joining().stream().map(Allocation::rank).toList());
             case Event.GangShrunk e ->
-                    of("%s shrinks by %d worker(s)", job, e.leaving().size())
+                    of("%s shrinks by %s", job, EventText.count(e.leaving().size(), "worker"))
                             .with("epoch", e.epoch())
                             .with("leaving", e.leaving());
             case Event.WorkerStarted e ->
@@ -133,7 +133,7 @@ final class JobEvents {
         EventText text =
                 e.workers() == 0
                         ? of("the scheduler chooses the size of %s again", job)
-                        : of("%s is to have %d worker(s), set by %s", job, e.workers(), e.by());
+                        : of("%s is to have %s, set by %s", job, EventText.count(e.workers(), "worker"), e.by());
         return text.with("workers", e.workers()).by(e.by());
     }
 
@@ -149,16 +149,16 @@ final class JobEvents {
     private static EventText claimed(String job, List<Allocation> workers) {
         return places(
                 of(
-                        "a place for %d worker(s) is kept for %s until others have left it",
-                        workers.size(), job),
+                        "room for %s is reserved for %s until other jobs have left it",
+                        EventText.count(workers.size(), "worker"), job),
                 workers);
     }
 
     private static EventText placed(String job, Event.GangPlaced e) {
         EventText text =
                 of(
-                        "%s has its GPUs for attempt %d, %d worker(s)",
-                        job, e.attempt(), e.workers().size());
+                        "%s has its GPUs for attempt %d, %s",
+                        job, e.attempt(), EventText.count(e.workers().size(), "worker"));
         return places(text.with("attempt", e.attempt()).with("epoch", e.epoch()), e.workers());
     }
 

@@ -22,7 +22,7 @@ final class NodeEvents {
         String node = Names.node(views, event.nodeId());
         return switch (event) {
             case Event.NodeJoined e ->
-                    of("node %s joined with %d GPU(s)", e.spec().name(), e.spec().gpus().size())
+                    of("node %s joined with %s", e.spec().name(), EventText.count(e.spec().gpus().size(), "GPU"))
                             .with("gpus", e.spec().gpus().size());
             case Event.NodeReturned e ->
                     of("node %s is back", e.spec().name()).with("gpus", e.spec().gpus().size());
@@ -42,8 +42,8 @@ final class NodeEvents {
                     of("node %s was returned to service by %s", node, e.by()).by(e.by());
             case Event.ForeignUseChanged e ->
                     of(
-                                    "node %s has %d GPU(s) that other schedulers use or Kubernetes withholds",
-                                    node, e.use().gpus())
+                                    "node %s has %s that other schedulers use or Kubernetes withholds",
+                                    node, EventText.count(e.use().gpus(), "GPU"))
                             .with("gpus", e.use().gpus());
             case Event.NodeSuspended e -> of("node %s is suspended", e.spec().name());
             case Event.NodeForgotten e ->
