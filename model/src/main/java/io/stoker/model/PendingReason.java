@@ -209,13 +209,7 @@ public sealed interface PendingReason {
         }
 
         public String message() {
-            String none =
-                    "no %s node is available"
-                            .formatted(realm.name().toLowerCase(java.util.Locale.ROOT));
-            return closedNodes == 0
-                    ? none
-                    : "%s (%d %s lost, not responding, drained or suspended)"
-                            .formatted(none, closedNodes, closedNodes == 1 ? "is" : "are");
+            return ReasonWords.message(this);
         }
     }
 
@@ -241,9 +235,7 @@ public sealed interface PendingReason {
         }
 
         public String message() {
-            return "no available node has GPUs"
-                    + (types.isEmpty() ? "" : " of type " + String.join("|", types))
-                    + (memoryMib == 0 ? "" : " with %d MiB or more".formatted(memoryMib));
+            return ReasonWords.message(this);
         }
     }
 

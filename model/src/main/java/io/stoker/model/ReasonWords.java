@@ -102,6 +102,21 @@ final class ReasonWords {
                                 why.maxGpuMilli()));
     }
 
+    static String message(PendingReason.NoNodes why) {
+        String realm = why.realm().name().toLowerCase(java.util.Locale.ROOT);
+        String none = "no %s node is available".formatted(realm);
+        return why.closedNodes() == 0
+                ? none
+                : "%s (%d %s lost, not responding, drained or suspended)"
+                        .formatted(none, why.closedNodes(), why.closedNodes() == 1 ? "is" : "are");
+    }
+
+    static String message(PendingReason.NoCapacityOfType why) {
+        return "no available node has GPUs"
+                + (why.types().isEmpty() ? "" : " of type " + String.join("|", why.types()))
+                + (why.memoryMib() == 0 ? "" : " with %d MiB or more".formatted(why.memoryMib()));
+    }
+
     static String message(PendingReason.Resources why) {
         return "%d of %d workers would fit now: %s GPUs are free where it may run, %s are wanted"
                 .formatted(
