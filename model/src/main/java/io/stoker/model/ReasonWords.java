@@ -29,6 +29,10 @@ final class ReasonWords {
                 : String.format(java.util.Locale.ROOT, "%.3f", milli / 1_000.0);
     }
 
+    static String count(int count, String noun) {
+        return count + " " + noun + (count == 1 ? "" : "s");
+    }
+
     static String hours(long gpuMillis) {
         return String.format(java.util.Locale.ROOT, "%.2f", gpuMillis / 3_600_000.0);
     }
@@ -96,6 +100,21 @@ final class ReasonWords {
                                 why.gpuMilli(),
                                 why.wantedGpuMilli(),
                                 why.maxGpuMilli()));
+    }
+
+    static String message(PendingReason.NoNodes why) {
+        String realm = why.realm().name().toLowerCase(java.util.Locale.ROOT);
+        String none = "no %s node is available".formatted(realm);
+        return why.closedNodes() == 0
+                ? none
+                : "%s (%d %s lost, not responding, drained or suspended)"
+                        .formatted(none, why.closedNodes(), why.closedNodes() == 1 ? "is" : "are");
+    }
+
+    static String message(PendingReason.NoCapacityOfType why) {
+        return "no available node has GPUs"
+                + (why.types().isEmpty() ? "" : " of type " + String.join("|", why.types()))
+                + (why.memoryMib() == 0 ? "" : " with %d MiB or more".formatted(why.memoryMib()));
     }
 
     static String message(PendingReason.Resources why) {

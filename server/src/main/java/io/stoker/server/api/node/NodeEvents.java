@@ -22,12 +22,12 @@ final class NodeEvents {
         String node = Names.node(views, event.nodeId());
         return switch (event) {
             case Event.NodeJoined e ->
-                    of("node %s joined with %d GPU(s)", e.spec().name(), e.spec().gpus().size())
+                    of("node %s joined with %s", e.spec().name(), EventText.count(e.spec().gpus().size(), "GPU"))
                             .with("gpus", e.spec().gpus().size());
             case Event.NodeReturned e ->
                     of("node %s is back", e.spec().name()).with("gpus", e.spec().gpus().size());
             case Event.NodeSuspected _ -> of("node %s is silent", node).warning(true);
-            case Event.NodeCleared _ -> of("node %s speaks again", node);
+            case Event.NodeCleared _ -> of("node %s is responding again", node);
             case Event.NodeLeaseChanged e -> lease(node, e.lease(), views);
             case Event.NodeLost e ->
                     of("node %s is lost%s", node, tail(e.reason()))
@@ -39,11 +39,11 @@ final class NodeEvents {
                             .with("reason", e.reason())
                             .warning(true);
             case Event.NodeUndrained e ->
-                    of("node %s takes work again, said %s", node, e.by()).by(e.by());
+                    of("node %s was returned to service by %s", node, e.by()).by(e.by());
             case Event.ForeignUseChanged e ->
                     of(
-                                    "node %s has %d GPU(s) that other schedulers use or Kubernetes withholds",
-                                    node, e.use().gpus())
+                                    "node %s has %s that other schedulers use or Kubernetes withholds",
+                                    node, EventText.count(e.use().gpus(), "GPU"))
                             .with("gpus", e.use().gpus());
             case Event.NodeSuspended e -> of("node %s is suspended", e.spec().name());
             case Event.NodeForgotten e ->
