@@ -78,7 +78,8 @@ public sealed interface PendingReason {
         }
 
         public String message() {
-            return "its last attempt is still stopping: %s left".formatted(ReasonWords.count(workers, "worker"));
+            return "its last attempt is still stopping: %s left"
+                    .formatted(ReasonWords.count(workers, "worker"));
         }
     }
 
@@ -492,7 +493,8 @@ public sealed interface PendingReason {
 
         public String message() {
             return "resources are reserved for it (%s on %s); it starts when the preempted jobs have stopped"
-                    .formatted(ReasonWords.count(workers, "worker"), ReasonWords.count(nodes, "node"));
+                    .formatted(
+                            ReasonWords.count(workers, "worker"), ReasonWords.count(nodes, "node"));
         }
     }
 
@@ -531,7 +533,8 @@ public sealed interface PendingReason {
         }
 
         public String message() {
-            return "job %d is ahead of it and still pending; no job may overtake it".formatted(aheadJobId);
+            return "job %d is ahead of it and still pending; no job may overtake it"
+                    .formatted(aheadJobId);
         }
     }
 

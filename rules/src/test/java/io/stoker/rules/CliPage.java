@@ -93,7 +93,8 @@ final class CliPage {
         paragraph("## Aliases");
         paragraph("An alias takes the options of the command that it stands for.");
         paragraph("| alias | command |\n| --- | --- |");
-        Alias.ALL.forEach(one -> lines.add("| `%s` | `%s` |".formatted(one.typed(), one.meaning())));
+        Alias.ALL.forEach(
+                one -> lines.add("| `%s` | `%s` |".formatted(one.typed(), one.meaning())));
     }
 
     private boolean isImplied(String item) {

@@ -89,7 +89,9 @@ class AgentsPortIT {
                         .build();
         // The controller raises the level by itself, and then tells old agents to register again.
         TestWaits.await()
-                .until(() -> controller.shell().views().featureLevel(), level -> level == FeatureLevel.NEWEST);
+                .until(
+                        () -> controller.shell().views().featureLevel(),
+                        level -> level == FeatureLevel.NEWEST);
     }
 
     @AfterEach

@@ -301,7 +301,8 @@ public enum Setting {
             "",
             Kind.TEXT,
             "URL of an OpenID Connect issuer whose tokens are accepted; default none"),
-    OIDC_AUDIENCE("oidc.audience", "stoker", Kind.TEXT, "required audience of OpenID Connect tokens"),
+    OIDC_AUDIENCE(
+            "oidc.audience", "stoker", Kind.TEXT, "required audience of OpenID Connect tokens"),
     OIDC_USER_CLAIM(
             "oidc.userClaim",
             "preferred_username",
@@ -320,7 +321,11 @@ public enum Setting {
             Kind.PROFILE,
             "standard (1 s, 3 s, 8 s) or relaxed (5 s, 10 s, 20 s)"),
     HEARTBEAT("heartbeat", "1s", Kind.SPAN, "interval between an agent's heartbeats"),
-    SUSPECT("suspect", "3s", Kind.SPAN, "time without a heartbeat after which a node gets no new jobs"),
+    SUSPECT(
+            "suspect",
+            "3s",
+            Kind.SPAN,
+            "time without a heartbeat after which a node gets no new jobs"),
     LEASE(
             "lease",
             "8s",

@@ -62,9 +62,7 @@ public final class Newcomer {
                 return journal.admitted(ask(journal.self(), seat));
             } catch (CliFailure refused) {
                 if (seat.isPresent() && refused.exitCode() == ExitCode.UNREACHABLE) {
-                    LOG.warn(
-                            "--join: {}; continuing with the known controllers",
-                            refused.words());
+                    LOG.warn("--join: {}; continuing with the known controllers", refused.words());
                     return journal;
                 }
                 boolean mayPass =
@@ -78,8 +76,7 @@ public final class Newcomer {
                 }
                 if (first) {
                     LOG.warn(
-                            "--join: {}; retrying",
-                            refused.words().lines().findFirst().orElse(""));
+                            "--join: {}; retrying", refused.words().lines().findFirst().orElse(""));
                 }
             }
             LockSupport.parkNanos(AGAIN_NANOS);

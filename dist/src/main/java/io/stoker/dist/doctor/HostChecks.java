@@ -104,8 +104,7 @@ public final class HostChecks {
     private static Check memory() {
         long mebibytes = memoryMib();
         if (mebibytes == 0) {
-            return Check.note(
-                    "memory", "unknown", "/proc/meminfo cannot be read");
+            return Check.note("memory", "unknown", "/proc/meminfo cannot be read");
         }
         String found = mebibytes + " MiB available";
         return mebibytes >= 1_024

@@ -46,8 +46,8 @@ class LifetimeIT {
 
     @ParameterizedTest
     @CsvSource({"controller,none", "agent,none", "agent,io.netty"})
-    void aDaemonWithoutMemoryExitsWithACodeThatItsUnitRestarts(String verb, String loggedBy, @TempDir Path folder)
-            throws Exception {
+    void aDaemonWithoutMemoryExitsWithACodeThatItsUnitRestarts(
+            String verb, String loggedBy, @TempDir Path folder) throws Exception {
         List<String> command =
                 LiveProcess.java(
                         List.of(verb, "--data-dir", "data", "--agents", FreePorts.nextAddress()));

@@ -116,7 +116,8 @@ class SimulateTest {
 
     @Test
     void saysWhatAKeptRunNeeds() {
-        assertThat(shell.run("simulate", "small.yaml", "--resume").err()).contains("need --out DIR");
+        assertThat(shell.run("simulate", "small.yaml", "--resume").err())
+                .contains("need --out DIR");
         assertThat(
                         shell.run(
                                         "simulate",

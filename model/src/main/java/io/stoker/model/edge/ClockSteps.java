@@ -40,8 +40,8 @@ public final class ClockSteps {
         this.offset = wall.getAsLong() - ticks.getAsLong();
     }
 
-    /// Continues from the last process that used `state`, and writes each step there. The
-    /// monotonic clock starts anew at each boot, so a step across a reboot is not found.
+    /// Continues from the last process that used `state`, and writes each step there. The monotonic
+    /// clock starts anew at each boot, so a step across a reboot is not found.
     public void resume(Path state) {
         try {
             resume(state, Files.readString(Path.of("/proc/sys/kernel/random/boot_id")).strip());
@@ -123,7 +123,8 @@ public final class ClockSteps {
             return;
         }
         var text = new StringBuilder(boot + " " + offset + "\n");
-        forward.forEach(step -> text.append(step.tick() + " " + step.millis() + " " + step.to() + "\n"));
+        forward.forEach(
+                step -> text.append(step.tick() + " " + step.millis() + " " + step.to() + "\n"));
         try {
             AtomicFile.secret(file).write(text.toString());
         } catch (IOException full) {

@@ -71,7 +71,9 @@ public enum ProblemCode {
             "`GET /api/v1/decisions` lists the decisions that are kept."),
     UNKNOWN_FAULT(404, "There is no such fault", "`GET /api/v1/faults` lists the faults."),
     METHOD_NOT_ALLOWED(
-            405, "The method is not allowed for this path", "The `Allow` header lists the methods."),
+            405,
+            "The method is not allowed for this path",
+            "The `Allow` header lists the methods."),
     DUPLICATE_TASK_ID(409, "The task_id is taken", "Choose another one, or leave it out."),
     QUEUE_IN_USE(
             409, "The queue is in use", "End or move what still uses the queue, then delete it."),
@@ -95,7 +97,9 @@ public enum ProblemCode {
             "The service cannot be made or changed in this way",
             "`stoker services` shows the services."),
     CONTROLLERS_REFUSED(
-            409, "The controllers cannot be changed in this way", "`stoker controllers` lists them."),
+            409,
+            "The controllers cannot be changed in this way",
+            "`stoker controllers` lists them."),
     NOTHING_TO_DO(409, "Nothing would change", "No action is needed."),
     PLACEMENT_STALE(
             409, "The placement no longer holds", "Nothing to do: the scheduler plans again."),
@@ -190,7 +194,10 @@ public enum ProblemCode {
             503,
             "The worker cannot be reached",
             "`stoker nodes` shows its node. An agent of an older version opens no tunnels."),
-    NOT_LEADER(503, "Another controller is the leader", "Ask another member, or this one after `Retry-After`."),
+    NOT_LEADER(
+            503,
+            "Another controller is the leader",
+            "Ask another member, or this one after `Retry-After`."),
     NOT_READY(
             503,
             "The server is not ready",

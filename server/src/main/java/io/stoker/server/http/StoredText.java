@@ -7,8 +7,8 @@ import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// Rewords messages for display. The state machine stores them, so their source must not change:
-/// a journal has to replay to the same state.
+/// Rewords messages for display. The state machine stores them, so their source must not change: a
+/// journal has to replay to the same state.
 public final class StoredText {
     private static final Pattern TOO_LARGE =
             Pattern.compile(

@@ -66,11 +66,7 @@ final class JobGauges {
                         .register(registry);
         held =
                 ClusterGauges.gauge(
-                        registry,
-                        "stoker_jobs_held",
-                        "Pending jobs that are held",
-                        "queue",
-                        "by");
+                        registry, "stoker_jobs_held", "Pending jobs that are held", "queue", "by");
         depth =
                 ClusterGauges.gauge(
                         registry,

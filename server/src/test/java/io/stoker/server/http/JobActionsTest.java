@@ -69,12 +69,11 @@ class JobActionsTest {
         long id = server.submit("{\"run\":\"x\",\"gpus\":1}");
 
         TestWaits.await()
-                .untilAsserted(
-                        () ->
-                                assertThat(server.get("/api/v1/jobs/" + id + "/why").json().toString())
-                                        .contains(
-                                                "ReqNodeNotAvail",
-                                                "; node n00 is drained because its disk is full"));
+                .untilAsserted(() ->
+                        assertThat(server.get("/api/v1/jobs/" + id + "/why").json().toString())
+                                .contains(
+                                        "ReqNodeNotAvail",
+                                        "; node n00 is drained because its disk is full"));
     }
 
     @Test

@@ -51,7 +51,8 @@ public final class ClustersVerb {
                                 "stoker clusters add east https://east.example.org:8000 --token-file east.token --ca east.pem",
                                 "stoker token show | stoker clusters add local http://127.0.0.1:8000 --token-file - --default"),
                         spec -> {
-                            Options.words(spec, "NAME URL,...", "Cluster name and controller URLs.");
+                            Options.words(
+                                    spec, "NAME URL,...", "Cluster name and controller URLs.");
                             Options.text(
                                     spec,
                                     "FILE",

@@ -34,9 +34,7 @@ public final class ControllersVerb extends NamedVerb {
     @Override
     public void declare(CommandSpec spec) {
         Options.words(
-                spec,
-                "[remove NAME]",
-                "Remove this controller from the cluster and stop it.");
+                spec, "[remove NAME]", "Remove this controller from the cluster and stop it.");
         Options.outputAndServer(spec);
     }
 

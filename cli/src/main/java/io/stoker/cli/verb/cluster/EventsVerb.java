@@ -83,7 +83,8 @@ public final class EventsVerb extends NamedVerb {
                 EventBatch batch = RecordJson.read(json, EventBatch.class);
                 long skipped = batch.skipped();
                 if (skipped > 0) {
-                    session.say("%d events were dropped because they came too fast".formatted(skipped));
+                    session.say(
+                            "%d events were dropped because they came too fast".formatted(skipped));
                 }
                 if (format.forPeople()) {
                     batch.items().forEach(event -> print(event, session));

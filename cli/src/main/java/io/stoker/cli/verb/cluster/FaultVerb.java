@@ -71,10 +71,7 @@ public final class FaultVerb {
                             "NODE_DOWN, NODE_SILENT, GPU_ERROR, GPU_SLOW, NETWORK, or xidN; default by target.",
                             "--class");
                     Options.text(
-                            spec,
-                            "TIME",
-                            "Duration, such as 30s; random by default.",
-                            "--for");
+                            spec, "TIME", "Duration, such as 30s; random by default.", "--for");
                     Options.text(spec, "TEXT", "Message shown with the fault.", "--message");
                     Options.server(spec);
                 },

@@ -99,7 +99,11 @@ public final class PoolVerb {
                 "CMD",
                 "Starts nodes. Gets a host list as $1 and the names in $STOKER_NODES.",
                 "--resume");
-        Options.text(spec, "CMD", "Command that stops nodes. Gets the same arguments as --resume.", "--suspend");
+        Options.text(
+                spec,
+                "CMD",
+                "Command that stops nodes. Gets the same arguments as --resume.",
+                "--suspend");
         Options.text(spec, "HOSTLIST", "Names of the nodes; default POOL-[1-max].", "--nodes");
         Options.text(
                 spec,
@@ -109,7 +113,11 @@ public final class PoolVerb {
         Options.text(spec, "TYPE", "GPU type.", "--gpu-type");
         Options.text(spec, "N", "Cores of a node.", "--cpus");
         Options.text(spec, "SIZE", "Memory of a node.", "--memory");
-        Options.text(spec, "TIME", "Suspend a node after it has been idle this long; default 5m.", "--idle");
+        Options.text(
+                spec,
+                "TIME",
+                "Suspend a node after it has been idle this long; default 5m.",
+                "--idle");
         Options.text(
                 spec,
                 "TIME",

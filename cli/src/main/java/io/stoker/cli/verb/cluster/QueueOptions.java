@@ -35,10 +35,7 @@ final class QueueOptions {
                             "--lend",
                             -1,
                             "Maximum idle GPUs of its quota that other queues may borrow; or any."),
-                    new Gpus(
-                            "--max-gpus",
-                            0,
-                            "Maximum GPUs in use by its jobs; or none."),
+                    new Gpus("--max-gpus", 0, "Maximum GPUs in use by its jobs; or none."),
                     new Gpus("--max-gpus-per-user", 0, "Maximum GPUs in use per user; or none."));
 
     private static final long MOST_JOBS = 1_000_000_000;
@@ -49,8 +46,7 @@ final class QueueOptions {
     private QueueOptions() {}
 
     static void declare(CommandSpec spec) {
-        Options.text(
-                spec, "N", "Share relative to sibling queues, 1 to 1000000.", "--weight");
+        Options.text(spec, "N", "Share relative to sibling queues, 1 to 1000000.", "--weight");
         for (Gpus each : GPUS) {
             Options.text(spec, "GPUS", each.description(), each.option());
         }
@@ -81,8 +77,16 @@ final class QueueOptions {
                 "SIZE",
                 "Maximum total scratch and checkpoint space of its jobs; or none.",
                 "--max-storage");
-        Options.text(spec, "NAME", "Ordering policy for its jobs; or cluster for the cluster's policy.", "--order");
-        Options.text(spec, "NAME", "Placement policy for its jobs; or cluster for the cluster's policy.", "--place");
+        Options.text(
+                spec,
+                "NAME",
+                "Ordering policy for its jobs; or cluster for the cluster's policy.",
+                "--order");
+        Options.text(
+                spec,
+                "NAME",
+                "Placement policy for its jobs; or cluster for the cluster's policy.",
+                "--place");
         Options.flag(spec, "Let a quota or limit fall below what its jobs use now.", "--below-use");
     }
 

@@ -72,14 +72,20 @@ public final class ReservationVerb {
                         "stoker reservation create demo --gpus 16 --start +2h --duration 1h",
                         "stoker reservation create weekly --block b1 --cron \"0 22 * * 6\" --duration 4h --maintenance"),
                 spec -> {
-                    Options.words(spec, "NAME", "Reservation name, which jobs pass to --reservation.");
-                    Options.flag(spec, "Maintenance window: no jobs run on the nodes.", "--maintenance");
+                    Options.words(
+                            spec, "NAME", "Reservation name, which jobs pass to --reservation.");
+                    Options.flag(
+                            spec, "Maintenance window: no jobs run on the nodes.", "--maintenance");
                     Options.text(spec, "TIME", "When it begins (default: now).", "--start");
                     Options.text(
                             spec, "SPAN", "How long it lasts (default: no end).", "--duration");
-                    Options.text(spec, "RULE", "Repeat on this cron schedule (five fields).", "--cron");
                     Options.text(
-                            spec, "ZONE", "Time zone of the cron schedule (default: UTC).", "--zone");
+                            spec, "RULE", "Repeat on this cron schedule (five fields).", "--cron");
+                    Options.text(
+                            spec,
+                            "ZONE",
+                            "Time zone of the cron schedule (default: UTC).",
+                            "--zone");
                     Options.text(
                             spec,
                             "NAMES",
@@ -87,7 +93,11 @@ public final class ReservationVerb {
                             "--nodes");
                     Options.text(spec, "NAME", "All nodes of a block.", "--block");
                     Options.text(spec, "NAME", "All nodes of a rack.", "--rack");
-                    Options.text(spec, "COUNT", "Reserve whole nodes with this many GPUs in total.", "--gpus");
+                    Options.text(
+                            spec,
+                            "COUNT",
+                            "Reserve whole nodes with this many GPUs in total.",
+                            "--gpus");
                     Options.text(spec, "NAMES", "Queues that may use it, with commas.", "--queues");
                     Options.text(spec, "NAMES", "Users who may use it, with commas.", "--users");
                     Options.text(spec, "TEXT", "Description of the reservation.", "--note");

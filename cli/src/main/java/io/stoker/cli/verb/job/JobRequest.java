@@ -51,8 +51,7 @@ public record JobRequest(
         Options.text(spec, "SIZE", "Memory per worker, such as 4GiB.", "--memory");
         Options.text(spec, "RATE", "Network per worker, such as 10Gbit.", "--bandwidth");
         Options.text(spec, "SIZE", "Local scratch space per worker.", "--scratch");
-        Options.text(
-                spec, "WATTS", "Expected power draw per GPU, if known.", "--power");
+        Options.text(spec, "WATTS", "Expected power draw per GPU, if known.", "--power");
         Options.text(
                 spec,
                 "CLASS",
@@ -62,8 +61,7 @@ public record JobRequest(
         Options.text(spec, "QUEUE", "The queue.", "-q", "--queue");
         Options.text(spec, "NAME", "Run on the nodes of a reservation.", "--reservation");
         Options.text(spec, "TIME", "Time limit, such as 90s, 2h30m or 1-12:00:00.", "-t", "--time");
-        Options.text(
-                spec, "TIME", "Earliest start: +2h, tomorrow 06:00 or a time.", "--begin");
+        Options.text(spec, "TIME", "Earliest start: +2h, tomorrow 06:00 or a time.", "--begin");
         Options.text(spec, "TIME", "Deadline: a time, or a span from now.", "--deadline");
         Options.text(
                 spec,

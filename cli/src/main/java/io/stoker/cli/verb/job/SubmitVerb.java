@@ -81,7 +81,10 @@ public final class SubmitVerb extends NamedVerb {
                 "Leave out options of a script that are unknown or not supported.",
                 "--lenient");
         Options.text(
-                spec, "KEY", "Repeated submissions with the same key create only one job.", "--idempotency-key");
+                spec,
+                "KEY",
+                "Repeated submissions with the same key create only one job.",
+                "--idempotency-key");
         Options.outputAndServer(spec);
         ClusterOption.declareTimeout(spec, "any");
     }

@@ -129,7 +129,8 @@ public final class CertsVerb {
                             "NAME",
                             "Name of the new machine. A previous holder of the name loses access.",
                             "--name");
-                    Options.text(spec, "TIME", "How long the command is valid. Default 1h.", "--valid");
+                    Options.text(
+                            spec, "TIME", "How long the command is valid. Default 1h.", "--valid");
                     Options.text(
                             spec,
                             "HOST:PORT",

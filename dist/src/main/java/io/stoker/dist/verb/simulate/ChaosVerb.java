@@ -51,8 +51,7 @@ public final class ChaosVerb extends NamedVerb {
     public void declare(CommandSpec spec) {
         Options.text(spec, "A..B", "Seeds of the trials; default 1..100.", "--seeds");
         Options.text(spec, "N", "Repeat one trial and show its last events.", "--seed");
-        Options.text(
-                spec, "N", "Parallel trials; default the number of processors.", "--threads");
+        Options.text(spec, "N", "Parallel trials; default the number of processors.", "--threads");
         Options.flag(
                 spec,
                 "Plant known bugs, one after the other, and see whether trials find them.",

@@ -128,8 +128,7 @@ public final class SimulateVerb extends NamedVerb {
     private static Keeping keeping(Arguments arguments) {
         Optional<String> every = arguments.text("--checkpoint-every");
         if ((every.isPresent() || arguments.has("--resume")) && !arguments.has("--out")) {
-            throw CliFailure.usage(
-                    "--checkpoint-every and --resume need --out DIR");
+            throw CliFailure.usage("--checkpoint-every and --resume need --out DIR");
         }
         try {
             long millis = every.map(Spans::millis).orElse(0L);

@@ -11,8 +11,7 @@ import picocli.CommandLine.Model.CommandSpec;
 /// not carry it out.
 ///
 /// @param needs what is missing then
-public record LauncherVerb(String name, Group group, String summary, String needs)
-        implements Verb {
+public record LauncherVerb(String name, Group group, String summary, String needs) implements Verb {
 
     /// `stoker package`.
     public static final Verb PACKAGE =

@@ -38,7 +38,10 @@ public final class AuditRoutes implements ResourceApi {
                                 "The audit log of changes and denied requests, newest last",
                                 this::list)
                         .needsClusterWide(AccessRole.ADMIN)
-                        .query("limit", "integer", "maximum number of entries, default 100, at most 10000")
+                        .query(
+                                "limit",
+                                "integer",
+                                "maximum number of entries, default 100, at most 10000")
                         .from(Route.Source.SELF)
                         .replies(AuditList.class));
     }

@@ -80,7 +80,10 @@ public final class ShortRoutes implements ResourceApi {
                         .replies(TaskSubmitted.class),
                 Route.get("/tasks", TAG, "The newest tasks", this::tasks)
                         .needs(AccessRole.VIEWER)
-                        .query("limit", "integer", "maximum number of tasks, 1 to 1000, default 100")
+                        .query(
+                                "limit",
+                                "integer",
+                                "maximum number of tasks, 1 to 1000, default 100")
                         .replies(TaskList.class),
                 Route.get("/tasks/{task_id}", TAG, "Where a task stands", this::task)
                         .needs(AccessRole.VIEWER)

@@ -42,7 +42,10 @@ public final class SlurmRoutes implements ResourceApi {
                                 "Does what squeue, sinfo, sacct, scontrol or scancel does",
                                 this::answer)
                         .needs(AccessRole.VIEWER)
-                        .query("user", "string", "the calling user; only that user's jobs are changed")
+                        .query(
+                                "user",
+                                "string",
+                                "the calling user; only that user's jobs are changed")
                         .takes(SlurmRequest.class)
                         .replies(SlurmReply.class));
     }

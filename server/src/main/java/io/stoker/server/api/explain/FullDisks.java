@@ -1,10 +1,10 @@
 package io.stoker.server.api.explain;
 
-import io.stoker.model.NodeImage;
 import io.stoker.control.repair.Quarantine;
 import io.stoker.model.GpuRequest;
 import io.stoker.model.HostList;
 import io.stoker.model.JobSpec;
+import io.stoker.model.NodeImage;
 import io.stoker.model.PendingReason;
 import io.stoker.model.health.NodeCheck;
 import java.util.Collection;
@@ -24,7 +24,8 @@ final class FullDisks {
         }
         List<String> full =
                 nodes.stream()
-                        .filter(node -> node.drained() && node.drainReason().startsWith(DRAIN_REASON))
+                        .filter(node ->
+                                node.drained() && node.drainReason().startsWith(DRAIN_REASON))
                         .filter(node -> suits(node, job))
                         .map(node -> node.spec().name())
                         .toList();
@@ -32,7 +33,8 @@ final class FullDisks {
             return "";
         }
         String names = HostList.of(full.subList(0, Math.min(full.size(), MAX_NAMES)));
-        String more = full.size() > MAX_NAMES ? " and %d more".formatted(full.size() - MAX_NAMES) : "";
+        String more =
+                full.size() > MAX_NAMES ? " and %d more".formatted(full.size() - MAX_NAMES) : "";
         return full.size() == 1
                 ? "; node %s is drained because its disk is full".formatted(names)
                 : "; nodes %s%s are drained because their disks are full".formatted(names, more);
@@ -51,7 +53,8 @@ final class FullDisks {
         GpuRequest wanted = job.worker().gpus();
         long matching =
                 node.spec().gpus().stream()
-                        .filter(gpu -> wanted.types().isEmpty() || wanted.types().contains(gpu.type()))
+                        .filter(gpu ->
+                                wanted.types().isEmpty() || wanted.types().contains(gpu.type()))
                         .count();
         return node.spec().realm() == job.realm() && matching >= wanted.count();
     }

@@ -152,7 +152,9 @@ public final class WhyShape {
                     "ended as %s%s"
                             .formatted(
                                     job.state(),
-                                    job.message().isEmpty() ? "" : ": " + StoredText.plain(job.message()));
+                                    job.message().isEmpty()
+                                            ? ""
+                                            : ": " + StoredText.plain(job.message()));
         };
     }
 }

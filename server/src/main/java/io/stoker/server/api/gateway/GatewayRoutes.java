@@ -47,7 +47,11 @@ public record GatewayRoutes(GatewayHub hub, Views views) implements ResourceApi 
                         .needsClusterWide(AccessRole.OPERATOR)
                         .routine()
                         .takes(GatewayUpdate.class),
-                Route.get("/api/v1/routing/table", TAG, "The routing table for gateways", this::poll)
+                Route.get(
+                                "/api/v1/routing/table",
+                                TAG,
+                                "The routing table for gateways",
+                                this::poll)
                         .needsClusterWide(AccessRole.OPERATOR)
                         .from(Route.Source.LEADER)
                         .query(

@@ -93,7 +93,8 @@ final class JobEvents {
                             e.rank());
             case Event.JobRequeued e -> requeued(job, e);
             case Event.JobFinished e -> finished(job, e);
-            case Event.JobForgotten e -> of("job %d was dropped from the list of recently finished jobs", e.jobId());
+            case Event.JobForgotten e ->
+                    of("job %d was dropped from the list of recently finished jobs", e.jobId());
         };
     }
 
@@ -133,7 +134,9 @@ final class JobEvents {
         EventText text =
                 e.workers() == 0
                         ? of("the scheduler chooses the size of %s again", job)
-                        : of("%s is to have %s, set by %s", job, EventText.count(e.workers(), "worker"), e.by());
+                        : of(
+                                "%s is to have %s, set by %s",
+                                job, EventText.count(e.workers(), "worker"), e.by());
         return text.with("workers", e.workers()).by(e.by());
     }
 
@@ -313,7 +316,9 @@ final class JobEvents {
         boolean completed = e.state() == JobState.COMPLETED;
         return of(
                         "%s %s%s",
-                        job, completed ? "completed" : "ended as " + e.state(), tail(StoredText.plain(e.message())))
+                        job,
+                        completed ? "completed" : "ended as " + e.state(),
+                        tail(StoredText.plain(e.message())))
                 .with("state", e.state().name())
                 .with("cause", e.cause().name())
                 .with("exitCode", e.exitCode())

@@ -60,7 +60,10 @@ public final class LogRoutes implements ResourceApi {
                                 "only lines with this regular expression in their first 4,096 characters")
                         .query("tail", "integer", "only this many lines of each rank")
                         .query("cursor", "string", "continues where an earlier response ended")
-                        .query("follow", "boolean", "holds back an incomplete last line until it ends")
+                        .query(
+                                "follow",
+                                "boolean",
+                                "holds back an incomplete last line until it ends")
                         .replies(LogLines.class));
     }
 }

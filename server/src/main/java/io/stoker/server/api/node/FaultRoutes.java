@@ -101,11 +101,7 @@ public final class FaultRoutes implements ResourceApi {
                                 request -> Reply.json(shape(fault(request))))
                         .needs(AccessRole.VIEWER)
                         .replies(Fault.class),
-                Route.post(
-                                "/api/v1/faults/{id}/clear",
-                                TAG,
-                                "Clears a fault",
-                                this::clear)
+                Route.post("/api/v1/faults/{id}/clear", TAG, "Clears a fault", this::clear)
                         .needsClusterWide(AccessRole.OPERATOR)
                         .replies(Fault.class));
     }

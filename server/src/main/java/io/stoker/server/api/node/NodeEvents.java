@@ -22,7 +22,9 @@ final class NodeEvents {
         String node = Names.node(views, event.nodeId());
         return switch (event) {
             case Event.NodeJoined e ->
-                    of("node %s joined with %s", e.spec().name(), EventText.count(e.spec().gpus().size(), "GPU"))
+                    of(
+                                    "node %s joined with %s",
+                                    e.spec().name(), EventText.count(e.spec().gpus().size(), "GPU"))
                             .with("gpus", e.spec().gpus().size());
             case Event.NodeReturned e ->
                     of("node %s is back", e.spec().name()).with("gpus", e.spec().gpus().size());
