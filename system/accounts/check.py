@@ -248,6 +248,11 @@ def uploads_and_outputs() -> None:
     # Root could read this file.
     refused("permission denied", "bob", "cp", f"{own}:closed", ".")
 
+    refused("ada", "bob", "delete-outputs", job)
+    assert Path(outputs, "secret").exists()
+    output("ada", "delete-outputs", job)
+    assert not Path(outputs, "secret").exists()
+
 
 def main() -> None:
     cluster.make_accounts()

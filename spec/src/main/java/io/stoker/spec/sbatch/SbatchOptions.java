@@ -106,7 +106,7 @@ public final class SbatchOptions {
             v verbose              DEBUG            ignored      `stoker submit --explain` tells more
             C constraint=          CONSTRAINT       mapped       `nodeSelector`: a feature is a label or a GPU type; `&` and `|`, without counts or brackets
             w nodelist=            -                approximated `nodeSelector`: only these nodes, but workers that fit on one of them may share it
-            F nodefile=            -                refused      nodes are not chosen by name; reserve them and name the `--reservation`
+            F nodefile=            -                refused      list the nodes in `--nodelist`
             x exclude=             -                mapped       `nodeSelector`
             i input=               INPUT            refused      let the script read it: `program < FILE`
             L licenses=            -                refused      licences are not counted; a queue with a limit of running jobs can stand for one
