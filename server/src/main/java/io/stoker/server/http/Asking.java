@@ -47,17 +47,17 @@ public final class Asking {
     public void dryRun(LongFunction<Command> commandAt) {
         Outcome outcome = await(controller.dryRun(commandAt));
         if (outcome instanceof Outcome.Refused refused) {
-            throw new ProblemException(Problem.ofDryRun(refused.rejection()));
+            throw new ProblemException(Problem.ofDryRun(refused.rejection(), controller.views()));
         }
         done(outcome);
     }
 
-    private static Done done(Outcome outcome) {
+    private Done done(Outcome outcome) {
         return switch (outcome) {
             case Outcome.Done done -> new Done(done.subject(), false);
             case Outcome.Replayed replayed -> new Done(replayed.subject(), true);
             case Outcome.Refused refused ->
-                    throw new ProblemException(Problem.of(refused.rejection()));
+                    throw new ProblemException(Problem.of(refused.rejection(), controller.views()));
             case Outcome.NotLeader no ->
                     throw new ProblemException(
                             Problem.of(

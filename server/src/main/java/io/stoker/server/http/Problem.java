@@ -2,6 +2,7 @@ package io.stoker.server.http;
 
 import io.stoker.api.ProblemDetails;
 import io.stoker.model.Rejection;
+import io.stoker.server.view.Views;
 import io.stoker.spec.document.FileProblem;
 import java.util.List;
 
@@ -77,9 +78,16 @@ public record Problem(
                 feasible);
     }
 
+    /// {@return the brain's refusal, with the size of the largest node if a worker exceeds it}
+    public static Problem of(Rejection rejection, Views views) {
+        Problem plain = of(rejection);
+        String detail = LargestNode.noted(plain.detail, views);
+        return new Problem(plain.code, detail, List.of(), plain.jobId, 0, plain.feasibleEndAt);
+    }
+
     /// {@return the same without a job, because a dry run keeps none}
-    static Problem ofDryRun(Rejection rejection) {
-        Problem real = of(rejection);
+    static Problem ofDryRun(Rejection rejection, Views views) {
+        Problem real = of(rejection, views);
         return new Problem(real.code, real.detail, List.of(), 0, 0, real.feasibleEndAt);
     }
 

@@ -12,6 +12,7 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.Optional;
 import org.assertj.core.api.Assertions;
 import org.junit.jupiter.api.AfterAll;
@@ -204,6 +205,18 @@ class BadInputTest {
         problem(submit("{\"name\":\"idle\"}"), 422, "missing_field");
         problem(server.post("/submit", "{\"size\":3}"), 422, "missing_field");
         problem(server.post("/tasks", "{\"task_id\":\"t\"}"), 422, "missing_field");
+    }
+
+    @Test
+    void namesTheLargestNodeOnlyForAWorkerThatExceedsIt() {
+        String large = "{\"run\":\"x\",\"gpus\":6}";
+        for (String path : List.of("/jobs", "/jobs?dryRun=true", "/estimates")) {
+            JsonNode refused = problem(server.post("/api/v1" + path, large), 422, "gang_too_large");
+            assertThat(refused.get("detail").asText()).endsWith("; the largest node has 2 GPUs");
+        }
+        JsonNode many =
+                problem(submit("{\"run\":\"x\",\"workers\":3,\"gpus\":2}"), 422, "gang_too_large");
+        assertThat(many.get("detail").asText()).doesNotContain("largest node");
     }
 
     @Test

@@ -145,7 +145,7 @@ public final class EstimateRoutes implements ResourceApi {
         Advisor advisor = Advisor.over(image, now);
         Optional<Rejection> refusal = advisor.refuses(spec);
         if (refusal.isPresent()) {
-            throw new ProblemException(Problem.of(refusal.get()));
+            throw new ProblemException(Problem.of(refusal.get(), controller.views()));
         }
         Advice advice = advisor.estimate(spec);
         boolean startsNow = !advice.startsNow().isEmpty();
