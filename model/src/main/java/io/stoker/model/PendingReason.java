@@ -549,7 +549,7 @@ public sealed interface PendingReason {
         }
 
         public String message() {
-            return "nodes are held by reservation %s %s; a job that ends before it begins may start: set `time.limit` or `time.expected`"
+            return "room is kept by reservation %s %s; a job that ends before it begins may start: say `time.limit` or `time.expected`"
                     .formatted(name, ReasonWords.span(from, until));
         }
     }
@@ -565,7 +565,7 @@ public sealed interface PendingReason {
         }
 
         public String message() {
-            return "nodes are in maintenance (%s) %s; a job that ends before it begins may start: set `time.limit` or `time.expected`"
+            return "room is in maintenance (%s) %s; a job that ends before it begins may start: say `time.limit` or `time.expected`"
                     .formatted(name, ReasonWords.span(from, until));
         }
     }

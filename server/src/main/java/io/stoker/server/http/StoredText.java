@@ -22,7 +22,7 @@ public final class StoredText {
     /// {@return the message with right plurals and units, and without amounts of zero}
     public static String plain(String message) {
         if (!message.contains("each wants ")) {
-            return message;
+            return LimitText.plain(message);
         }
         String counted = TOO_LARGE.matcher(message).replaceAll(StoredText::tooLarge);
         return WANTS.matcher(counted).replaceAll(found -> Matcher.quoteReplacement(needs(found)));
@@ -53,7 +53,7 @@ public final class StoredText {
         return "each needs " + (parts.isEmpty() ? "room" : String.join(", ", parts));
     }
 
-    private static String amount(String number, String unit) {
+    static String amount(String number, String unit) {
         return number + " " + unit + (number.equals("1") ? "" : "s");
     }
 }

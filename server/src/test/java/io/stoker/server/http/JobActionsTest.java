@@ -299,7 +299,7 @@ class JobActionsTest {
 
         assertThat(reason.get("code").asText()).isEqualTo("QueueLimit");
         assertThat(reason.get("message").asText())
-                .isEqualTo("queue narrow holds 0 GPUs and may hold 1; this job wants 2");
+                .isEqualTo("queue narrow has a limit of 1 GPU; this job needs 2");
         server.untilState(id, "RUNNING");
     }
 

@@ -49,7 +49,7 @@ class RefusalsTest {
                     "topology":{"exclusive":"island"}                           | topology    | found island     | node or a larger level
                     "workers":3,"gpus":1,"topology":{"required":"node"}         | workers     | 3 requested      | at most 2
                     "workers":4,"topology":{"segment":3}                        | topology    | 4                | divide
-                    "time":{"deadline":"2020-01-01T00:00:00Z"}                  | time.deadline | found 2020-01-01 | a time to come
+                    "time":{"deadline":"2020-01-01T00:00:00Z"}                  | time.deadline | found 2020-01-01 | a time in the future
                     "time":{"expected":"2h","deadline":"1h"}                    | time.deadline | run time of 7200 s | or later
                     "time":{"limit":"2h","deadline":{"in":"1h","admission":"guaranteed"}} | time.deadline | limit of 7200 s | or later
                     "time":{"deadline":{"in":"1h","admission":"guaranteed"}}    | time.limit  | found none       | expected the longest run

@@ -17,6 +17,7 @@ import io.stoker.scheduler.explain.Choice;
 import io.stoker.scheduler.explain.PlanNotes;
 import io.stoker.server.api.resource.Names;
 import io.stoker.server.http.Json;
+import io.stoker.server.http.StoredText;
 import io.stoker.server.view.DecisionId;
 import io.stoker.server.view.PlanRecord;
 import io.stoker.server.view.Views;
@@ -66,6 +67,7 @@ final class DecisionShape {
     private static @Nullable String refused(DecisionPart part) {
         return Optional.ofNullable(part.plan().refused().get(part.jobId()))
                 .map(Rejection::message)
+                .map(StoredText::plain)
                 .orElse(null);
     }
 
@@ -225,7 +227,7 @@ final class DecisionShape {
                 refusal.headJobId(),
                 refusal.jobs(),
                 refusal.reason().code(),
-                refusal.reason().message());
+                StoredText.plain(refusal.reason().message()));
     }
 
     private String message(DecisionPart part) {

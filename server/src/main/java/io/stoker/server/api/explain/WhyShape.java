@@ -73,7 +73,9 @@ public final class WhyShape {
     /// {@return the scheduler's reason, followed by the others that the fork found}
     private List<WaitReason> reasons(JobImage job, Optional<Advice> advice) {
         PendingReason primary = Reasons.of(views, job);
-        String message = primary.message() + FullDisks.note(primary, job.spec(), views.nodes());
+        String message =
+                StoredText.plain(primary.message())
+                        + FullDisks.note(primary, job.spec(), views.nodes());
         List<WaitReason> all = new ArrayList<>(List.of(new WaitReason(primary.code(), message)));
         advice.stream()
                 .flatMap(tried -> tried.reasons().stream())

@@ -62,7 +62,7 @@ final class JobEvents {
             case Event.DependenciesChanged e -> dependencies(job, e);
             case Event.GangClaimed e -> claimed(job, e.workers());
             case Event.ClaimDropped e ->
-                    of("no place is kept for %s any more%s", job, tail(e.reason()))
+                    of("no place is kept for %s any more%s", job, tail(StoredText.plain(e.reason())))
                             .with("reason", e.reason());
             case Event.DeadlinePromised e ->
                     promise("%s will end by %s: its deadline is guaranteed", job, e.promise());

@@ -143,7 +143,7 @@ public final class JobShape {
 
     private JobStatus.Reason reason(JobImage job) {
         PendingReason reason = Reasons.of(views, job);
-        return new JobStatus.Reason(reason.code(), reason.message());
+        return new JobStatus.Reason(reason.code(), StoredText.plain(reason.message()));
     }
 
     private static @Nullable Integer exitCode(JobImage job) {

@@ -16,6 +16,7 @@ import io.stoker.model.ServiceStatus.Phase;
 import io.stoker.model.ServiceStatus.Replica;
 import io.stoker.server.api.resource.Names;
 import io.stoker.server.http.Json;
+import io.stoker.server.http.StoredText;
 import io.stoker.server.view.Views;
 import java.util.List;
 import java.util.Locale;
@@ -173,7 +174,7 @@ record ServiceShape(Views views, long now) {
         }
         if (status.failures() > 0
                 && (ready < service.desired() || status.target() != status.stable())) {
-            return status.lastError();
+            return StoredText.plain(status.lastError());
         }
         boolean blocked = ready >= service.desired() && service.spec().rollout().unavailable() <= 0;
         return replicas.stream()
@@ -195,7 +196,7 @@ record ServiceShape(Views views, long now) {
         String message =
                 replica.phase() == Phase.PENDING
                         ? views.job(replica.jobId())
-                                .map(job -> Reasons.of(views, job).message())
+                                .map(job -> StoredText.plain(Reasons.of(views, job).message()))
                                 .orElse("")
                         : replica.message();
         return new InferenceService.Replica(
