@@ -71,7 +71,7 @@ class AccessLifeTest {
         assertThat(t.refusal(new Command.CreateToken(t.now, token(5, t.now), "root")).message())
                 .contains("expires");
         assertThat(t.refusal(new Command.CreateToken(t.now, token(4, 0), "root")).message())
-                .contains("there already");
+                .contains("already exists");
     }
 
     @Test

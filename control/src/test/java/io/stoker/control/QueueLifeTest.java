@@ -172,7 +172,7 @@ class QueueLifeTest {
 
         assertThat(t.refusal(new Command.DeleteQueue(t.now, "a", "ada")).message())
                 .isEqualTo(
-                        "queue a can not be deleted: 1 of its jobs have not ended; cancel them, or pause the queue and wait");
+                        "queue a cannot be deleted: 1 of its jobs have not ended; cancel them, or pause the queue and wait");
         assertThat(t.refusal(new Command.DeleteQueue(t.now, "default", "ada")))
                 .isInstanceOf(Rejection.QueueInUse.class);
         assertThat(t.refusal(new Command.DeleteQueue(t.now, "b", "ada")))

@@ -169,7 +169,7 @@ class ReservationLifeTest {
         assertThat(create(spec("none", false, 0, HOUR, Place.nodes(List.of("n9")))).toString())
                 .contains("UnknownNode");
         assertThat(create(spec("past", false, -2 * HOUR, HOUR, Place.gpus(1))).toString())
-                .contains("ends after now");
+                .contains("ends in the future");
         JobSpec named = JobSpec.named("job").withUser("ada").withReservation("demo");
         assertThat(t.ask(new Command.SubmitJob(t.now, named, Optional.empty())).toString())
                 .contains("which is for user ben");

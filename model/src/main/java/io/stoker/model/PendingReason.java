@@ -369,7 +369,7 @@ public sealed interface PendingReason {
 
         public String message() {
             return role.isEmpty()
-                    ? "each of its roles would fit, but not all %d workers beside each other"
+                    ? "each of its roles would fit, but not all %d workers at the same time"
                             .formatted(wantedWorkers)
                     : "role %s: %d of %d workers would fit now"
                             .formatted(role, fittingWorkers, wantedWorkers);
@@ -439,7 +439,7 @@ public sealed interface PendingReason {
         }
 
         public String message() {
-            return "GPUs in MIG mode have free slices, but %s fits only %d of %d times: each needs free slices side by side at a place that is legal for it, and CPU, memory and the rest beside them"
+            return "GPUs in MIG mode have free slices, but %s fits only %d of %d times: each needs adjacent free slices at a valid position, and enough CPU and memory on that node"
                     .formatted(mig, fittingWorkers, wantedWorkers);
         }
     }
@@ -508,8 +508,8 @@ public sealed interface PendingReason {
 
         public String message() {
             return moving.isEmpty()
-                    ? "it moves to another place, which is kept for it, so that another job finds room"
-                    : "a place is being made by moving %s elsewhere; it starts as soon as that is done"
+                    ? "it is moving to other nodes, which are reserved for it, to make room for another job"
+                    : "waits for the move of %s to other nodes, which makes room for it"
                             .formatted(ReasonWords.jobs(moving));
         }
     }
@@ -521,7 +521,7 @@ public sealed interface PendingReason {
         }
 
         public String message() {
-            return "too little is free, and the search for jobs to stop for it ran out of its %d steps; a later cycle searches again"
+            return "not enough resources are free, and the search for jobs to preempt reached its limit of %d steps; a later cycle tries again"
                     .formatted(steps);
         }
     }

@@ -2,6 +2,7 @@ package io.stoker.model;
 
 import java.util.List;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /// How reasons name amounts, times and rules.
 final class ReasonWords {
@@ -118,29 +119,41 @@ final class ReasonWords {
     }
 
     static String message(PendingReason.Resources why) {
-        return "%d of %d workers would fit now: %s GPUs are free where it may run, %s are wanted"
+        long free = why.freeGpuMilli();
+        boolean obvious = why.fittingWorkers() == 0 && free < why.wantedGpuMilli();
+        return "it needs %s, and %s free on the nodes it may use%s"
                 .formatted(
-                        why.fittingWorkers(),
-                        why.wantedWorkers(),
-                        gpus(why.freeGpuMilli()),
-                        gpus(why.wantedGpuMilli()));
+                        amount(why.wantedGpuMilli(), "GPU"),
+                        free == 0 ? "none are" : gpus(free) + (free == 1_000 ? " is" : " are"),
+                        obvious ? "" : fitting(why.fittingWorkers(), why.wantedWorkers()));
     }
 
     static String message(PendingReason.HostResources why) {
-        String network = why.networkMbps() == 0 ? "" : ", %d Mbit/s".formatted(why.networkMbps());
-        String scratch =
-                why.scratchMib() == 0
-                        ? ""
-                        : ", %d MiB of scratch space".formatted(why.scratchMib());
-        return "enough GPUs are free, but only %d of %d workers find %s cores and %d MiB%s%s%s beside them"
+        String needs =
+                Stream.of(
+                                why.cpuMilli() == 0 ? "" : amount(why.cpuMilli(), "core"),
+                                why.memoryMib() == 0 ? "" : why.memoryMib() + " MiB of memory",
+                                why.networkMbps() == 0 ? "" : why.networkMbps() + " Mbit/s",
+                                why.scratchMib() == 0
+                                        ? ""
+                                        : why.scratchMib() + " MiB of scratch space",
+                                why.named().isEmpty() ? "" : why.named().toString())
+                        .filter(part -> !part.isEmpty())
+                        .collect(Collectors.joining(", "));
+        return "enough GPUs are free, but each worker also needs %s on its node%s"
                 .formatted(
-                        why.fittingWorkers(),
-                        why.wantedWorkers(),
-                        gpus(why.cpuMilli()),
-                        why.memoryMib(),
-                        network,
-                        scratch,
-                        why.named().isEmpty() ? "" : ", " + why.named());
+                        needs.isEmpty() ? "room" : needs,
+                        fitting(why.fittingWorkers(), why.wantedWorkers()));
+    }
+
+    private static String amount(long milli, String unit) {
+        return gpus(milli) + " " + unit + (milli == 1_000 ? "" : "s");
+    }
+
+    private static String fitting(int fitting, int wanted) {
+        return fitting == 0
+                ? "; no worker would fit now"
+                : "; %d of %s would fit now".formatted(fitting, count(wanted, "worker"));
     }
 
     static String message(PendingReason.NodesResuming why) {

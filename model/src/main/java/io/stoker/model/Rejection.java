@@ -55,7 +55,7 @@ public sealed interface Rejection {
         }
 
         public String message() {
-            return "queue %s can not be deleted: %s".formatted(queue, why);
+            return "queue %s cannot be deleted: %s".formatted(queue, why);
         }
     }
 
@@ -104,7 +104,7 @@ public sealed interface Rejection {
         }
 
         public String message() {
-            return "there are %d schedules, which is the most; delete one with `stoker schedule delete`"
+            return "the cluster has the maximum of %d schedules; delete one with `stoker schedule delete`"
                     .formatted(most);
         }
     }
@@ -223,7 +223,7 @@ public sealed interface Rejection {
 
         public String message() {
             return index < 0
-                    ? "aftercorr:%d joins tasks of two arrays, and only one of these is an array; say afterok:%d"
+                    ? "aftercorr:%d needs two arrays, and only one of these jobs is an array; use afterok:%d"
                             .formatted(jobId, jobId)
                     : "aftercorr:%d needs the same index there, and array %d has no index %d"
                             .formatted(jobId, jobId, index);
@@ -237,7 +237,7 @@ public sealed interface Rejection {
         }
 
         public String message() {
-            return "aftercorr joins tasks of two arrays with the same indices, and job %s has others or is no array; say afterok"
+            return "aftercorr needs two arrays with the same indices, and job %s has other indices or is not an array; use afterok"
                     .formatted(job);
         }
     }
@@ -283,7 +283,7 @@ public sealed interface Rejection {
         }
 
         public String message() {
-            return "domain: no node stands in %s; a rack is named block/rack, and `stoker nodes` lists where nodes are"
+            return "domain: there is no node in %s; a rack is named block/rack, and `stoker nodes` lists where nodes are"
                     .formatted(PowerBudget.title(level, domain));
         }
     }
@@ -298,7 +298,7 @@ public sealed interface Rejection {
         }
 
         public String message() {
-            return "watts: expected at least the %d that %s draws at most with what runs there now, found %d; drain nodes or stop jobs first"
+            return "watts: expected at least %d, the peak draw of %s with its running jobs, found %d; drain nodes or stop jobs first"
                     .formatted(drawnWatts, PowerBudget.title(level, domain), watts);
         }
     }
@@ -354,7 +354,7 @@ public sealed interface Rejection {
         }
 
         public String message() {
-            return "the placement of job %d no longer holds: %s".formatted(jobId, why);
+            return "the placement of job %d is no longer valid: %s".formatted(jobId, why);
         }
     }
 
@@ -405,7 +405,7 @@ public sealed interface Rejection {
         }
 
         public String message() {
-            return "dependencies: job %s would wait in a circle; leave one of these out"
+            return "dependencies: job %s is a dependency cycle; remove one of these dependencies"
                     .formatted(
                             path.stream()
                                     .map(String::valueOf)

@@ -132,13 +132,13 @@ public record ReservationSpec(
         }
         if (cron.isPresent() && durationMillis == 0) {
             throw new IllegalArgumentException(
-                    "duration: expected one beside cron, found none; say how long each time lasts");
+                    "duration: required with cron; give the length of each occurrence");
         }
         queues = queues.stream().sorted().distinct().toList();
         users = users.stream().sorted().distinct().toList();
         if (maintenance && !(queues.isEmpty() && users.isEmpty())) {
             throw new IllegalArgumentException(
-                    "queues: expected neither queues nor users beside maintenance, found %s; nobody runs there meanwhile"
+                    "queues: expected neither queues nor users beside maintenance, found %s; no jobs run during maintenance"
                             .formatted(queues.isEmpty() ? users : queues));
         }
         if (place.nodes().size() > MOST_NAMES

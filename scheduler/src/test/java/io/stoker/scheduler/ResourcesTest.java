@@ -73,7 +73,7 @@ class ResourcesTest {
         free.addNode(0, NodeSpec.simulated("n", 8, "H100").withIo(100_000, 1_000));
 
         assertThat(reason(spec(3, ONE.withIo(40_000, 300))).message())
-                .contains("only 2 of 3 workers")
+                .contains("2 of 3 workers")
                 .contains("40000 Mbit/s")
                 .contains("300 MiB of scratch space");
     }

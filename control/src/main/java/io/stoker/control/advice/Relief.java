@@ -86,7 +86,7 @@ record Relief(String change, Runnable make, Runnable undo) {
                 yield queue(
                         fork,
                         no.queue(),
-                        "room for %d %s".formatted(max, no.kind().words()),
+                        "a limit of %d %s".formatted(max, no.kind().words()),
                         spec ->
                                 spec.toBuilder()
                                         .limits(no.kind().withMax(spec.limits(), max))

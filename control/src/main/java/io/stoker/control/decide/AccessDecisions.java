@@ -18,10 +18,10 @@ final class AccessDecisions {
     static Decision create(ClusterState state, Command.CreateToken c) {
         AccessToken token = c.token();
         if (state.tokens().containsKey(token.id())) {
-            return refused("token %s is there already".formatted(token.id()));
+            return refused("token %s already exists".formatted(token.id()));
         }
         if (token.expired(c.at())) {
-            return refused("expires: expected a time to come, found one that is over");
+            return refused("expires: expected a time in the future, found one in the past");
         }
         List<Event> events = new ArrayList<>();
         // Two out for one in: what has expired leaves, however many there are.
@@ -35,7 +35,7 @@ final class AccessDecisions {
         }
         if (state.tokens().size() - events.size() >= Limits.MOST_TOKENS) {
             return refused(
-                    "there are %d tokens, which is as many as there may be; revoke some that are not needed"
+                    "the cluster has the maximum of %d tokens; revoke some that are not needed"
                             .formatted(state.tokens().size()));
         }
         events.add(new Event.TokenCreated(token, c.by()));

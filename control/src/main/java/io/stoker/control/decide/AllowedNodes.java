@@ -80,7 +80,7 @@ final class AllowedNodes {
             return Optional.empty();
         }
         return Optional.of(
-                "%s: no effect on Kubernetes nodes; to avoid them, say nodeSelector: \"!%s\""
+                "%s: no effect on Kubernetes nodes; to avoid them, set nodeSelector: \"!%s\""
                         .formatted(String.join(", ", keys), NodeSelector.KUBERNETES));
     }
 

@@ -62,7 +62,7 @@ public final class CheckpointDecisions {
         if (!job.savesOnRequest(state.featureLevel())) {
             return refused(
                     job,
-                    "it cannot be asked to save: say `checkpoint: {signal: USR1}` in its job file");
+                    "it cannot be asked to save: set `checkpoint: {signal: USR1}` in its job file");
         }
         if (job.checkpoints().asked().isPresent()) {
             return Decision.nothing("job %d was asked to save already".formatted(job.id()));

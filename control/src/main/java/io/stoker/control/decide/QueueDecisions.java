@@ -38,7 +38,7 @@ final class QueueDecisions {
             return Decision.refused(new Rejection.UnknownQueue(c.name()));
         }
         if (c.name().equals(JobSpec.DEFAULT_QUEUE)) {
-            return inUse(c.name(), "jobs that name no queue go there");
+            return inUse(c.name(), "it is the default queue");
         }
         int[] jobs = {0};
         state.jobs().forEach(job -> jobs[0] += job.over() || !uses(job, c.name()) ? 0 : 1);

@@ -31,7 +31,7 @@ final class ReservationDecisions {
         if (spec.endOf(c.firstAt()) <= c.at()) {
             return refused(
                     spec,
-                    "start: expected a time that ends after now, found one that ended at %s"
+                    "start: expected a period that ends in the future, found one that ended at %s"
                             .formatted(Instant.ofEpochMilli(spec.endOf(c.firstAt()))));
         }
         for (String queue : spec.queues()) {
@@ -77,12 +77,12 @@ final class ReservationDecisions {
         int gpus = nodes.stream().mapToInt(id -> gpusOf(state, id)).sum();
         if (spec.place().gpus() > gpus) {
             return Optional.of(
-                    "gpus: expected at most %d, which nodes that nobody reserves then have, found %d"
+                    "gpus: expected at most %d, the number on nodes that are not reserved at that time, found %d"
                             .formatted(gpus, spec.place().gpus()));
         }
         if (nodes.isEmpty()) {
             return Optional.of(
-                    "nodes: expected a place with nodes, found none in %s".formatted(spec.place()));
+                    "nodes: expected a block or rack with nodes, found none in %s".formatted(spec.place()));
         }
         for (ReservationImage other : state.reservations().values()) {
             boolean meets =
@@ -100,7 +100,7 @@ final class ReservationDecisions {
                                                             != 0);
             if (meets && !spec.maintenance() && !other.spec().maintenance()) {
                 return Optional.of(
-                        "nodes: expected nodes that nobody reserves then, found some of reservation %s"
+                        "nodes: expected nodes that are not reserved at that time, found some of reservation %s"
                                 .formatted(other.spec().name()));
             }
         }

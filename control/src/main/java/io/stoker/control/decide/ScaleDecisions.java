@@ -53,12 +53,12 @@ final class ScaleDecisions {
                             "expected " + rules.sizes() + " as elastic says"));
         }
         if (job.claimed()) {
-            return wrongState(job, "a place is being made for it; scale it once it runs");
+            return wrongState(job, "resources are being freed for it; scale it once it runs");
         }
         if (c.workers() == rules.wantedWorkers()) {
             return Decision.nothing(
                     c.workers() == 0
-                            ? "nobody chose a size for job %d".formatted(job.id())
+                            ? "no size was set for job %d".formatted(job.id())
                             : "job %d is to have %d workers already"
                                     .formatted(job.id(), c.workers()));
         }
@@ -75,7 +75,7 @@ final class ScaleDecisions {
                 return wrongState(job, "its workers are being started; scale it once it runs");
             }
             if (attempt.exited() > 0) {
-                return wrongState(job, "its workers have begun to end");
+                return wrongState(job, "its workers are already exiting");
             }
             List<Integer> leaving = ResizeDecisions.highest(attempt, surplus);
             events.add(new Event.GangShrunk(job.id(), attempt.epoch(), leaving));
@@ -97,7 +97,7 @@ final class ScaleDecisions {
         }
         if (job.claimed() || job.promise() != null) {
             return Decision.nothing(
-                    "a place of its present size is kept for job %d".formatted(job.id()));
+                    "resources for its current size are reserved for job %d".formatted(job.id()));
         }
         Rejection tooLarge = GangSizes.tooLarge(state, job.id(), c.size().applyTo(job.spec()));
         return tooLarge == null
