@@ -63,7 +63,7 @@ final class TokenCache {
                     new GatewayError(
                             401,
                             "expired_token",
-                            "Authorization: the token ended at %s; ask for another one"
+                            "Authorization: the token expired at %s; ask for another one"
                                     .formatted(Instant.ofEpochMilli(who.expiresAt()))));
         }
         boolean listed = validIds.contains(who.tokenId());

@@ -7,7 +7,7 @@ import io.stoker.api.schema.Values;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-@Doc("The caller as the server knows it.")
+@Doc("The authenticated caller.")
 @SchemaName("Identity")
 public record CallerIdentity(
         String apiVersion,

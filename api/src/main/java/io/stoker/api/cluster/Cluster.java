@@ -72,7 +72,7 @@ public record Cluster(
 
     public record Telemetry(
             int gpus,
-            @Doc("how many of them a simulation makes up") int simulatedGpus,
+            @Doc("how many of them are simulated") int simulatedGpus,
             @Nullable Double utilizationRatio,
             @Nullable Double maxTemperatureCelsius,
             @Nullable Double powerWatts) {}

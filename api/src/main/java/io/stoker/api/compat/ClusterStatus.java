@@ -5,7 +5,7 @@ import io.stoker.api.schema.Doc;
 import io.stoker.api.schema.Timestamp;
 import org.jspecify.annotations.Nullable;
 
-@Doc("The cluster in short.")
+@Doc("A summary of the cluster.")
 public record ClusterStatus(
         String status,
         Cluster.NodeCounts nodes,

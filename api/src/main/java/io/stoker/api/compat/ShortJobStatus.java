@@ -6,7 +6,7 @@ import io.stoker.api.schema.Timestamp;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-@Doc("A job in short.")
+@Doc("A summary of a job.")
 @SchemaName("JobStatus")
 public record ShortJobStatus(
         long job_id,

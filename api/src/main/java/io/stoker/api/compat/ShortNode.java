@@ -4,7 +4,7 @@ import io.stoker.api.schema.Doc;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-@Doc("A node in short.")
+@Doc("A summary of a node.")
 public record ShortNode(
         int node_id,
         String name,

@@ -3,5 +3,5 @@ package io.stoker.api.compat;
 import io.stoker.api.schema.Doc;
 import java.util.List;
 
-@Doc("All nodes in short.")
+@Doc("A summary of each node.")
 public record ShortNodeList(List<ShortNode> nodes, int total) {}

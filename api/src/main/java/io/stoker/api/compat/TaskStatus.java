@@ -5,7 +5,7 @@ import io.stoker.api.schema.Timestamp;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-@Doc("A task in short.")
+@Doc("A summary of a task.")
 public record TaskStatus(
         String task_id,
         long job_id,

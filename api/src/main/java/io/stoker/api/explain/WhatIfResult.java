@@ -11,7 +11,7 @@ public record WhatIfResult(
         String apiVersion,
         String kind,
         @Doc("the changes in words") String change,
-        @Doc("the values are means over so many runs") int runs,
+        @Doc("the number of runs that the values are averaged over") int runs,
         @Doc("what was assumed") String basis,
         @Doc("whether a run reached its step limit, so that what came later is missing")
                 boolean cutShort,
@@ -24,5 +24,5 @@ public record WhatIfResult(
             @Values({"seconds", "ratio", "count", "gpu_hours", "dollars"}) String unit,
             @Nullable Double asItIs,
             @Nullable Double changed,
-            @Doc("whether chance may be all of the difference") boolean mayBeChance) {}
+            @Doc("whether the difference may be due to chance") boolean mayBeChance) {}
 }

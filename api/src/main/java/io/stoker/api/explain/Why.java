@@ -9,8 +9,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 @Doc(
-        "Why a job waits, or where it stands. The fields that need a fork of the "
-                + "state are left out with `quick`, and for a job that does not wait.")
+        "Why a job is pending, or its current status. The fields that need a simulation are left out with `quick`, and for a job that does not wait.")
 public record Why(
         String apiVersion,
         String kind,

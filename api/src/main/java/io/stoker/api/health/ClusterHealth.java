@@ -19,7 +19,7 @@ public record ClusterHealth(
                 List<String> repeatOffenders,
         Predictor predictor) {
     public record Predictor(
-            @Doc("counts begin anew with each leader") @Timestamp @Nullable String since,
+            @Doc("counts restart with each new leader") @Timestamp @Nullable String since,
             @Doc("warnings whose 48 hours are not over") int openWarnings,
             @Doc("warnings that a failure followed within 48 hours") long hits,
             long falseAlarms,

@@ -14,7 +14,7 @@ public record UsageReport(
         @Doc("rounded down to a full hour; null for the start of the history") @Timestamp
                 @Nullable String since,
         @Doc("rounded up to a full hour") @Timestamp String until,
-        @Doc("in which days and months begin") String zone,
+        @Doc("the time zone in which days and months begin") String zone,
         List<Item> items,
         Item total,
         @Doc("times for which jobs and usage may be missing") List<Gap> gaps) {
@@ -28,7 +28,7 @@ public record UsageReport(
             @Omitted @Nullable String hour,
             @Omitted @Nullable String day,
             @Omitted @Nullable String month,
-            @Doc("jobs that first got their place in this time") long jobs,
+            @Doc("jobs that were first scheduled in this period") long jobs,
             double gpuHours,
             @Doc("start-up, lost work and stopping, of workers that have ended")
                     double wastedGpuHours,

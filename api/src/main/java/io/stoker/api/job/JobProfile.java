@@ -13,7 +13,7 @@ public record JobProfile(
         String name,
         String state,
         @Doc(
-                        "of the time for which the job held its GPUs; `unreported` is running time that no rank has divided")
+                        "of the time for which the job held its GPUs; `unreported` is running time for which no rank reported phases")
                 List<Phase> phases,
         @Doc(
                         "the longest phase; null while ranks report none and neither start nor checkpoints dominate")

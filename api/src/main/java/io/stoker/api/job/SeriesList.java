@@ -5,7 +5,7 @@ import io.stoker.api.schema.Timestamp;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-@Doc("The numbers that a job reported, over time.")
+@Doc("The metrics that a job reported, over time.")
 public record SeriesList(String apiVersion, String kind, long job, List<Series> items) {
 
     public record Series(String name, List<Point> points) {}

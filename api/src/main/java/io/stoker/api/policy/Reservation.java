@@ -7,7 +7,7 @@ import io.stoker.api.schema.Values;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-@Doc("Nodes that are kept for some users or for maintenance.")
+@Doc("Nodes that are reserved for some users or for maintenance.")
 public record Reservation(
         String apiVersion, String kind, NamedMetadata metadata, Spec spec, Status status) {
 

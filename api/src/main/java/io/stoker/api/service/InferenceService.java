@@ -90,7 +90,7 @@ public record InferenceService(
 
     public record Rollout(
             int surge,
-            @Doc("null: one, and only where the cluster is full") @Nullable Integer unavailable,
+            @Doc("null means one, and only when the cluster is full") @Nullable Integer unavailable,
             double minReadySeconds,
             double timeoutSeconds) {}
 

@@ -45,7 +45,7 @@ public record Notification(List<String> on, String webhook, String to) {
         }
         if (!to.isEmpty() && !to.matches(ADDRESSES)) {
             throw new IllegalArgumentException(
-                    "notify.to: expected up to 8 addresses such as ada@example.org, with commas between, found "
+                    "notify.to: expected up to 8 addresses such as ada@example.org, separated by commas, found "
                             + to);
         }
     }

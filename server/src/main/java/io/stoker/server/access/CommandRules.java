@@ -346,7 +346,7 @@ final class CommandRules {
                         && who.jobId() == 0
                         && who.role().includes(token.role());
         if (!own) {
-            require(who, AccessRole.ADMIN, "revoke tokens of others, or that may more");
+            require(who, AccessRole.ADMIN, "revoke tokens of other users, or tokens with more permissions");
         }
         if (!who.reaches(token)) {
             throw new NotAllowedException(

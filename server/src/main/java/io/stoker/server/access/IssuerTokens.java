@@ -98,7 +98,7 @@ final class IssuerTokens {
             return new Tokens.Known(who);
         } catch (ExpiredJWTException over) {
             return new Tokens.Refused(
-                    Tokens.Reason.EXPIRED, "the token is over; get another one of its issuer");
+                    Tokens.Reason.EXPIRED, "the token has expired; get a new one from its issuer");
         } catch (KeySourceException | IOException unreachable) {
             LOG.warn("keys of {} cannot be read: {}", config.issuer(), unreachable.toString());
             return new Tokens.Refused(
@@ -132,7 +132,7 @@ final class IssuerTokens {
                         .findFirst()
                         .orElseThrow(() ->
                                 new NotAllowedException(
-                                        "%s is in no group that is let in".formatted(user)));
+                                        "%s is in no group that has access".formatted(user)));
         String subject = Optional.ofNullable(claims.getSubject()).orElse("");
         return new Identity(
                 names.of(user, config.issuer().toString(), subject),

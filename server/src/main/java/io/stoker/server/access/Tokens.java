@@ -123,7 +123,7 @@ public final class Tokens {
         if (token.expired(now)) {
             return new Refused(
                     Reason.EXPIRED,
-                    "the token ended at %s; ask for another one"
+                    "the token expired at %s; ask for another one"
                             .formatted(Instant.ofEpochMilli(token.expiresAt())));
         }
         if (now - usedAt.getOrDefault(token.id(), 0L) > USE_STEP_MILLIS) {

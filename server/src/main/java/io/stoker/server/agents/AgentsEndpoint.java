@@ -199,7 +199,7 @@ public final class AgentsEndpoint extends AgentsGrpc.AgentsImplBase
                         .sameLife(new Registration(incarnation, 0))) {
             throw new UntrustedException(
                     Refusal.NAME_TAKEN,
-                    "nodeName: another agent speaks for %s; stop it, or choose another name with --name. If that agent and its workers are gone, run `stoker mark-lost %s`"
+                    "nodeName: another agent is registered as %s; stop it, or choose another name with --name. If that agent and its workers are gone, run `stoker mark-lost %s`"
                             .formatted(name, name));
         }
     }
@@ -462,7 +462,7 @@ public final class AgentsEndpoint extends AgentsGrpc.AgentsImplBase
     @Override
     public void close() {
         checkpoints.close();
-        sessions.values().forEach(session -> session.end("closing", "the controller stops"));
+        sessions.values().forEach(session -> session.end("closing", "the controller is shutting down"));
     }
 
     private boolean suspended(int nodeId) {

@@ -78,7 +78,7 @@ final class LeadProof {
             try {
                 work.run();
             } catch (RuntimeException violation) {
-                LOG.error("what waited for a proof of the lead failed", violation);
+                LOG.error("an action that waited for the confirmation of leadership failed", violation);
             }
         }
     }

@@ -75,7 +75,7 @@ final class HistoryWriter implements Runnable {
                 }
             }
         } catch (InterruptedException stopped) {
-            backlog.fail(new HistoryUnavailableException("the controller stops"));
+            backlog.fail(new HistoryUnavailableException("the controller is shutting down"));
         }
     }
 

@@ -62,7 +62,7 @@ public final class Asking {
                     throw new ProblemException(
                             Problem.of(
                                     ProblemCode.NOT_LEADER,
-                                    "this member does not lead; ask another one"));
+                                    "this controller is not the leader; try another one"));
         };
     }
 
@@ -86,18 +86,18 @@ public final class Asking {
                 throw new ProblemException(
                         Problem.of(
                                 ProblemCode.UNCERTAIN,
-                                "this controller lost its lead before the journal said whether this was taken"));
+                                "this controller lost leadership before the request was confirmed; it may have been applied"));
             }
             throw new IllegalStateException("the controller could not answer", failed.getCause());
         } catch (TimeoutException late) {
             throw new ProblemException(
                     Problem.of(
                             ProblemCode.NOT_READY,
-                            "no answer within %d s; whether it was carried out is not known, so look first; a submission can be repeated with its Idempotency-Key"
+                            "no answer within %d s; the request may have been applied, so check before you retry; a submission can be repeated with its Idempotency-Key"
                                     .formatted(PATIENCE_SECONDS)));
         } catch (InterruptedException stopping) {
             Thread.currentThread().interrupt();
-            throw new ProblemException(Problem.of(ProblemCode.NOT_READY, "the server stops"));
+            throw new ProblemException(Problem.of(ProblemCode.NOT_READY, "the server is shutting down"));
         }
     }
 }

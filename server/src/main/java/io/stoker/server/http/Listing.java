@@ -53,10 +53,10 @@ public final class Listing {
             }
         } catch (IllegalArgumentException notBase64) {
             throw Problem.parameter(
-                    "continue", "expected the token of the page before, found " + token);
+                    "continue", "expected the token from the previous page, found " + token);
         }
         throw Problem.parameter(
-                "continue", "expected the token of the page before, found " + token);
+                "continue", "expected the token from the previous page, found " + token);
     }
 
     /// Says in the reply what the list lacks.

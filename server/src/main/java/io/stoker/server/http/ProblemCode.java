@@ -37,7 +37,7 @@ public enum ProblemCode {
     FOREIGN_ORIGIN(
             403,
             "The request came from a page of another site",
-            "Changes are taken from this server's own pages and from programs only."),
+            "Changes are accepted from this server's own pages and from programs only."),
     UNKNOWN_PATH(
             404, "There is no such path", "`GET /` lists the endpoints, `/docs` explains them."),
     UNKNOWN_JOB(404, "There is no such job", "`GET /api/v1/jobs` lists the jobs that are known."),
@@ -55,7 +55,7 @@ public enum ProblemCode {
     UNKNOWN_POOL(404, "There is no such pool", "`GET /api/v1/pools` lists the pools."),
     UNKNOWN_SERVICE(404, "There is no such service", "`GET /api/v1/services` lists the services."),
     UNKNOWN_DOMAIN(
-            404, "There is no such domain", "`GET /api/v1/nodes` says where each node stands."),
+            404, "There is no such domain", "`GET /api/v1/nodes` shows each node's location."),
     UNKNOWN_POWER_BUDGET(
             404,
             "The domain has no power budget",
@@ -79,7 +79,7 @@ public enum ProblemCode {
             409, "The queue is in use", "End or move what still uses the queue, then delete it."),
     POWER_BUDGET_BELOW_USE(
             409,
-            "The domain draws more already",
+            "The domain already draws more than this budget",
             "Choose a higher budget, or stop jobs in the domain first."),
     WRONG_STATE(409, "The job's state does not allow it", "`stoker job ID` shows the job's state."),
     WRONG_NODE_STATE(
@@ -102,12 +102,12 @@ public enum ProblemCode {
             "`stoker controllers` lists them."),
     NOTHING_TO_DO(409, "Nothing would change", "No action is needed."),
     PLACEMENT_STALE(
-            409, "The placement no longer holds", "Nothing to do: the scheduler plans again."),
+            409, "The placement is no longer valid", "Nothing to do: the scheduler plans again."),
     STALE_EPOCH(409, "The attempt is over", "Nothing to do: the report came too late."),
     NO_FAULT_INJECTION(
             409,
             "The fault cannot be injected",
-            "Only simulated nodes take faults on purpose: `stoker demo` has some."),
+            "Faults can be injected only into simulated nodes: `stoker demo` has some."),
     HISTORY_OFF(409, "This controller keeps no history", "Start it without `--history off`."),
     STATE_TOO_LARGE(
             409,
@@ -130,36 +130,36 @@ public enum ProblemCode {
     UNSUPPORTED_FIELD(422, "A field is not supported yet", "The errors name an alternative."),
     UNKNOWN_DEPENDENCY(
             422,
-            "A job that is to be waited for is not known",
+            "A dependency names an unknown job",
             "Leave the condition out, or name a job that `GET /api/v1/jobs` lists."),
     DEPENDENCY_CYCLE(
             422,
-            "Jobs would wait for each other in a circle",
-            "Remove one of the dependencies in the circle."),
+            "The dependencies form a cycle",
+            "Remove one of the dependencies in the cycle."),
     TOO_MANY_SCHEDULES(
             422, "The maximum number of schedules is reached", "Delete one that is not needed."),
     NOT_BY_INDEX(
             422,
             "aftercorr needs two arrays with the same indices",
-            "Say afterok to wait for the whole job, or give the arrays the same indices."),
+            "Use afterok to wait for the whole job, or give the arrays the same indices."),
     SIZE_REFUSED(
             422,
             "The job may not have so many workers",
             "Choose a size that the `elastic` rules of the job allow."),
     WAITS_WITH_ARRAY(
             422,
-            "A task waits for what its array waits for",
+            "A task shares the dependencies of its array",
             "Change the dependencies of the array."),
     TOKEN_REFUSED(
             422, "Such a token cannot be made", "`stoker token create --help` shows the limits."),
     DEADLINE_IMPOSSIBLE(
             422,
-            "The deadline contradicts the job or the clock",
+            "The deadline is in the past or conflicts with the job's settings",
             "Choose a later deadline, or leave it out."),
     DEADLINE_INFEASIBLE(
             422,
             "The deadline cannot be promised",
-            "Ask for the `earliestFeasibleEnd` or later, or say `admission: best-effort`."),
+            "Ask for the `earliestFeasibleEnd` or later, or set `admission: best-effort`."),
     UNKNOWN_POLICY(422, "There is no such policy", "`GET /api/v1/policies` lists the choices."),
     GANG_TOO_LARGE(
             422,

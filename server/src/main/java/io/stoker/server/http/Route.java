@@ -137,14 +137,14 @@ public final class Route {
 
     /// Adds the parameter that selects fields of the reply.
     public Route fields() {
-        return query("fields", "string", "only these fields, with commas between");
+        return query("fields", "string", "only these fields, separated by commas");
     }
 
     /// Adds the parameters of lists.
     public Route paged() {
         return query("limit", "integer", "page size, 1 to 1000, default 100")
-                .query("continue", "string", "token of the page before")
-                .query("q", "string", "text to be found")
+                .query("continue", "string", "token from the previous page")
+                .query("q", "string", "text to search for")
                 .fields();
     }
 

@@ -76,7 +76,7 @@ final class SocketStreams {
                 }
             } catch (InterruptedException
                     | java.util.concurrent.RejectedExecutionException stopped) {
-                throw new InterruptedIOException("the server stops");
+                throw new InterruptedIOException("the server is shutting down");
             }
             int count = Math.min(length, chunk.length() - position);
             chunk.getBytes(position, position + count, into, offset);

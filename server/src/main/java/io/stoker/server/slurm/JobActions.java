@@ -72,7 +72,7 @@ record JobActions(Controller controller, Question question) {
                 case Outcome.Refused(Rejection rejection) ->
                         throw new IllegalArgumentException(rejection.message());
                 case Outcome.NotLeader() ->
-                        throw new IllegalArgumentException("the controller changes; try again");
+                        throw new IllegalArgumentException("the leader is changing; try again");
             };
         } catch (ExecutionException failed) {
             throw new IllegalArgumentException(
@@ -81,7 +81,7 @@ record JobActions(Controller controller, Question question) {
             throw new IllegalArgumentException("no answer within %d s".formatted(TIMEOUT_SECONDS));
         } catch (InterruptedException stopping) {
             Thread.currentThread().interrupt();
-            throw new IllegalArgumentException("the controller stops");
+            throw new IllegalArgumentException("the controller is shutting down");
         }
     }
 }

@@ -100,7 +100,7 @@ record Scancel(Views views, Question question, JobActions actions) {
         actions.requireOwn(job);
         if (job.spec().launch().launcher() != LaunchRules.Launcher.BATCH) {
             throw new IllegalArgumentException(
-                    "job %d is no batch script; `stoker checkpoint` asks it to save"
+                    "job %d is not a batch script; `stoker checkpoint` asks it to save"
                             .formatted(job.id()));
         }
         List<JobImage> running = actions.running(job);

@@ -91,6 +91,6 @@ final class PeerGuard implements ServerInterceptor {
         }
         throw new UntrustedException(
                 Refusal.NO_CERTIFICATE,
-                "no certificate was shown; let this machine join first: `stoker certs join` on a controller prints how");
+                "no certificate was presented; let this machine join first: `stoker certs join` on a controller prints how");
     }
 }

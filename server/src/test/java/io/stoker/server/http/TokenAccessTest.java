@@ -45,7 +45,7 @@ class TokenAccessTest {
         assertThat(refusal(foreign)).contains("another cluster's");
         assertThat(refusal(swapped)).contains("another cluster's");
         door.server.until("/healthz", _ -> door.get(old, "/api/v1/jobs").status() == 401);
-        assertThat(refusal(old)).contains("expired_token", "ended at");
+        assertThat(refusal(old)).contains("expired_token", "expired at");
         assertThat(door.server.get("/api/v1/jobs").json().get("code").asText())
                 .isEqualTo("unauthorized");
         String metrics = door.get(good, "/metrics").body();

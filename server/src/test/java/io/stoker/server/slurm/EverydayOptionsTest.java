@@ -115,8 +115,8 @@ class EverydayOptionsTest {
     @Test
     void aSignalThatCannotBeSentCancelsNothing() {
         assertThat(run("scancel --signal=odd 1")).contains("--signal: expected a name");
-        assertThat(run("scancel --signal=usr1 1")).contains("job 1 is no batch script");
-        assertThat(run("scancel 1.0")).contains("job 1 is no batch script");
+        assertThat(run("scancel --signal=usr1 1")).contains("job 1 is not a batch script");
+        assertThat(run("scancel 1.0")).contains("job 1 is not a batch script");
         assertThat(run("scancel --me 1.0")).contains("expected a step or filters");
         assertThat(run("squeue --jobs=1 --format=%T")).isEqualTo("RUNNING");
     }

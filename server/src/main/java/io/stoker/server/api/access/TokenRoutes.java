@@ -62,7 +62,7 @@ public final class TokenRoutes implements ResourceApi {
                 Route.get(
                                 "/api/v1/identity",
                                 TAG,
-                                "Who you are to this server, and what you may do",
+                                "The caller's user name and permissions",
                                 this::identity)
                         .needs(AccessRole.VIEWER)
                         .replies(CallerIdentity.class),
@@ -192,7 +192,7 @@ public final class TokenRoutes implements ResourceApi {
 
     private static Wish read(Fields fields) {
         if (!fields.has("user")) {
-            fields.missing("user", "expected whose name the holder's jobs shall bear");
+            fields.missing("user", "expected the user name under which the token's jobs run");
         }
         Map<String, AccessRole> roles =
                 Map.of(
@@ -202,10 +202,10 @@ public final class TokenRoutes implements ResourceApi {
                         "admin", AccessRole.ADMIN);
         String user = fields.text("user").orElse("nobody");
         if (user.equals("unknown")) {
-            fields.wrong("user", "expected a name, found the word for none");
+            fields.wrong("user", "expected a name, found a reserved word");
         }
         if (Sessions.isNote(fields.text("note").orElse(""))) {
-            fields.wrong("note", "expected other words: these mark browsers that are signed in");
+            fields.wrong("note", "expected another text; this one is reserved for browser sessions");
         }
         boolean ever = fields.text("expires").filter("never"::equals).isPresent();
         return new Wish(

@@ -99,7 +99,7 @@ public final class ClusterRoutes implements ResourceApi {
             case Event.TimelineStarted e ->
                     EventText.of("the journal is in timeline %d", e.timeline().number());
             case Event.FeatureLevelRaised e ->
-                    EventText.of("all controllers understand feature level %d", e.level())
+                    EventText.of("all controllers support feature level %d", e.level())
                             .with("level", e.level());
             case Event.PolicyChanged(PolicySpec policy, _) ->
                     EventText.of(
@@ -109,7 +109,7 @@ public final class ClusterRoutes implements ResourceApi {
                             .with("place", policy.place());
             case Event.GeneratorChanged e -> {
                 double rate = e.generator().milliJobsPerMinute() / 1000.0;
-                yield EventText.of("the generator makes %s jobs a minute", rate)
+                yield EventText.of("the generator submits %s jobs a minute", rate)
                         .with("jobsPerMinute", rate)
                         .by(e.by());
             }

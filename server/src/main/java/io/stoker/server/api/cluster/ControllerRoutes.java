@@ -55,7 +55,7 @@ public final class ControllerRoutes implements ResourceApi {
                                 "Admits a controller that is about to start, and returns its peers",
                                 this::admit)
                         .needsClusterWide(AccessRole.ADMIN)
-                        .query("clock", "integer", "what its clock shows, epoch milliseconds")
+                        .query("clock", "integer", "its current time, in epoch milliseconds")
                         .takes(NewController.class)
                         .replies(ControllerAdmission.class),
                 Route.delete(

@@ -45,7 +45,7 @@ public final class SeriesRoutes implements ResourceApi, AutoCloseable {
                 Route.get(
                                 "/api/v1/cluster/series",
                                 "cluster",
-                                "The cluster's numbers over time: every 5 s for an hour, every minute for a day",
+                                "Cluster metrics over time: every 5 s for an hour, every minute for a day",
                                 this::series)
                         .needsClusterWide(AccessRole.VIEWER)
                         .from(Route.Source.LEADER)

@@ -48,7 +48,7 @@ public final class StateRoutes implements ResourceApi {
                 Route.get(
                                 "/api/v1/state",
                                 "cluster",
-                                "The whole state as planning sees it, as a snapshot of the journal, without programs, environments or keys; one at a time, at most 500,000 jobs",
+                                "The scheduler's whole state as a journal snapshot, without programs, environments or keys; one at a time, at most 500,000 jobs",
                                 _ -> oneAtATime(this::forPlanning))
                         .needsClusterWide(AccessRole.VIEWER),
                 Route.get(

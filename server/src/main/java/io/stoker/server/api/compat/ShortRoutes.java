@@ -71,10 +71,10 @@ public final class ShortRoutes implements ResourceApi {
                         .takes(ShortSubmission.class)
                         .idempotency(Route.Idempotency.BY_HANDLER)
                         .replies(Submitted.class),
-                Route.get("/status/{id}", TAG, "Where a job stands", this::status)
+                Route.get("/status/{id}", TAG, "A job's status", this::status)
                         .needs(AccessRole.VIEWER)
                         .replies(ShortJobStatus.class),
-                Route.post("/tasks", TAG, "Submits a task that takes a while", this::submitTask)
+                Route.post("/tasks", TAG, "Submits a task that holds GPUs for a given time", this::submitTask)
                         .needs(AccessRole.SUBMITTER)
                         .takes(TaskSubmission.class)
                         .idempotency(Route.Idempotency.BY_HANDLER)
@@ -86,20 +86,20 @@ public final class ShortRoutes implements ResourceApi {
                                 "integer",
                                 "maximum number of tasks, 1 to 1000, default 100")
                         .replies(TaskList.class),
-                Route.get("/tasks/{task_id}", TAG, "Where a task stands", this::task)
+                Route.get("/tasks/{task_id}", TAG, "A task's status", this::task)
                         .needs(AccessRole.VIEWER)
                         .replies(TaskStatus.class),
                 Route.get(
                                 "/cluster/status",
                                 TAG,
-                                "The cluster in short",
+                                "A summary of the cluster",
                                 request -> clusterStatus())
                         .needs(AccessRole.VIEWER)
                         .replies(ClusterStatus.class),
-                Route.get("/nodes", TAG, "Nodes in short", request -> nodes())
+                Route.get("/nodes", TAG, "A summary of each node", request -> nodes())
                         .needs(AccessRole.VIEWER)
                         .replies(ShortNodeList.class),
-                Route.get("/nodes/{id}", TAG, "A node in short", this::node)
+                Route.get("/nodes/{id}", TAG, "A summary of one node", this::node)
                         .needs(AccessRole.VIEWER)
                         .replies(ShortNode.class),
                 Route.post("/scheduler/run", TAG, "Runs a scheduling cycle now", request -> plan())

@@ -39,7 +39,7 @@ public final class SlurmRoutes implements ResourceApi {
                 Route.post(
                                 PATH,
                                 "jobs",
-                                "Does what squeue, sinfo, sacct, scontrol or scancel does",
+                                "Runs squeue, sinfo, sacct, scontrol or scancel",
                                 this::answer)
                         .needs(AccessRole.VIEWER)
                         .query(

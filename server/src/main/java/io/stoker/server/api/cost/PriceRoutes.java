@@ -55,7 +55,7 @@ public final class PriceRoutes implements ResourceApi {
                 Route.get(
                                 PATH,
                                 TAG,
-                                "Prices and carbon intensity, also of the cluster's GPU types that have none",
+                                "Prices and carbon intensity, including the cluster's GPU types that have no price",
                                 this::list)
                         .needs(AccessRole.VIEWER)
                         .paged()

@@ -99,10 +99,10 @@ public final class DocsRoutes implements ResourceApi {
                                 "This API as OpenAPI 3.1",
                                 request -> json(openApi()))
                         .open(),
-                Route.get("/problems", "docs", "All kinds of errors", request -> problems())
+                Route.get("/problems", "docs", "All error codes", request -> problems())
                         .replies(ProblemTypeList.class)
                         .open(),
-                Route.get("/problems/{code}", "docs", "What a kind of error means", this::problem)
+                Route.get("/problems/{code}", "docs", "The meaning of an error code", this::problem)
                         .replies(ProblemType.class)
                         .open());
     }

@@ -134,7 +134,7 @@ final class OpenApi {
                                 .set("schema", schema));
         responses
                 .putObject("default")
-                .put("description", "An error, as RFC 9457 says")
+                .put("description", "An error in the format of RFC 9457")
                 .putObject("content")
                 .putObject("application/problem+json")
                 .set("schema", schemas.reference(ProblemDetails.class));

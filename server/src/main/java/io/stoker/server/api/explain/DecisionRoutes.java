@@ -37,7 +37,7 @@ public final class DecisionRoutes implements ResourceApi {
                 Route.get(PATH, TAG, "What the scheduler decided, newest first", this::list)
                         .needsClusterWide(AccessRole.VIEWER)
                         .query("limit", "integer", "page size, 1 to 1000, default 100")
-                        .query("continue", "string", "token of the page before")
+                        .query("continue", "string", "token from the previous page")
                         .fields()
                         .query("job", "string", "only decisions about this job")
                         .from(Route.Source.LEADER)

@@ -15,6 +15,7 @@ import io.stoker.model.Rejection;
 import io.stoker.scheduler.CycleReport;
 import io.stoker.scheduler.explain.Choice;
 import io.stoker.scheduler.explain.PlanNotes;
+import io.stoker.server.api.resource.EventText;
 import io.stoker.server.api.resource.Names;
 import io.stoker.server.http.Json;
 import io.stoker.server.http.StoredText;
@@ -139,18 +140,24 @@ final class DecisionShape {
                 because(choice, nodeName(part.workers().getFirst().nodeId())));
     }
 
+    private static String freeGpus(Choice choice) {
+        return choice.freeGpus() == 0
+                ? "no idle GPU"
+                : EventText.count(choice.freeGpus(), "idle GPU");
+    }
+
     private String because(Choice choice, String first) {
         String room =
-                choice.room() == 0 ? "" : "; %d such workers had room".formatted(choice.room());
+                choice.room() == 0 ? "" : "; there was room for " + EventText.count(choice.room(), "such worker");
         return switch (choice.by()) {
-            case CLAIM -> "the place was kept for it by an earlier plan, and is free now";
+            case CLAIM -> "these resources were reserved for it by an earlier plan, and are free now";
             case PROMISE -> "its deadline was guaranteed, and this is the place and time for it";
             case DOMAINS ->
                     "the tightest domain with room for all that its topology or its roles ask for";
             case PLACEMENT ->
                     choice.score().isEmpty()
-                            ? "%s chose %s, where %d GPUs were wholly free%s"
-                                    .formatted(choice.placement(), first, choice.freeGpus(), room)
+                            ? "%s chose %s, which had %s%s"
+                                    .formatted(choice.placement(), first, freeGpus(choice), room)
                             : "%s gave %s %d points, the most of all nodes with room%s%s"
                                     .formatted(
                                             choice.placement(),
@@ -237,7 +244,7 @@ final class DecisionShape {
             case "placement" ->
                     "%s starts with %s on %s".formatted(job, workers(part.workers().size()), where);
             case "claim" ->
-                    "a place for %s on %s is kept for %s until others have left it"
+                    "room for %s on %s is reserved for %s until other jobs have left it"
                             .formatted(workers(part.workers().size()), where, job);
             case "eviction" -> stopped(job, part.eviction().orElseThrow());
             default ->
@@ -253,7 +260,7 @@ final class DecisionShape {
         return switch (eviction.why()) {
             case PREEMPTION -> "%s is stopped to make room for %s".formatted(job, winner);
             case RECLAIM ->
-                    "%s is stopped: the queue of %s wants its share back".formatted(job, winner);
+                    "%s is stopped: the queue of %s reclaims its share".formatted(job, winner);
             case MIGRATION -> "%s moves to make room for %s".formatted(job, winner);
         };
     }

@@ -59,7 +59,7 @@ public final class EstimateRoutes implements ResourceApi {
                                 "Why a job is pending, or its current status",
                                 this::why)
                         .needs(AccessRole.VIEWER)
-                        .query("quick", "boolean", "only what is known without trying changes")
+                        .query("quick", "boolean", "skips the simulation of possible remedies")
                         .from(Route.Source.LEADER)
                         .replies(Why.class),
                 Route.post(

@@ -48,7 +48,7 @@ final class ForkTurns {
             }
         } catch (InterruptedException stopping) {
             Thread.currentThread().interrupt();
-            throw new ProblemException(Problem.of(ProblemCode.NOT_READY, "the server stops"));
+            throw new ProblemException(Problem.of(ProblemCode.NOT_READY, "the server is shutting down"));
         }
         try {
             return work.get();

@@ -42,7 +42,7 @@ public record GatewayRoutes(GatewayHub hub, Views views) implements ResourceApi 
                 Route.put(
                                 PATH + "/{name}",
                                 TAG,
-                                "Takes a gateway's report of load and open requests",
+                                "Receives a gateway's report of load and open requests",
                                 this::report)
                         .needsClusterWide(AccessRole.OPERATOR)
                         .routine()
@@ -85,7 +85,7 @@ public record GatewayRoutes(GatewayHub hub, Views views) implements ResourceApi 
             return Reply.json(hub.poll(request.query().value("known").orElse("")));
         } catch (InterruptedException stopping) {
             Thread.currentThread().interrupt();
-            throw new ProblemException(Problem.of(ProblemCode.NOT_READY, "the server stops"));
+            throw new ProblemException(Problem.of(ProblemCode.NOT_READY, "the server is shutting down"));
         }
     }
 
@@ -100,7 +100,7 @@ public record GatewayRoutes(GatewayHub hub, Views views) implements ResourceApi 
         if (!hub.report(name, Bodies.fields(request, GatewayRoutes::update))) {
             throw new ProblemException(
                     Problem.of(
-                            ProblemCode.NOT_LEADER, "this member does not lead; ask another one"));
+                            ProblemCode.NOT_LEADER, "this controller is not the leader; try another one"));
         }
         return Reply.empty(204);
     }

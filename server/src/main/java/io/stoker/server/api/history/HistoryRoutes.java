@@ -48,7 +48,7 @@ public record HistoryRoutes(Controller controller) implements ResourceApi {
                         .query(
                                 "by",
                                 "string",
-                                "user (default), queue, gpu-type, hour, day or month; several with commas between")
+                                "user (default), queue, gpu-type, hour, day or month; several separated by commas")
                         .query(
                                 "since",
                                 "string",
@@ -57,7 +57,7 @@ public record HistoryRoutes(Controller controller) implements ResourceApi {
                         .query(
                                 "zone",
                                 "string",
-                                "of days, months, and times without one, such as Europe/Berlin; default UTC")
+                                "time zone for days, months, and times that have none, such as Europe/Berlin; default UTC")
                         .query("user", "string", "only this user")
                         .query("queue", "string", "only this queue and those below it")
                         .replies(UsageReport.class),

@@ -62,7 +62,7 @@ final class JobEvents {
             case Event.DependenciesChanged e -> dependencies(job, e);
             case Event.GangClaimed e -> claimed(job, e.workers());
             case Event.ClaimDropped e ->
-                    of("no place is kept for %s any more%s", job, tail(StoredText.plain(e.reason())))
+                    of("resources are no longer reserved for %s%s", job, tail(StoredText.plain(e.reason())))
                             .with("reason", e.reason());
             case Event.DeadlinePromised e ->
                     promise("%s will end by %s: its deadline is guaranteed", job, e.promise());
@@ -88,7 +88,7 @@ final class JobEvents {
             case Event.AttemptEnded e -> ended(job, e);
             case Event.AllocationReleased e ->
                     worker(
-                            of("rank %d of %s gave its GPUs back", e.rank(), job),
+                            of("rank %d of %s released its GPUs", e.rank(), job),
                             e.epoch(),
                             e.rank());
             case Event.JobRequeued e -> requeued(job, e);
@@ -135,7 +135,7 @@ final class JobEvents {
                 e.workers() == 0
                         ? of("the scheduler chooses the size of %s again", job)
                         : of(
-                                "%s is to have %s, set by %s",
+                                "%s is scaled to %s, set by %s",
                                 job, EventText.count(e.workers(), "worker"), e.by());
         return text.with("workers", e.workers()).by(e.by());
     }
@@ -179,7 +179,7 @@ final class JobEvents {
     private static EventText atRisk(String job, Promise promise) {
         String why =
                 promise.endAt() == 0
-                        ? "no place is foreseen for it"
+                        ? "no start can be estimated"
                         : "it is expected to end by %s";
         return promise("%s will miss its deadline: " + why, job, promise).warning(true);
     }
@@ -239,9 +239,9 @@ final class JobEvents {
                                             report.part() + 1,
                                             report.parts(),
                                             step,
-                                            e.complete() ? ", which is whole now" : "");
+                                            e.complete() ? ", which is now complete" : "");
             case REFUSED ->
-                    "rank %d of %s would not save%s"
+                    "rank %d of %s declined to save%s"
                             .formatted(e.rank(), job, tail(report.message()));
             case FAILED ->
                     "a checkpoint of %s does not count%s".formatted(job, tail(report.message()));
@@ -303,7 +303,7 @@ final class JobEvents {
             case OUT_OF_MEMORY -> "it ran out of memory";
             case MISSING_OUTPUT -> "an output is missing";
             case HANG -> "it made no progress";
-            case TIMEOUT, DEADLINE -> "its time was up";
+            case TIMEOUT, DEADLINE -> "it reached its time limit";
             case PREEMPTED -> "it was preempted";
             case MIGRATED -> "it moves to other nodes";
             case RESIZED -> "its size changes";

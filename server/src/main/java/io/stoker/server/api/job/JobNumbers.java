@@ -51,7 +51,7 @@ public final class JobNumbers {
                                             "array %d has the indices %s, found %d"
                                                     .formatted(arrayId, rules.text(), index))
                                     .orElse(
-                                            "job %d is no array that is known here; found %s"
+                                            "job %d is not a known array; found %s"
                                                     .formatted(arrayId, text))));
         }
         return ArrayTask.numberOf(arrayId, place);

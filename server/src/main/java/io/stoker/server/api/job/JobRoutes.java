@@ -88,12 +88,12 @@ public final class JobRoutes implements ResourceApi {
                 Route.get("/api/v1/jobs", TAG, "Jobs, newest first", this::list)
                         .needs(AccessRole.VIEWER)
                         .paged()
-                        .query("state", "string", "active, finished, or states with commas between")
-                        .query("queue", "string", "queues with commas between")
-                        .query("user", "string", "users with commas between")
+                        .query("state", "string", "active, finished, or states separated by commas")
+                        .query("queue", "string", "queues separated by commas")
+                        .query("user", "string", "users separated by commas")
                         .query("realm", "string", "real or simulated")
                         .query("kind", "string", "training, batch or service")
-                        .query("array", "integer", "only tasks of this array that have a record")
+                        .query("array", "integer", "only tasks of this array that are tracked separately")
                         .query(
                                 "withoutTasks",
                                 "boolean",
@@ -106,7 +106,7 @@ public final class JobRoutes implements ResourceApi {
                         .query(
                                 "zone",
                                 "string",
-                                "of times without one, such as Europe/Berlin; default UTC")
+                                "time zone for times that have none, such as Europe/Berlin; default UTC")
                         .query(
                                 "fieldSelector",
                                 "string",
@@ -485,7 +485,7 @@ public final class JobRoutes implements ResourceApi {
                             if (!fields.has("workers")) {
                                 fields.missing(
                                         "workers",
-                                        "expected how many it is to have; 0 leaves that to the scheduler");
+                                        "expected the number of workers; 0 lets the scheduler choose");
                             }
                             return (int) fields.whole("workers", 0, JobSpec.MAX_WORKERS).orElse(0);
                         });

@@ -127,15 +127,15 @@ public final class ScheduleRoutes implements ResourceApi {
             case Event.ScheduleDeleted e ->
                     EventText.of("schedule %s was deleted by %s", e.name(), e.by()).by(e.by());
             case Event.ScheduleRan e ->
-                    EventText.of("schedule %s made %s", e.name(), Names.job(views, e.jobId()))
+                    EventText.of("schedule %s submitted %s", e.name(), Names.job(views, e.jobId()))
                             .with("dueAt", Json.time(e.dueAt()))
                             .with("nextAt", Json.time(e.nextAt()));
             case Event.ScheduleSkipped e ->
                     EventText.of(
-                                    "schedule %s made no job for %s%s%s",
+                                    "schedule %s submitted no job for %s%s%s",
                                     e.name(),
                                     Instant.ofEpochMilli(e.dueAt()),
-                                    e.waits() ? ", which waits" : "",
+                                    e.waits() ? ", and queued that run" : "",
                                     EventText.tail(StoredText.plain(e.why())))
                             .with("waits", e.waits())
                             .with("why", e.why())

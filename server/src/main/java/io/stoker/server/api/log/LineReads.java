@@ -128,7 +128,7 @@ final class LineReads {
             problem = "its node does not answer";
         } catch (InterruptedException stopping) {
             Thread.currentThread().interrupt();
-            problem = "the server stops";
+            problem = "the server is shutting down";
         }
         WorkerLines nothing = WorkerLines.missing(question, problem);
         return problem.isEmpty()

@@ -201,7 +201,7 @@ final class LogReads {
                     "the node did not answer within " + PATIENCE_SECONDS + " s");
         } catch (InterruptedException stopping) {
             Thread.currentThread().interrupt();
-            return new Piece(rank, nodeId, false, 0, 0, 0, "", "the server stops");
+            return new Piece(rank, nodeId, false, 0, 0, 0, "", "the server is shutting down");
         }
     }
 

@@ -84,7 +84,7 @@ public final class FaultRoutes implements ResourceApi {
                                 "string",
                                 "also from the history: the newest 10,000 that were open since this time")
                         .query("until", "string", "only those that were opened by this time")
-                        .query("zone", "string", "of times without one; default UTC")
+                        .query("zone", "string", "time zone for times that have none; default UTC")
                         .lists(Fault.class),
                 Route.post(
                                 "/api/v1/faults",
@@ -235,7 +235,7 @@ public final class FaultRoutes implements ResourceApi {
             throw new ProblemException(
                     Problem.of(
                             ProblemCode.NO_FAULT_INJECTION,
-                            "node %s is real; only simulated nodes take faults on purpose"
+                            "node %s is real; faults can be injected only into simulated nodes"
                                     .formatted(node.spec().name())));
         }
         Optional<String> refusal =

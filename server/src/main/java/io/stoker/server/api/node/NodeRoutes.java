@@ -79,7 +79,7 @@ public final class NodeRoutes implements ResourceApi {
                         .query(
                                 "state",
                                 "string",
-                                "up, suspect, lost, drained, draining or suspended, with commas between; suspended nodes are listed only on request")
+                                "up, suspect, lost, drained, draining or suspended, separated by commas; suspended nodes are listed only on request")
                         .query("realm", "string", "real or simulated")
                         .lists(Node.class),
                 Route.get("/api/v1/nodes/{id}", TAG, "One node, by number or name", this::one)
@@ -155,8 +155,8 @@ public final class NodeRoutes implements ResourceApi {
                         .query(
                                 "state",
                                 "string",
-                                "idle, allocated, draining, faulted, suspect or down, with commas between")
-                        .query("type", "string", "GPU types with commas between")
+                                "idle, allocated, draining, faulted, suspect or down, separated by commas")
+                        .query("type", "string", "GPU types separated by commas")
                         .query("node", "string", "a node's number or name")
                         .query("realm", "string", "real or simulated")
                         .lists(Gpu.class),

@@ -47,7 +47,7 @@ final class BelowUse {
     private static void refuse(Fields fields, String name, long used, long wanted) {
         fields.wrong(
                 name,
-                "expected at least %d, which its jobs use now, found %d; with belowUse (--below-use) it holds all the same: what runs stays, and nothing more starts"
+                "expected at least %d, which its jobs use now, found %d; with belowUse (--below-use) it is set anyway: running jobs continue, and no more start"
                         .formatted(used, wanted));
     }
 }

@@ -74,7 +74,7 @@ public final class PowerRoutes implements ResourceApi {
             }
             case Event.PowerBudgetDeleted(Level level, String domain, String by) -> {
                 String title = PowerBudget.title(level, domain);
-                yield EventText.of("the power budget of %s was lifted by %s", title, by)
+                yield EventText.of("the power budget of %s was removed by %s", title, by)
                         .by(by)
                         .about("PowerBudget", null, title);
             }

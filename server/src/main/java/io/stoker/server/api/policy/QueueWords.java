@@ -3,6 +3,7 @@ package io.stoker.server.api.policy;
 import io.stoker.model.Event;
 import io.stoker.model.QueueSpec;
 import io.stoker.model.cost.QueueLimits;
+import io.stoker.server.api.resource.EventText;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -22,9 +23,9 @@ final class QueueWords {
                     new Part("borrows", queue -> atMost(queue.borrowGpuMilli())),
                     new Part("lends", queue -> atMost(queue.lendGpuMilli())),
                     new Part("limit", queue -> limit(queue.maxGpuMilli())),
-                    new Part("jobs at work", queue -> limitOfJobs(queue.maxJobsRunning())),
-                    new Part("limit of a user", queue -> limit(queue.maxGpuMilliPerUser())),
-                    new Part("jobs of a user", queue -> limitOfJobs(queue.maxJobsPerUser())),
+                    new Part("max jobs", queue -> limitOfJobs(queue.maxJobsRunning())),
+                    new Part("max GPUs per user", queue -> limit(queue.maxGpuMilliPerUser())),
+                    new Part("max jobs per user", queue -> limitOfJobs(queue.maxJobsPerUser())),
                     new Part("budget", QueueWords::budget),
                     new Part("dollars", QueueWords::dollars),
                     new Part("memory", queue -> amount(queue.limits().maxMemoryMib(), "MiB")),
@@ -53,7 +54,7 @@ final class QueueWords {
         }
         String what =
                 changes.isEmpty()
-                        ? before.isPresent() ? "as it was" : "open, no quota, no limit"
+                        ? before.isPresent() ? "unchanged" : "open, no quota, no limit"
                         : String.join(", ", changes);
         return "queue %s%s: %s (%s)"
                 .formatted(now.name(), before.isPresent() ? "" : " is new", what, event.by());
@@ -63,7 +64,7 @@ final class QueueWords {
         return milli == 0
                 ? "none"
                 : milli % 1_000 == 0
-                        ? milli / 1_000 + " GPUs"
+                        ? EventText.count(milli / 1_000, "GPU")
                         : String.format(Locale.ROOT, "%.3f GPUs", milli / 1_000.0);
     }
 

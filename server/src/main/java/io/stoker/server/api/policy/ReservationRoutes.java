@@ -95,7 +95,7 @@ public final class ReservationRoutes implements ResourceApi {
                             .with("startAt", Json.time(e.reservation().startAt()));
             case Event.ReservationEnded e ->
                     EventText.of(
-                                    "reservation %s is over%s",
+                                    "reservation %s has ended%s",
                                     e.name(), e.by().isEmpty() ? "" : ", deleted by " + e.by())
                             .by(e.by());
         };
@@ -103,12 +103,12 @@ public final class ReservationRoutes implements ResourceApi {
 
     private static EventText changed(ReservationImage one) {
         return EventText.of(
-                        "%s %s %s %s, on %d nodes%s",
+                        "%s %s %s %s, on %s%s",
                         kind(one.spec()),
                         one.spec().name(),
-                        one.open() ? "is open since" : "begins at",
+                        one.open() ? "is active since" : "begins at",
                         Instant.ofEpochMilli(one.startAt()),
-                        one.nodes().size(),
+                        EventText.count(one.nodes().size(), "node"),
                         one.spec().durationMillis() == 0
                                 ? ""
                                 : ", until " + Instant.ofEpochMilli(one.endAt()))

@@ -107,7 +107,7 @@ public final class Stream implements ResourceApi, AutoCloseable {
                         .query(
                                 "topics",
                                 "string",
-                                "some of %s, with commas between; default cluster"
+                                "some of %s, separated by commas; default cluster"
                                         .formatted(String.join(", ", names)))
                         .orReplies(
                                 StreamHello.class,
@@ -141,7 +141,7 @@ public final class Stream implements ResourceApi, AutoCloseable {
             throw new ProblemException(
                     new Problem(
                             ProblemCode.TOO_MANY_REQUESTS,
-                            "%s has %d live streams open, which is as many as one may have"
+                            "%s has %d live streams open, the maximum for one user"
                                     .formatted(who.user(), open),
                             List.of(),
                             0,

@@ -136,7 +136,7 @@ public final class TunnelRoutes implements ResourceApi {
                                                                 ? "it is an array; name one of its tasks"
                                                                 : files
                                                                         ? "it has not run, so it has no files"
-                                                                        : "only a running job can be entered"))));
+                                                                        : "exec, attach and port-forward need a running job"))));
         Allocation worker = worker(request, attempt);
         String argument =
                 files

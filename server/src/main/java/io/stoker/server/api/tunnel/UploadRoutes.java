@@ -68,7 +68,7 @@ public final class UploadRoutes implements ResourceApi {
                         .query(
                                 "user",
                                 "string",
-                                "whose jobs will use it; only administrators name another"),
+                                "the user whose jobs will use it; only administrators may name another user"),
                 Route.get(
                                 "/api/v1/uploads/{id}",
                                 "jobs",
@@ -76,7 +76,7 @@ public final class UploadRoutes implements ResourceApi {
                                 this::send)
                         .needs(AccessRole.SUBMITTER)
                         .from(Route.Source.SELF)
-                        .query("user", "string", "whose upload it is"));
+                        .query("user", "string", "the owner of the upload"));
     }
 
     private UploadStore store() {
@@ -191,7 +191,7 @@ public final class UploadRoutes implements ResourceApi {
             }
         } catch (InterruptedException stopping) {
             Thread.currentThread().interrupt();
-            throw new InterruptedIOException("the controller stops");
+            throw new InterruptedIOException("the controller is shutting down");
         }
     }
 }

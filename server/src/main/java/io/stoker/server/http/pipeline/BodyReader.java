@@ -100,7 +100,7 @@ final class BodyReader {
     /// [BodyRoom] interrupts the reader whose memory it needs.
     private static void requireRoom() throws IOException {
         if (Thread.interrupted()) {
-            throw new IOException("the body had to make room for newer ones");
+            throw new IOException("the request body was dropped because too many are being received");
         }
     }
 }

@@ -55,6 +55,6 @@ final class ErrorFilter implements Filter {
     private static Problem internal(Request request, RuntimeException bug) {
         LOG.error("request {} {} {}: {}", request.id(), request.method(), request.path(), bug, bug);
         return Problem.of(
-                ProblemCode.INTERNAL, "an unexpected state; the log has it under " + request.id());
+                ProblemCode.INTERNAL, "internal error; see the server's log for " + request.id());
     }
 }

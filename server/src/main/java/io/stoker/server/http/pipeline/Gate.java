@@ -71,7 +71,7 @@ public final class Gate {
             throw new ProblemException(
                     Problem.of(
                             ProblemCode.FOREIGN_ORIGIN,
-                            "X-Stoker-Csrf: expected the word that signing in gave to the dashboard; sign in again"));
+                            "X-Stoker-Csrf: expected the CSRF token of the dashboard's session; sign in again"));
         }
     }
 

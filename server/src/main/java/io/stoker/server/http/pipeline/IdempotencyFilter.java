@@ -64,7 +64,7 @@ final class IdempotencyFilter implements Filter {
         long minute = TimeUnit.NANOSECONDS.toMinutes(System.nanoTime());
         if (misusedInMinute.getAndSet(minute) != minute) {
             LOG.warn(
-                    "request {} of user '{}' refused: its Idempotency-Key came before with another request",
+                    "request {} of user '{}' refused: its Idempotency-Key was already used for another request",
                     request.id(),
                     request.caller().user());
         }
@@ -79,7 +79,7 @@ final class IdempotencyFilter implements Filter {
                 throw new ProblemException(
                         Problem.of(
                                 ProblemCode.IDEMPOTENCY_KEY_REUSED,
-                                "Idempotency-Key %s came before with another request"
+                                "Idempotency-Key %s was already used for another request"
                                         .formatted(sent)));
             }
             case Replays.Known known -> replayed(known.reply());

@@ -178,7 +178,7 @@ final class Relay implements Filter, AutoCloseable {
                                 request,
                                 maybeDone,
                                 ProblemCode.NOT_LEADER,
-                                "this controller does not lead any more");
+                                "this controller is no longer the leader");
                     }
                     switch (passOn(sent, leader, repeatable, until)) {
                         case Passed.Answered(Reply reply) -> {
@@ -198,7 +198,7 @@ final class Relay implements Filter, AutoCloseable {
                 request,
                 maybeDone,
                 ProblemCode.NO_LEADER,
-                "no controller led for %d s: a majority of them must run and reach each other"
+                "there was no leader for %d s: a majority of the controllers must run and reach each other"
                         .formatted(LEADER_MILLIS / 1_000));
     }
 
@@ -285,7 +285,7 @@ final class Relay implements Filter, AutoCloseable {
                 throw uncertain(leader);
             } catch (InterruptedException stopping) {
                 Thread.currentThread().interrupt();
-                throw new ProblemException(Problem.of(ProblemCode.NOT_READY, "the server stops"));
+                throw new ProblemException(Problem.of(ProblemCode.NOT_READY, "the server is shutting down"));
             }
         }
     }
@@ -311,7 +311,7 @@ final class Relay implements Filter, AutoCloseable {
         return new ProblemException(
                 Problem.of(
                         ProblemCode.UNCERTAIN,
-                        "controller %s fell silent before it said whether this was done"
+                        "controller %s stopped responding before it confirmed the request"
                                 .formatted(leader.name())));
     }
 
