@@ -130,7 +130,7 @@ class HistoryApiTest {
         for (Command command : readersOf(1L)) {
             assertThat(ask.apply("ada", command)).isInstanceOf(Outcome.Done.class);
             softly.assertThatThrownBy(() -> ask.apply("bob", command))
-                    .hasMessageContaining("is for ada and operators");
+                    .hasMessageContaining("only ada and operators may read");
         }
         // The old job fulfils the conditions, so the state never sees the unknown one.
         for (Command command : readersOf(1L, 99_999L)) {
