@@ -45,7 +45,7 @@ export const undrain = (node) => attempt(`${node.metadata.name} takes work again
 export const queueVerb = (name, verb) => attempt(`Queue ${name} ${verb === 'pause' ? 'paused' : 'resumed'}`, () =>
   post(`/api/v1/queues/${encodeURIComponent(name)}/${verb}`));
 
-export const addQueue = (name) => attempt(`Queue ${name} is there; jobs name it with “queue: ${name}”`, () =>
+export const addQueue = (name) => attempt(`Queue ${name} exists; jobs select it with “queue: ${name}”`, () =>
   put(`/api/v1/queues/${encodeURIComponent(name)}`, { paused: false }));
 
 export const injectFault = (fault) => attempt(

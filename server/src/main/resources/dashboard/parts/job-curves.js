@@ -49,7 +49,7 @@ class JobCurves extends Part {
     const step = this.curves.get('step')?.at(-1)?.y ?? this.progress?.step;
     return html`${of ? html`<div class="row"><progress max=${of} value=${step} aria-label="steps"></progress><span class="mono">${step} of ${of} steps, ${trim((step * 100) / of)} %</span></div>`
       : step ? html`<p class="mono">step ${step}</p>` : ''}
-      ${names.length > 1 ? html`<div class="segments curve-names" role="group" aria-label="Numbers that are shown">${names.map((name) => html`
+      ${names.length > 1 ? html`<div class="segments curve-names" role="group" aria-label="Metrics shown">${names.map((name) => html`
         <button aria-pressed=${shown.includes(name)} @click=${() => this.toggle(name, shown)}>${name}</button>`)}</div>` : ''}
       ${shown.map((name) => html`<line-chart whole .source=${() => this.curves.get(name) ?? []} .stamp=${this.series.value}
         .series=${[{ name, label: name, colour: COLOURS[names.indexOf(name) % COLOURS.length] }]} label=${`${name} over time`}></line-chart>`)}`;

@@ -24,7 +24,7 @@ export function jobRow(job, { picked, at, pick, act }) {
     <td class="clip"><a class="name" href=${link('job', id)} title=${metadata.name}>${metadata.name}</a></td>
     <td class="clip" title=${spec.user}>${spec.user}</td>
     <td class="clip muted">${spec.queue}</td>
-    <td title=${`attempt ${status.attempt}, ${status.retries} failures of its own, ${status.requeues} requeues`}>${jobMark(
+    <td title=${`attempt ${status.attempt}, retries: ${status.retries}, requeues: ${status.requeues}`}>${jobMark(
       status.state, status.display)}${status.attempt > 1 ? html` <span class="faint">×${status.attempt}</span>` : ''}</td>
     <td class="num" title=${`queued ${status.queuedAt}`}>${duration(status.waitSeconds)}</td>
     <td class="num">${duration(status.startedAt && status.attempt ? status.runSeconds : null)}</td>

@@ -51,7 +51,7 @@ class FaultsScreen extends Part {
         <div class="halves">
           <section class="panel"><header><h2>Faults</h2><span class="grow"></span><span>${count(faults.length)}</span></header>
             <div class="body flush">${faults.length ? html`<div class="table-wrap capped tall">${this.table(faults.slice(0, MOST_ROWS))}</div>`
-              : empty('Nothing broke yet', html`Inject a fault above; <code>stoker demo</code> breaks nodes by itself.`)}</div></section>
+              : empty('No faults yet', html`Inject a fault above; <code>stoker demo</code> breaks nodes by itself.`)}</div></section>
           <section class="panel"><header><h2>What followed</h2></header>
             <div class="body capped tall"><event-list .events=${live.events.filter(followed)} most="100"></event-list></div></section>
         </div></div>`;

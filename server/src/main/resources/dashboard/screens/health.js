@@ -69,7 +69,7 @@ class HealthScreen extends Part {
           ${health.nodes.length ? this.nodeTable(health.nodes) : empty('Every node is healthy', '')}</section>
         ${open ? this.evidence(open) : nothing}
         <section class="panel"><header><h2>The forecast on this cluster</h2><span class="badge">health=${health.mode}</span></header>
-          <div class="body"><dl class="facts"><div><dt>Warnings that came true</dt><dd>${count(predictor.hits)}</dd></div>
+          <div class="body"><dl class="facts"><div><dt>Warnings followed by a failure</dt><dd>${count(predictor.hits)}</dd></div>
             <div><dt>False alarms</dt><dd>${count(predictor.falseAlarms)}</dd></div><div><dt>Failures</dt><dd>${count(predictor.failures)}</dd></div>
             <div><dt>Precision</dt><dd>${chance(predictor.precision)}</dd></div><div><dt>Recall</dt><dd>${chance(predictor.recall)}</dd></div></dl></div></section></div>`;
   }

@@ -124,10 +124,10 @@ class JobScreen extends Part {
   whyPanel(job) {
     const why = this.why.value;
     if (!why) return problemMark(this.why.problem);
-    return html`<section class="panel why-panel"><header><h2>${job.status.state === 'PENDING' ? 'Why it waits' : 'Where it stands'}</h2><span class="grow"></span>
+    return html`<section class="panel why-panel"><header><h2>${job.status.state === 'PENDING' ? 'Why it waits' : 'Current status'}</h2><span class="grow"></span>
       ${why.primary ? whyMark({ code: why.primary.reason, message: why.primary.message }) : ''}</header><div class="body">
       <p>${why.primary?.message ?? why.summary}</p>
-      ${why.position ? html`<p class="muted">Place ${why.position.queue} in ${job.spec.queue}, ${why.position.overall} of ${why.position.of} overall; waiting ${duration(why.waitingSeconds)} under the order “${why.policy.order}”.</p>` : ''}
+      ${why.position ? html`<p class="muted">Position ${why.position.queue} in ${job.spec.queue}, ${why.position.overall} of ${why.position.of} overall; waiting ${duration(why.waitingSeconds)} under the order “${why.policy.order}”.</p>` : ''}
       ${advice(why)}
       ${why.history?.length ? html`<ul class="history">${why.history.map((h) => html`<li><span class="faint mono">${clockMark(Date.parse(h.time))}</span> ${h.message}</li>`)}</ul>` : ''}
       <p class="faint">In a terminal: <code class="mono">stoker why ${job.metadata.id}</code></p></div></section>`;

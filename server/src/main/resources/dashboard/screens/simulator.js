@@ -43,7 +43,7 @@ class SimulatorScreen extends Part {
         ${simulation ? html`<span class="muted">seed ${simulation.spec.seed}</span>` : ''}</div>
       ${problemMark(this.simulation.problem)}
       ${simulation && !simulation.status.simulatedNodes ? html`<section class="panel">${empty('This cluster has no simulated node',
-        html`Start <code>stoker demo</code>: eight simulated nodes, a job generator and faults, in the same brain that runs real jobs.`)}</section>` : ''}
+        html`Start <code>stoker demo</code>: eight simulated nodes, a job generator and faults, with the same scheduler that runs real jobs.`)}</section>` : ''}
       <div class="simulator"><div class="stack">
         <section class="panel"><header><h2>Load</h2><span class="grow"></span><span>sleep, compute, matrix and fault jobs</span></header>
           <div class="body">${simulation && !mayOperate() ? html`<p>${simulation.spec.jobsPerMinute} jobs a minute. Operators change the rate.</p>` : simulation ? html`<rate-control .simulation=${simulation} @simulation=${(e) => this.take(e.detail)}></rate-control>` : html`<p class="faint">Reading…</p>`}</div></section>
