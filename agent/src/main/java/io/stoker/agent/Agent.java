@@ -329,7 +329,7 @@ public final class Agent implements AutoCloseable {
                     Thread self = Thread.currentThread();
                     self.getUncaughtExceptionHandler().uncaughtException(self, violation);
                 }
-                LOG.error("the agent met a situation it does not know; it goes on", violation);
+                LOG.error("unexpected error in the agent loop; continuing", violation);
             }
         }
     }

@@ -366,7 +366,7 @@ final class AgentJournal implements AutoCloseable {
                     | MalformedException malformed) {
                 throw new UncheckedIOException(
                         new IOException(
-                                "%s, line %d: expected a fact of an agent, found '%s'; move the file away to start without its memory"
+                                "%s, line %d: expected an entry of the agent's journal, found '%s'; move the file away to start without the saved state"
                                         .formatted(file, i + 1, lines.get(i)),
                                 malformed));
             }

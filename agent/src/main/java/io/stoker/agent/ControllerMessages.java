@@ -53,7 +53,7 @@ final class ControllerMessages implements Link.Hearer {
         try {
             Wire.decode(message).ifPresent(input -> core.accept(input, stream));
         } catch (MalformedException malformed) {
-            LOG.error("an order that makes no sense is ignored: {}", malformed.getMessage());
+            LOG.error("ignored an invalid instruction from the controller: {}", malformed.getMessage());
         }
     }
 

@@ -115,7 +115,7 @@ final class Launches {
                     } else if (failed == null) {
                         processes.start(key, order, from);
                     } else {
-                        processes.refuse(key, "its checkpoint could not be put back", failed);
+                        processes.refuse(key, "its checkpoint could not be restored", failed);
                     }
                 });
     }

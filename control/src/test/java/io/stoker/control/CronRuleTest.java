@@ -143,7 +143,7 @@ final class CronRuleTest {
                     0 0 1 13 *     | month: expected 1 to 12 or jan to dec
                     0 0 1 foo *    | found foo
                     0 0 * * mo     | day-of-week: expected 0 to 7 or sun to sat
-                    5-1 * * * *    | minute: expected a range that rises; write two with a comma
+                    5-1 * * * *    | minute: expected an ascending range; write two, separated by a comma
                     */0 * * * *    | minute: expected a step of 1 to 59, found */0
                     */x * * * *    | minute: expected a step of 1 to 59, found x in */x
                     1,,2 * * * *   | found nothing in 1,,2

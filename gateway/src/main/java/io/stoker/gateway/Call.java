@@ -98,7 +98,7 @@ final class Call {
                                     : body.appendBuffer(chunk);
                 }));
         request.exceptionHandler(_ ->
-                fail(new GatewayError(400, "bad_request", "the body breaks the rules of HTTP")));
+                fail(new GatewayError(400, "bad_request", "the body is not valid HTTP")));
         request.endHandler(_ -> guarded(() -> then.accept(body.getBytes())));
         request.resume();
     }

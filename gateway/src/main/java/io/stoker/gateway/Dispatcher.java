@@ -129,7 +129,7 @@ final class Dispatcher {
             throw new GatewayError(
                     400,
                     "bad_path",
-                    "URL: expected a path without `..`, such as /s/SERVICE/PATH; the gateway is no general proxy");
+                    "URL: expected a path without `..`, such as /s/SERVICE/PATH; the gateway is not a general proxy");
         }
         if (!loaded) {
             throw new GatewayError(

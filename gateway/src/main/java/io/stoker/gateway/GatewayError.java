@@ -37,14 +37,14 @@ public final class GatewayError extends RuntimeException {
                     new GatewayError(
                             429,
                             "rate_limit_exceeded",
-                            "service %s takes %s requests a second (route.rateLimit)"
+                            "service %s is limited to %s requests a second (route.rateLimit)"
                                     .formatted(service, rules.rateLimit()),
                             retryAfterMillis);
             case TOKEN_RATE ->
                     new GatewayError(
                             429,
                             "rate_limit_exceeded",
-                            "service %s takes %s requests a second from one token (route.tokenRateLimit)"
+                            "service %s is limited to %s requests a second from one token (route.tokenRateLimit)"
                                     .formatted(service, rules.tokenRateLimit()),
                             retryAfterMillis);
             case QUEUE_FULL ->

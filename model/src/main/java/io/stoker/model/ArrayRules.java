@@ -158,7 +158,7 @@ public record ArrayRules(List<Range> ranges, int throttle) {
         int throttle = all.group(2) == null ? 0 : Integer.parseInt(all.group(2));
         if (all.group(2) != null && throttle == 0) {
             throw new IllegalArgumentException(
-                    "array: expected 1 or more tasks at once behind %%, found %s".formatted(text));
+                    "array: expected 1 or more tasks at once after %%, found %s".formatted(text));
         }
         return new ArrayRules(ranges, throttle);
     }

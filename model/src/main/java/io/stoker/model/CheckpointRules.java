@@ -24,7 +24,7 @@ public record CheckpointRules(
     public CheckpointRules {
         if (!path.isEmpty() && !path.startsWith("/")) {
             throw new IllegalArgumentException(
-                    "checkpoint.path: expected a path from the root that all nodes share, found "
+                    "checkpoint.path: expected an absolute path that all nodes share, found "
                             + path);
         }
         if (everyMillis < 0) {
@@ -37,7 +37,7 @@ public record CheckpointRules(
         }
         if (!resumes && (onNotice || everyMillis > 0)) {
             throw new IllegalArgumentException(
-                    "checkpoint: expected resumes beside onNotice or every, found none");
+                    "checkpoint: onNotice and every need resumes");
         }
     }
 

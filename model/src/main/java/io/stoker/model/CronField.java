@@ -57,7 +57,7 @@ enum CronField {
             to = dash < 0 ? slash < 0 ? from : to : value(text, range.substring(dash + 1));
         }
         if (from > to) {
-            throw wrong(text, "a range that rises; write two with a comma between", part);
+            throw wrong(text, "an ascending range; write two, separated by a comma", part);
         }
         long mask = 0;
         for (int value = from; value <= to; value += step) {

@@ -150,7 +150,7 @@ public record JobSpec(
             }
             if (elastic.active()) {
                 throw new IllegalArgumentException(
-                        "elastic: expected no roles beside it, found %d".formatted(roles.size()));
+                        "elastic: cannot be combined with roles, found %d of them".formatted(roles.size()));
             }
         }
         if (elastic.active()
@@ -162,18 +162,18 @@ public record JobSpec(
         topology.requireFor(workers);
         if (!roles.isEmpty() && topology.segmentWorkers() > 0) {
             throw new IllegalArgumentException(
-                    "topology.segment: expected no roles beside it, found %d"
+                    "topology.segment: cannot be combined with roles, found %d of them"
                             .formatted(roles.size()));
         }
         if (topology.spares() > 0 && !roles.isEmpty()) {
             throw new IllegalArgumentException(
-                    "topology.spares: expected no roles beside it, found %d"
+                    "topology.spares: cannot be combined with roles, found %d of them"
                             .formatted(roles.size()));
         }
         launch.requireFor(elastic.active(), roles);
         if (elastic.active() && topology.exclusive().isPresent()) {
             throw new IllegalArgumentException(
-                    "topology.exclusive: expected no elastic beside it, found %d to %d workers"
+                    "topology.exclusive: cannot be combined with elastic, found %d to %d workers"
                             .formatted(elastic.minWorkers(), elastic.maxWorkers()));
         }
     }

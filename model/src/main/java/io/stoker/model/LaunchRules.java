@@ -51,7 +51,7 @@ public record LaunchRules(Launcher launcher, int ranksPerWorker, String image) {
         }
         if (launcher == Launcher.BATCH && !image.isEmpty()) {
             throw new IllegalArgumentException(
-                    "image: expected none beside launcher batch, whose steps run outside of it, found '%s'"
+                    "image: expected none with launcher batch, whose steps run outside of it, found '%s'"
                             .formatted(image));
         }
         if (ranksPerWorker < 0 || ranksPerWorker > MAX_RANKS) {
@@ -61,7 +61,7 @@ public record LaunchRules(Launcher launcher, int ranksPerWorker, String image) {
         }
         if (launcher == Launcher.EXEC && ranksPerWorker > 0) {
             throw new IllegalArgumentException(
-                    "ranksPerWorker: expected none beside launcher exec, which starts one program a worker, found "
+                    "ranksPerWorker: expected none with launcher exec, which starts one program a worker, found "
                             + ranksPerWorker);
         }
     }
@@ -92,7 +92,7 @@ public record LaunchRules(Launcher launcher, int ranksPerWorker, String image) {
         }
         if (launcher == Launcher.BATCH && (elastic || !roles.isEmpty())) {
             throw new IllegalArgumentException(
-                    "launcher: expected neither roles nor elastic beside batch, whose steps see a fixed set of alike nodes, found "
+                    "launcher: batch cannot be combined with roles or elastic, because its steps need a fixed set of identical nodes, found "
                             + (elastic ? "elastic" : "roles"));
         }
     }

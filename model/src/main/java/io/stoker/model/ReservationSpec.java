@@ -138,7 +138,7 @@ public record ReservationSpec(
         users = users.stream().sorted().distinct().toList();
         if (maintenance && !(queues.isEmpty() && users.isEmpty())) {
             throw new IllegalArgumentException(
-                    "queues: expected neither queues nor users beside maintenance, found %s; no jobs run during maintenance"
+                    "queues: expected neither queues nor users with maintenance, found %s; no jobs run during maintenance"
                             .formatted(queues.isEmpty() ? users : queues));
         }
         if (place.nodes().size() > MOST_NAMES

@@ -28,12 +28,12 @@ public record ScheduleSpec(
         JobSpec.requireText("schedule.name", name, 128);
         if (job.externalId().isPresent()) {
             throw new IllegalArgumentException(
-                    "task_id: expected none beside schedule, found %s; it would name many jobs, leave it out"
+                    "task_id: expected none with schedule, found %s; it would name many jobs, leave it out"
                             .formatted(job.externalId().get()));
         }
         if (job.time().beginAt() != 0 || job.time().deadlineAt() != 0) {
             throw new IllegalArgumentException(
-                    "time.%s: expected none beside schedule, which has many runs; leave it out"
+                    "time.%s: expected none with schedule, which has many runs; leave it out"
                             .formatted(job.time().beginAt() != 0 ? "begin" : "deadline"));
         }
         var labels = new TreeMap<>(job.labels());

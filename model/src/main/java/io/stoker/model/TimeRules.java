@@ -28,18 +28,18 @@ public record TimeRules(
         requireNotNegative("time.expected", expectedMillis);
         if (admission != Admission.NONE && deadlineAt == 0) {
             throw new IllegalArgumentException(
-                    "time.deadline.admission: expected a deadline beside it, found "
+                    "time.deadline.admission: needs a deadline, found "
                             + admission.word());
         }
         if (waitFor != WaitFor.NONE
                 && (deadlineAt == 0 || limitMillis == 0 && expectedMillis == 0)) {
             throw new IllegalArgumentException(
-                    "time.waitFor: expected time.deadline, and time.limit or time.expected, beside "
+                    "time.waitFor: expected time.deadline, and time.limit or time.expected, with "
                             + waitFor.word());
         }
         if (admission.wantsPromise() && limitMillis == 0) {
             throw new IllegalArgumentException(
-                    "time.limit: expected the longest run beside a deadline that is %s, found none"
+                    "time.limit: required with a deadline that is %s"
                             .formatted(admission.word()));
         }
     }

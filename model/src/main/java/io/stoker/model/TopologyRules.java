@@ -54,7 +54,7 @@ public record TopologyRules(
         }
         if (preferredForMillis > 0 && preferred.isEmpty()) {
             throw new IllegalArgumentException(
-                    "topology.preferredFor: expected preferred beside it, found none");
+                    "topology.preferredFor: needs topology.preferred");
         }
         if (preferredForMillis > 0
                 && segmentWorkers > 0

@@ -55,12 +55,12 @@ public record Workflow(String name, List<Step> steps) {
             JobSpec job = steps.get(i).job();
             if (!names.add(job.name())) {
                 throw new IllegalArgumentException(
-                        "jobs: expected a name of its own for each job, found %s twice"
+                        "jobs: expected a unique name for each job, found %s twice"
                                 .formatted(job.name()));
             }
             if (job.externalId().isPresent() && !taskIds.add(job.externalId().get())) {
                 throw new IllegalArgumentException(
-                        "task_id: expected one of its own for each job, found %s twice"
+                        "task_id: expected a unique one for each job, found %s twice"
                                 .formatted(job.externalId().get()));
             }
             int conditions = steps.get(i).needs().size() + job.dependencies().conditions().size();

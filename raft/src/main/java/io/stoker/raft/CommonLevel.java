@@ -50,7 +50,7 @@ final class CommonLevel {
             }
             return OptionalInt.of(common);
         } catch (IOException | RuntimeException silent) {
-            LOG.debug("Not every member says what it understands", silent);
+            LOG.debug("Not every controller reports its feature level", silent);
             return OptionalInt.empty();
         }
     }

@@ -131,7 +131,7 @@ final class LeadWatch implements AutoCloseable {
             passedAt = System.nanoTime();
         } else if (loss.callToStand(next.get().getId())) {
             passedAt = System.nanoTime();
-            LOG.info("This controller is still applying its journal; another one shall lead");
+            LOG.info("This controller is still applying its journal; transferring leadership");
         }
     }
 
@@ -164,7 +164,7 @@ final class LeadWatch implements AutoCloseable {
         LOG.warn(
                 "A write to this controller's disk takes longer than {} ms{}",
                 SLOW_DISK_MILLIS,
-                alone ? "" : "; another one shall lead");
+                alone ? "" : "; transferring leadership");
         membership.handOver(SLOW_DISK_MILLIS);
     }
 
@@ -178,7 +178,7 @@ final class LeadWatch implements AutoCloseable {
 
     private void stepDown() {
         LOG.warn(
-                "No majority of the controllers answered for {} ms; this one gives up the lead",
+                "No majority of the controllers answered for {} ms; this one steps down",
                 LONELY_MILLIS);
         try {
             membership.stepDown();

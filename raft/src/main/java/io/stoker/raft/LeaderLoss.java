@@ -164,7 +164,7 @@ final class LeaderLoss extends ServerTransportFilter implements GrpcServices.Cus
                     look++) {
                 if (silent ? wanted(own, leader) : gone(peer) && furthest(own, leader)) {
                     LOG.info(
-                            "The leader {} is gone; this controller stands",
+                            "The leader {} is gone; this controller starts an election",
                             Seat.name(leader + ""));
                     stand(own, leader);
                     return;
@@ -285,7 +285,7 @@ final class LeaderLoss extends ServerTransportFilter implements GrpcServices.Cus
                     .getServerReply()
                     .getSuccess();
         } catch (IOException | RuntimeException silent) {
-            LOG.debug("A follower was not told to stand", silent);
+            LOG.debug("A follower could not be asked to start an election", silent);
             return false;
         }
     }

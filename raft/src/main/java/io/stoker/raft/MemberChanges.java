@@ -53,7 +53,7 @@ final class MemberChanges {
             throw new IllegalStateException(bug);
         } catch (TimeoutException silence) {
             throw new JournalException(
-                    "no majority of the controllers answered within %d s; the change may still come about"
+                    "no majority of the controllers answered within %d s; the change may still take effect"
                             .formatted(PATIENCE_MILLIS / 1_000),
                     silence);
         }
@@ -91,7 +91,7 @@ final class MemberChanges {
         if (causes.stream().anyMatch(ReconfigurationTimeoutException.class::isInstance)) {
             return Optional.of(
                     new JournalException(
-                            "it was not heard of within %d s"
+                            "it did not respond within %d s"
                                     .formatted(Membership.JOIN_MILLIS / 1_000),
                             why));
         }

@@ -174,7 +174,7 @@ public final class Membership {
             }
             requireGone(former.get(), formerSeat);
             requireTurn(itsTurn);
-            LOG.info("Controller {} comes anew; its former place is given up", newcomer.name());
+            LOG.info("Controller {} joins again; its former membership is removed", newcomer.name());
             changes.make(with(members, former.get(), Optional.empty()));
             members = peers();
         }
@@ -210,7 +210,7 @@ public final class Membership {
     private static void requireTurn(boolean itsTurn) throws JournalException {
         if (!itsTurn) {
             throw new JournalException(
-                    ONE_AT_A_TIME + ", and another one is coming in; try again in a moment");
+                    ONE_AT_A_TIME + ", and another one is joining; try again in a moment");
         }
     }
 
@@ -226,7 +226,7 @@ public final class Membership {
                 find(name)
                         .orElseThrow(() ->
                                 new JournalException(
-                                        "controller %s: there is no such one; expected one of %s"
+                                        "controller %s: no such controller; expected one of %s"
                                                 .formatted(
                                                         name,
                                                         members.stream()
@@ -271,7 +271,7 @@ public final class Membership {
         } catch (InterruptedException hurried) {
             Thread.currentThread().interrupt();
         } catch (ExecutionException | TimeoutException | IOException without) {
-            LOG.info("The lead was not handed over: {}", without.toString());
+            LOG.info("Leadership was not transferred: {}", without.toString());
         }
         return false;
     }
@@ -369,7 +369,7 @@ public final class Membership {
 
     private JournalException notLeading() {
         return new JournalException(
-                "controller %s does not lead; ask %s"
+                "controller %s is not the leader; ask %s"
                         .formatted(
                                 self.name(),
                                 leader().filter(other -> !other.name().equals(self.name()))

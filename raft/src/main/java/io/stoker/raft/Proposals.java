@@ -23,7 +23,7 @@ final class Proposals {
     private static final long UNTOLD_MILLIS = 3_000;
 
     private static final String LOST =
-            "the journal lost its leader before it said whether it took the entry";
+            "the journal lost its leader before the entry was confirmed";
 
     private final ClientId client = ClientId.randomId();
     private final AtomicLong nextCall = new AtomicLong(1);

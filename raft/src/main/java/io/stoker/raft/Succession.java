@@ -43,7 +43,7 @@ final class Succession {
             return !answer.startsWith(WORD)
                     || Long.parseLong(answer.substring(WORD.length())) >= entry;
         } catch (IOException | RuntimeException silent) {
-            LOG.debug("{} does not say how far it is", follower.getId(), silent);
+            LOG.debug("{} does not report its progress", follower.getId(), silent);
             return false;
         }
     }

@@ -40,7 +40,7 @@ public record Holder(Kind kind, String name) implements Comparable<Holder> {
                 || name.length() > 128
                 || name.chars().anyMatch(Character::isISOControl)) {
             throw new IllegalArgumentException(
-                    "name: expected 1 to 128 characters and none of control, found '%s'"
+                    "name: expected 1 to 128 characters without control characters, found '%s'"
                             .formatted(name));
         }
     }

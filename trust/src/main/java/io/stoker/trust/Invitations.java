@@ -80,7 +80,7 @@ public final class Invitations {
             found = Invitation.read(KeyFiles.read(file));
         } catch (NoSuchFileException missing) {
             if (Files.exists(used(file))) {
-                throw refused("was used already: each lets one machine in");
+                throw refused("was used already: each token admits one machine");
             }
             throw refused("is unknown here: it is another cluster's, or another controller's");
         }
@@ -98,7 +98,7 @@ public final class Invitations {
         try {
             Files.move(file, used(file), StandardCopyOption.ATOMIC_MOVE);
         } catch (NoSuchFileException gone) {
-            throw refused("was used already: each lets one machine in");
+            throw refused("was used already: each token admits one machine");
         }
     }
 

@@ -76,7 +76,7 @@ public record JoinToken(
         String text = word.strip();
         if (!text.startsWith(START) || text.length() > MOST_CHARACTERS) {
             throw new IllegalArgumentException(
-                    "expected a token to join, which begins with " + START);
+                    "expected a join token, which begins with " + START);
         }
         return decode(text.substring(START.length()))
                 .orElseThrow(() ->

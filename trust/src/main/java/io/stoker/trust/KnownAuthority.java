@@ -32,7 +32,7 @@ public final class KnownAuthority implements X509TrustManager {
             }
         }
         throw new UntrustedException(
-                Refusal.FOREIGN, "who answers there is no controller of the token's cluster");
+                Refusal.FOREIGN, "the server at that address is not a controller of the token's cluster");
     }
 
     private boolean known(X509Certificate authority) throws CertificateException {
@@ -46,7 +46,7 @@ public final class KnownAuthority implements X509TrustManager {
     @Override
     public void checkClientTrusted(X509Certificate[] chain, String authType)
             throws CertificateException {
-        throw new CertificateException("this machine lets nobody in yet");
+        throw new CertificateException("this machine accepts no connections yet");
     }
 
     @Override

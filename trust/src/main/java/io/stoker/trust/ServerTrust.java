@@ -108,19 +108,19 @@ public final class ServerTrust extends X509ExtendedTrustManager {
     @Override
     public void checkClientTrusted(X509Certificate[] chain, String authType, Socket socket)
             throws CertificateException {
-        throw new CertificateException("a command line lets nobody in");
+        throw new CertificateException("a client accepts no connections");
     }
 
     @Override
     public void checkClientTrusted(X509Certificate[] chain, String authType, SSLEngine engine)
             throws CertificateException {
-        throw new CertificateException("a command line lets nobody in");
+        throw new CertificateException("a client accepts no connections");
     }
 
     @Override
     public void checkClientTrusted(X509Certificate[] chain, String authType)
             throws CertificateException {
-        throw new CertificateException("a command line lets nobody in");
+        throw new CertificateException("a client accepts no connections");
     }
 
     @Override

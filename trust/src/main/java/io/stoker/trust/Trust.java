@@ -28,7 +28,7 @@ public record Trust(
                         .orElseThrow(() ->
                                 new UntrustedException(
                                         Refusal.FOREIGN,
-                                        "the certificate of '%s' is not of this cluster"
+                                        "the certificate of '%s' was not issued by this cluster"
                                                 .formatted(certificate.getSubjectX500Principal())));
         checkAgain(holder, certificate, now);
         return holder;
@@ -48,7 +48,7 @@ public record Trust(
         if (now.isBefore(certificate.getNotBefore().toInstant())) {
             throw new UntrustedException(
                     Refusal.EXPIRED,
-                    "the certificate of %s counts from %s on; one of the two clocks is wrong"
+                    "the certificate of %s is not valid before %s; one of the two clocks is wrong"
                             .formatted(holder, certificate.getNotBefore().toInstant()));
         }
         if (revocations.cover(holder, certificate)) {

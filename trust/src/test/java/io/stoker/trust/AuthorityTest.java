@@ -83,7 +83,7 @@ class AuthorityTest {
         Authority other = Authority.open(directory.resolve("other"), () -> now);
         X509Certificate foreign = issue(other, Holder.node("n1"));
         assertThatThrownBy(() -> authority().trust().check(foreign, now))
-                .hasMessageContaining("not of this cluster")
+                .hasMessageContaining("not issued by this cluster")
                 .extracting(refused -> ((UntrustedException) refused).refusal())
                 .isEqualTo(Refusal.FOREIGN);
     }

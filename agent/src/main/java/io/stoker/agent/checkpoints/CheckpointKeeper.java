@@ -137,7 +137,7 @@ public final class CheckpointKeeper implements AutoCloseable {
         try {
             CheckpointStore.deleteHalfRestored(jobs);
         } catch (IOException stays) {
-            LOG.warn("half a checkpoint could not be deleted: {}", stays.toString());
+            LOG.warn("a partial checkpoint could not be deleted: {}", stays.toString());
         }
     }
 
@@ -324,7 +324,7 @@ public final class CheckpointKeeper implements AutoCloseable {
         Path real = saved.path().toRealPath();
         WorkerKey worker = new WorkerKey(origin.jobId(), origin.epoch(), origin.rank());
         if (!settings.directories().mayHaveSaved(worker, real)) {
-            throw new IOException(saved.path() + " leads out of the places of its job");
+            throw new IOException(saved.path() + " is outside the directories of its job");
         }
         return real;
     }
@@ -360,7 +360,7 @@ public final class CheckpointKeeper implements AutoCloseable {
                     if (background.isShutdown()) {
                         return; // The next agent is told again.
                     }
-                    LOG.warn("job {}: its end could not be written down", job, later);
+                    LOG.warn("job {}: its end could not be recorded", job, later);
                 }
             }
             tell();
@@ -473,7 +473,7 @@ public final class CheckpointKeeper implements AutoCloseable {
                 tell();
             }
         } catch (IOException later) {
-            LOG.warn("checkpoint {} could not be looked at: {}", id, later.toString());
+            LOG.warn("checkpoint {} could not be checked: {}", id, later.toString());
         }
     }
 

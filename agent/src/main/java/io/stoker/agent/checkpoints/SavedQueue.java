@@ -93,7 +93,7 @@ final class SavedQueue {
             try {
                 Files.deleteIfExists(directory.resolve(done.fileName()));
             } catch (IOException harmless) {
-                LOG.debug("a checkpoint will be looked at once more", harmless);
+                LOG.debug("a checkpoint will be checked again", harmless);
             }
         }
         return next;
@@ -119,7 +119,7 @@ final class SavedQueue {
                                             origin.parts(),
                                             saved.path()));
         } catch (IOException diskFull) {
-            LOG.warn("{} will not outlast this agent's end: {}", saved.path(), diskFull.toString());
+            LOG.warn("{} will be lost when this agent exits: {}", saved.path(), diskFull.toString());
         }
     }
 }

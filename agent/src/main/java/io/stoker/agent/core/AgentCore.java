@@ -187,7 +187,7 @@ public final class AgentCore {
                     "ignored a controller of term %d: one of term %d leads"
                             .formatted(heard.term(), fence.term()));
             if (heard.word() instanceof AgentInput.Registered) {
-                leave("it does not lead any more", now + controllers.pauseMillis());
+                leave("it is no longer the leader", now + controllers.pauseMillis());
             }
             return;
         }
@@ -341,7 +341,7 @@ public final class AgentCore {
         if (refused.code().equals("not_leader")) {
             boolean atOnce = controllers.led(refused.leader());
             if (link == Link.REGISTERED) {
-                out.note(Level.INFO, "another controller leads from now on; workers go on");
+                out.note(Level.INFO, "another controller is now the leader; workers keep running");
             }
             leave("it does not lead", atOnce ? now : now + controllers.pauseMillis());
             return;
@@ -362,11 +362,11 @@ public final class AgentCore {
         if (link == Link.REGISTERED) {
             out.note(
                     Level.WARN,
-                    "lost the controller (" + reason + "); workers go on, reconnecting");
+                    "lost the controller (" + reason + "); workers keep running, reconnecting");
         } else if (fruitless++ % ATTEMPTS_A_NOTE == 0) {
             out.note(
                     Level.WARN,
-                    "no controller yet (" + reason + "); trying again for as long as it takes");
+                    "no controller yet (" + reason + "); retrying");
         }
         setLink(Link.DOWN);
         connectAt = now + controllers.pauseMillis();

@@ -18,7 +18,7 @@ public final class MasterPort {
 
         Taken(int port) {
             super(
-                    "port %d, where the gang was to meet, is used by another program on this node; the next attempt gets another port"
+                    "port %d, the job's MASTER_PORT, is used by another program on this node; the next attempt gets another port"
                             .formatted(port));
         }
     }

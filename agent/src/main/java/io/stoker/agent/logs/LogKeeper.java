@@ -100,7 +100,7 @@ public final class LogKeeper implements AutoCloseable {
             } catch (IOException diskFull) {
                 LOG.warn("{}: {}", log.text(), diskFull.toString());
             } catch (RuntimeException unexpected) {
-                LOG.warn("{} could not be looked after", log.text(), unexpected);
+                LOG.warn("{} could not be checked against its size limit", log.text(), unexpected);
             }
         }
 

@@ -61,13 +61,13 @@ final class SavedFiles {
             Path real = path.toRealPath();
             if (!places.hold(real)) {
                 return failed(
-                        "%s is not in a place of the job's: save below $STOKER_CHECKPOINT_DIR or its workdir"
+                        "%s is outside the job's directories: save below $STOKER_CHECKPOINT_DIR or its workdir"
                                 .formatted(path));
             }
             Found found = measure(real, since);
             if (found.bytes() < said.bytes()) {
                 return failed(
-                        "%s has %d bytes, not the %d that the worker said"
+                        "%s has %d bytes, not the %d that the worker reported"
                                 .formatted(path, found.bytes(), said.bytes()));
             }
             if (found.bytes() == 0) {

@@ -264,7 +264,7 @@ final class Voice {
         if (badLines <= MOST_EXPLAINED) {
             explain("a notification was not understood: " + what);
         } else if (badLines == MOST_EXPLAINED + 1) {
-            explain("more notifications were not understood; their number is told at the end");
+            explain("more notifications were not understood; their number is logged at the end");
         }
     }
 

@@ -138,9 +138,9 @@ public final class Voices implements AutoCloseable {
             heard.get(LAST_WORDS_SECONDS, TimeUnit.SECONDS);
         } catch (TimeoutException stuck) {
             heard.cancel(true);
-            LOG.warn("{}: its last words are not heard: its files do not answer", key);
+            LOG.warn("{}: its last notifications are lost: reading its files timed out", key);
         } catch (ExecutionException unexpected) {
-            LOG.warn("{}: its last words could not be read", key, unexpected);
+            LOG.warn("{}: its last notifications could not be read", key, unexpected);
         } catch (InterruptedException closing) {
             Thread.currentThread().interrupt();
         }
@@ -183,7 +183,7 @@ public final class Voices implements AutoCloseable {
             }
             return turn.more();
         } catch (RuntimeException unexpected) {
-            LOG.warn("{}: what it says could not be read", key, unexpected);
+            LOG.warn("{}: its notifications could not be read", key, unexpected);
             return false;
         }
     }

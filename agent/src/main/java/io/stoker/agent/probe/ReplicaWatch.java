@@ -79,7 +79,7 @@ final class ReplicaWatch {
         try {
             note.write(directory);
         } catch (IOException failed) {
-            LOG.warn("{}: its readiness could not be written down: {}", key, failed.toString());
+            LOG.warn("{}: its readiness could not be recorded: {}", key, failed.toString());
         }
     }
 

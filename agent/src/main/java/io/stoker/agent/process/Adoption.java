@@ -40,7 +40,7 @@ record Adoption(Path workers, Cgroups cgroups, Leftovers leftovers, String bootI
         if (!spec.get().bootId().equals(bootId)) {
             return directory.exitCode().isPresent()
                     ? new Fate.Ended(Ends.of(directory, spec.get(), cell, Optional.empty()))
-                    : lost("the machine was restarted under it");
+                    : lost("the machine was restarted while it ran");
         }
         Optional<ProcessStat> shim = shim(directory);
         if (shim.isEmpty()) {

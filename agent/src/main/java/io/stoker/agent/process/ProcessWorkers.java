@@ -358,7 +358,7 @@ public final class ProcessWorkers implements AutoCloseable {
             disk.look(now(), live);
             attachments.closeUnclaimed();
         } catch (RuntimeException unexpected) {
-            LOG.warn("signs of life could not be looked for", unexpected);
+            LOG.warn("the check for hung workers failed", unexpected);
         }
     }
 
@@ -440,7 +440,7 @@ public final class ProcessWorkers implements AutoCloseable {
         try {
             part.run();
         } catch (RuntimeException unexpected) {
-            LOG.warn("{}: a part of its end failed", key, unexpected);
+            LOG.warn("{}: a clean-up step failed", key, unexpected);
         }
     }
 

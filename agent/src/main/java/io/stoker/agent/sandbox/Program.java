@@ -127,7 +127,7 @@ public final class Program {
         if (interpreter.endsWith("\r")) {
             throw new NotRunnable(
                     127,
-                    "run: the lines of '%s' end as on Windows (\\r\\n), so its interpreter is not found; `dos2unix` mends them"
+                    "run: the lines of '%s' end as on Windows (\\r\\n), so its interpreter is not found; `dos2unix` converts the file"
                             .formatted(name));
         }
         if (interpreter.startsWith("/") && !Files.exists(Path.of(interpreter))) {

@@ -91,7 +91,7 @@ public final class SlurmDesk implements AutoCloseable {
                 try {
                     pass(now());
                 } catch (RuntimeException violation) {
-                    LOG.error("a batch job met a situation that is not known here", violation);
+                    LOG.error("unexpected error in a batch job", violation);
                 } finally {
                     passing.set(false);
                 }

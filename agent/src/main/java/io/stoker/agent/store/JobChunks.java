@@ -162,7 +162,7 @@ final class JobChunks implements AutoCloseable {
         try (PartFile mark = new PartFile(disk, directory, damagedName(pack, id))) {
             mark.publish();
         } catch (IOException unwritten) {
-            LOG.warn("checkpoints: that could not be written down: {}", unwritten.toString());
+            LOG.warn("checkpoints: that could not be recorded: {}", unwritten.toString());
         }
     }
 

@@ -97,7 +97,7 @@ class VoiceTest {
                 .contains("is empty");
         for (String path : List.of(elsewhere.toString(), checkpoints + "/link", "../elsewhere")) {
             assertThat(told("checkpoint --path " + path).message())
-                    .contains("not in a place of the job's");
+                    .contains("outside the job's directories");
         }
         assertThat(log).hasSize(6).allMatch(line -> line.contains("does not count"));
     }

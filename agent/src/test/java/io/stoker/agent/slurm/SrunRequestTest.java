@@ -133,7 +133,7 @@ class SrunRequestTest {
                 "-Y x | unrecognized option '-Y'",
                 "-M other x | --clusters=other: not supported",
                 "-n1 a : -n2 b | between programs: not supported",
-                "-m arbitrary x | say block, cyclic or plane=SIZE",
+                "-m arbitrary x | use block, cyclic or plane=SIZE",
                 "-m round x | --distribution: expected block",
                 "-x ./bad.txt x | no file of names is read",
                 "--gres=nvme:2 x | --gres: expected gpu:N or none",

@@ -56,7 +56,7 @@ public final class Violations {
                             .formatted(HttpLimits.MAX_REQUEST_LINE_BYTES);
             case TooLongHttpHeaderException _ ->
                     "the headers are over %d bytes".formatted(HttpLimits.MAX_HEADER_BYTES);
-            default -> "the request breaks the rules of HTTP";
+            default -> "the request is not valid HTTP";
         };
     }
 }

@@ -42,7 +42,7 @@ public record Peer(
     /// @return why it may not
     public String refuseToBe(Holder another) {
         String why =
-                "the certificate is that of %s; it cannot speak for %s".formatted(holder, another);
+                "the certificate is that of %s; it is not valid for %s".formatted(holder, another);
         refusals.accept(new UntrustedException(Refusal.WRONG_NAME, why));
         return why;
     }

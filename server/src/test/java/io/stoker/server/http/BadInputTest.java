@@ -174,22 +174,22 @@ class BadInputTest {
                 "expected 4, the sum over roles, or nothing, found 3");
         refuses(
                 "\"gpus\":1,\"roles\":[{\"name\":\"a\"}]",
-                "stands beside roles; say it in each role");
+                "cannot be combined with roles; set it in each role");
         refuses(
                 "\"roles\":[{\"name\":\"a\"},{\"name\":\"a\"}]",
                 "expected each name once, found a twice");
         refuses(
                 "\"roles\":[{\"name\":\"a\",\"workers\":2}],\"topology\":{\"segment\":2}",
-                "expected no roles beside it, found 1");
+                "cannot be combined with roles, found 1");
         refuses(
                 "\"topology\":{\"preferredFor\":\"5m\"}",
-                "expected preferred beside it, found none");
+                "needs topology.preferred");
         refuses(
                 "\"topology\":{\"exclusive\":\"island\"}",
                 "expected node or a larger level, found island");
         refuses(
                 "\"workers\":2,\"elastic\":{\"min\":1,\"max\":2},\"topology\":{\"exclusive\":\"rack\"}",
-                "expected no elastic beside it");
+                "cannot be combined with elastic");
         refuses(
                 "\"topology\":{\"required\":\"rack\",\"segment\":1,\"segmentLevel\":\"block\"}",
                 "expected segmentLevel to be rack or a smaller level, found block");

@@ -106,7 +106,7 @@ class DeadlinesTest {
                 .contains("expected best-effort, preferred or guaranteed, found promised");
         assertThat(both.json().get("detail").asText()).contains("expected either at");
         assertThat(noLimit.json().get("detail").asText())
-                .contains("expected the longest run beside a deadline that is guaranteed");
+                .contains("required with a deadline that is guaranteed");
     }
 
     @Test

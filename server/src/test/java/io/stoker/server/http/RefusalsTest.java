@@ -52,7 +52,7 @@ class RefusalsTest {
                     "time":{"deadline":"2020-01-01T00:00:00Z"}                  | time.deadline | found 2020-01-01 | a time in the future
                     "time":{"expected":"2h","deadline":"1h"}                    | time.deadline | run time of 7200 s | or later
                     "time":{"limit":"2h","deadline":{"in":"1h","admission":"guaranteed"}} | time.deadline | limit of 7200 s | or later
-                    "time":{"deadline":{"in":"1h","admission":"guaranteed"}}    | time.limit  | found none       | expected the longest run
+                    "time":{"deadline":{"in":"1h","admission":"guaranteed"}}    | time.limit  | is guaranteed    | required with a deadline
                     "dependencies":"afterok:4711"                               | dependencies | job 4711        | stoker jobs --all
                     "gpus":{"mig":"9g.99gb"}                                    | gpus.mig    | found 9g.99gb    | 1g.10gb
                     "gpus":{"mig":"1g.10gb"}                                    | gpus.mig    | found 1g.10gb    | leave it out

@@ -71,8 +71,8 @@ class ReservationsTest {
                     {"name":"a"}                                        | 422 | exactly one of nodes, block or rack, and gpus
                     {"name":"a","gpus":1,"rack":"r"}                    | 422 | found 2 of them
                     {"name":"a","gpus":1,"start":"soon"}                | 422 | expected now or
-                    {"name":"a","gpus":1,"cron":"0 6 * * *"}            | 422 | say how long each time lasts
-                    {"name":"a","gpus":1,"zone":"UTC"}                  | 422 | expected cron beside it
+                    {"name":"a","gpus":1,"cron":"0 6 * * *"}            | 422 | give the length of each occurrence
+                    {"name":"a","gpus":1,"zone":"UTC"}                  | 422 | needs cron
                     {"name":"a","gpus":1,"kind":"party"}                | 422 | kind
                     {"name":"a","gpus":1,"kind":"maintenance","users":["b"]} | 422 | neither queues nor users
                     {"name":"a","gpus":999999}                          | 409 | expected at most

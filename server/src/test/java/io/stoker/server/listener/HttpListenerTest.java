@@ -123,14 +123,14 @@ class HttpListenerTest {
 
     static Stream<Arguments> violations() {
         return Stream.of(
-                Arguments.of("hello\r\n\r\n", "breaks the rules of HTTP"),
+                Arguments.of("hello\r\n\r\n", "is not valid HTTP"),
                 Arguments.of("GET / HTTP/2.0\r\nHost: x\r\n\r\n", "expected HTTP/1.1"),
                 Arguments.of(head("GET", "/?name=%zz"), "URL: expected ASCII"),
                 Arguments.of(head("GET", "/?name=é"), "URL: expected ASCII"),
                 Arguments.of("GET / HTTP/1.1\r\n\r\n", "Host: expected one"),
                 Arguments.of("GET / HTTP/1.1\r\nHost: a b\r\n\r\n", "Host: expected one"),
                 Arguments.of(head("GET", "/", "Host: other"), "Host: expected one"),
-                Arguments.of(head("POST", "/", "Content-Length: x"), "breaks the rules of HTTP"),
+                Arguments.of(head("POST", "/", "Content-Length: x"), "is not valid HTTP"),
                 Arguments.of(head("POST", "/", "Content-Encoding: gzip"), "uncompressed"),
                 Arguments.of(head("GET", "/" + "a".repeat(5_000)), "line is over 4096 bytes"),
                 Arguments.of(head("GET", "/", "A: " + "a".repeat(17_000)), "over 16384 bytes"));

@@ -356,7 +356,7 @@ public final class Fields {
             Optional<String> nearest = Suggestions.nearest(key, words);
             String hint =
                     nearest.map(word -> "; did you mean " + word + "?")
-                            .orElse(listed ? "" : "; known are " + String.join(", ", known));
+                            .orElse(listed ? "" : "; known keys: " + String.join(", ", known));
             listed |= nearest.isEmpty();
             problems.accept(
                     new FileProblem(

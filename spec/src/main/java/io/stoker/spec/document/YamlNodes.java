@@ -30,7 +30,7 @@ final class YamlNodes {
             throw new YamlEngineException("an escape in double quotes names no character");
         } catch (IndexOutOfBoundsException inItsMessage) {
             // The library fails to quote the place of a mistake that stands behind an emoji.
-            throw new YamlEngineException("a quote or a bracket has no end");
+            throw new YamlEngineException("a quote or a bracket is not closed");
         }
     }
 

@@ -143,7 +143,7 @@ final class YamlWalk {
                 continue;
             }
             if (!seen.add(text(key))) {
-                throw malformed("the key " + key.getValue() + " stands here twice", markOf(key));
+                throw malformed("the key " + key.getValue() + " appears twice", markOf(key));
             }
             entries.add(
                     new Tree.Entry(
@@ -158,7 +158,7 @@ final class YamlWalk {
         for (Tree one : value instanceof Tree.Items items ? items.values() : List.of(value)) {
             if (!(one instanceof Tree.Entries map)) {
                 throw malformed(
-                        "expected a map or a list of maps behind <<, found " + one.described(),
+                        "expected a map or a list of maps after <<, found " + one.described(),
                         one.mark());
             }
             merged.addAll(map.values());

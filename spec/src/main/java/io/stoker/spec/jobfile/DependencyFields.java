@@ -80,12 +80,12 @@ final class DependencyFields {
         }
         if (kind.get() == Kind.SINGLETON) {
             if (job.isPresent()) {
-                each.wrong("job", "expected none beside singleton, found " + job.get());
+                each.wrong("job", "expected none with singleton, found " + job.get());
             }
             return Optional.of(new Condition(Kind.SINGLETON, 0, 0));
         }
         if (delayMillis != 0 && kind.get() != Kind.AFTER) {
-            each.wrong("delay", "expected a delay only beside kind: after");
+            each.wrong("delay", "expected a delay only with kind: after");
             return Optional.empty();
         }
         if (job.isEmpty()) {
@@ -132,7 +132,7 @@ final class DependencyFields {
         }
         if (kind == Kind.SINGLETON) {
             if (words.length > 1) {
-                fields.wrong(KEY, "expected no job beside singleton, found " + part);
+                fields.wrong(KEY, "expected no job with singleton, found " + part);
             }
             conditions.add(new Condition(kind, 0, 0));
             return;
@@ -152,7 +152,7 @@ final class DependencyFields {
         OptionalLong id = number(job);
         if (delayMillis.isEmpty()) {
             fields.wrong(
-                    KEY, "expected minutes or a duration such as 90s behind the +, found " + word);
+                    KEY, "expected minutes or a duration such as 90s after the +, found " + word);
         } else if (id.isEmpty()) {
             fields.wrong(KEY, unknown(job));
         } else {

@@ -69,7 +69,7 @@ final class JobDecoder {
         boolean named =
                 fields.has("name") || top.map("metadata").filter(m -> m.has("name")).isPresent();
         if (schedule.isPresent() && !named) {
-            fields.missing("name", "expected a name, by which the schedule is known");
+            fields.missing("name", "expected a name for the schedule");
         }
         if (spec.isPresent()) {
             fields.finish();
@@ -97,7 +97,7 @@ final class JobDecoder {
             top.text("kind")
                     .ifPresent(kind -> {
                         if (!kind.equals("Job") && !kind.equals(ServiceFile.KIND)) {
-                            top.wrong("kind", "expected Job beside spec, found " + kind);
+                            top.wrong("kind", "expected Job in a file with spec, found " + kind);
                         }
                     });
         }
@@ -197,7 +197,7 @@ final class JobDecoder {
         List<String> arguments = fields.texts("args").orElse(List.of());
         if (!arguments.isEmpty() && run.filter(Tree.Scalar.class::isInstance).isEmpty()) {
             fields.wrong(
-                    "args", "expected a text as run beside it; a list ends with its arguments");
+                    "args", "needs run as a text; if run is a list, append the arguments to it");
         }
         if (run.isPresent()) {
             return run(fields, run.get(), arguments);
@@ -365,7 +365,7 @@ final class JobDecoder {
         }
         Fields inner = time.get();
         if (inner.has("begin") && early.isPresent()) {
-            fields.wrong("begin", "time.begin says it too; give one of them");
+            fields.wrong("begin", "means the same as time.begin; give one of them");
         }
         long limit = inner.durationMillis("limit").orElse(0);
         DeadlineFields deadline = DeadlineFields.read(inner, now);
@@ -381,7 +381,7 @@ final class JobDecoder {
         long usual = inner.durationMillis("expected").orElse(0);
         WaitFor waitFor = DeadlineFields.waitFor(inner);
         inner.notYet("min", "leave it out");
-        inner.notYet("minRuntimeBeforePreemption", "say `preemption: {minRun: 10m}`");
+        inner.notYet("minRuntimeBeforePreemption", "set `preemption: {minRun: 10m}`");
         inner.finish();
         TimeRules rules =
                 inner.made(
@@ -399,14 +399,14 @@ final class JobDecoder {
     }
 
     private static void notYet(Fields fields) {
-        fields.notYet("replicas", "for a service with replicas say `kind: Service`, capital S");
-        fields.notYet("matrix", "say `array: 0-3` and choose by STOKER_ARRAY_TASK_ID");
-        fields.notYet("preemptible", "say `preemption: {preemptible: false}`");
+        fields.notYet("replicas", "for a service with replicas set `kind: Service`, capital S");
+        fields.notYet("matrix", "set `array: 0-3` and choose by STOKER_ARRAY_TASK_ID");
+        fields.notYet("preemptible", "set `preemption: {preemptible: false}`");
         fields.notYet("mounts", "workers see the host's files, in an image those of `workdir`");
         fields.notYet("setup", "put it at the start of run");
         fields.notYet("energy", "leave it out");
         fields.notYet("budget", "leave it out");
-        fields.notYet("idlePolicy", "say `idleTimeout: 30m`");
+        fields.notYet("idlePolicy", "set `idleTimeout: 30m`");
     }
 
     private static Map<String, JobKind> kinds() {

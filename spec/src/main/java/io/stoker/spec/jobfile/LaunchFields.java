@@ -34,7 +34,7 @@ final class LaunchFields {
         if (launched.workload() instanceof Workload.Builtin builtin && !fields.has("run")) {
             fields.wrong(
                     "image",
-                    "expected run beside it, found the built-in workload " + builtin.executor());
+                    "needs run, found the built-in workload " + builtin.executor());
             return launched;
         }
         return fields.made(
@@ -47,7 +47,7 @@ final class LaunchFields {
         Optional<Launcher> launcher = fields.choice("launcher", LAUNCHERS);
         boolean both = fields.has("ranksPerWorker") && fields.has("ranksPerNode");
         if (both) {
-            fields.wrong("ranksPerNode", "says the same as ranksPerWorker; give one of them");
+            fields.wrong("ranksPerNode", "means the same as ranksPerWorker; give one of them");
         }
         String name = fields.has("ranksPerWorker") ? "ranksPerWorker" : "ranksPerNode";
         OptionalLong ranks =
@@ -62,7 +62,7 @@ final class LaunchFields {
         if (job.workload() instanceof Workload.Builtin builtin && !fields.has("run")) {
             fields.wrong(
                     launcher.isPresent() ? "launcher" : name,
-                    "expected run beside it, found the built-in workload " + builtin.executor());
+                    "needs run, found the built-in workload " + builtin.executor());
             return job;
         }
         Launcher chosen = launcher.orElseGet(() -> chosenFor(job.workload()));

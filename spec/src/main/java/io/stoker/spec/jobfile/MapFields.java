@@ -23,7 +23,7 @@ final class MapFields {
             return job;
         }
         if (job.elastic().active() || job.array().isPresent()) {
-            fields.wrong("map", "expected neither elastic nor array beside it");
+            fields.wrong("map", "cannot be combined with elastic or array");
         }
         List<String> argv = new ArrayList<>(List.of(JobFeature.MAP_PROGRAM));
         inputs(map.get(), argv);
@@ -44,7 +44,7 @@ final class MapFields {
                 argv.addAll(script.arguments());
             }
             case Workload.Builtin _ -> {
-                fields.wrong("map", "expected run beside it, found a built-in workload");
+                fields.wrong("map", "needs run, found a built-in workload");
                 return job;
             }
         }

@@ -115,7 +115,7 @@ public final class ReservationFields {
         Optional<String> zone = fields.text("zone");
         if (rule.isEmpty()) {
             if (zone.isPresent()) {
-                fields.wrong("zone", "expected cron beside it, found " + zone.get());
+                fields.wrong("zone", "needs cron, found " + zone.get());
             }
             return Optional.empty();
         }

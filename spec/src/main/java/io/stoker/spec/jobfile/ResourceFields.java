@@ -48,7 +48,7 @@ final class ResourceFields {
                             "power",
                             "requests")) {
                 if (job.has(name)) {
-                    job.wrong(name, "stands beside resources; give it in one place");
+                    job.wrong(name, "cannot be combined with resources; give it in one place");
                 }
             }
         } else {
@@ -75,7 +75,7 @@ final class ResourceFields {
                         "requests",
                         NamedResources.NONE,
                         () -> NamedResources.of(fields.textMap("requests")));
-        fields.notYet("localDisk", "local disk space is asked for with scratch");
+        fields.notYet("localDisk", "request local disk space with scratch");
         resources.ifPresent(Fields::finish);
         long cpuMilli = cpus.orElse(gpus.count() == 0 ? DEFAULT_CPU_MILLI : 0);
         if (gpus.count() == 0 && cpuMilli == 0) {

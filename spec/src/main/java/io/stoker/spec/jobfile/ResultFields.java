@@ -15,7 +15,7 @@ final class ResultFields {
         List<String> promised = fields.texts("outputs").orElse(List.of());
         long keepMillis = fields.durationMillis("keepOutputs").orElse(0);
         if (!promised.isEmpty() && job.workload() instanceof Workload.Builtin) {
-            fields.wrong("outputs", "expected run beside it, found a built-in workload");
+            fields.wrong("outputs", "needs run, found a built-in workload");
         }
         ResultRules rules =
                 fields.made(

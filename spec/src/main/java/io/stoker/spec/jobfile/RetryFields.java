@@ -29,7 +29,7 @@ final class RetryFields {
         FailureRules usual = job.has("map") ? common.goingOn() : common;
         boolean both = job.has("retries") && job.has("faultTolerance");
         if (both) {
-            job.wrong("faultTolerance", "says the same as retries; give one of them");
+            job.wrong("faultTolerance", "means the same as retries; give one of them");
         }
         Optional<Tree> retries = job.tree("retries");
         if (retries.isPresent() && retries.get() instanceof Tree.Scalar) {
@@ -79,7 +79,7 @@ final class RetryFields {
             longest = backoff.get().durationMillis("max").orElse(longest);
             backoff.get().finish();
         }
-        fields.notYet("spares", "say `topology: {spares: 1}`");
+        fields.notYet("spares", "set `topology: {spares: 1}`");
         ExitCodes codes = exitCodes(fields);
         long firstBackoff = first;
         long longestBackoff = longest;

@@ -24,7 +24,7 @@ final class RoleFields {
         }
         for (String name : SAID_BY_ROLES) {
             if (fields.has(name)) {
-                fields.wrong(name, "stands beside roles; say it in each role");
+                fields.wrong(name, "cannot be combined with roles; set it in each role");
             }
         }
         List<Role> roles = new ArrayList<>();

@@ -68,7 +68,7 @@ public final class ServiceFile {
         Optional<Fields> spec = top.map("spec");
         Fields fields = spec.orElse(top);
         if (!fields.has("name") && top.map("metadata").filter(map -> map.has("name")).isEmpty()) {
-            fields.missing("name", "expected a name, by which the service is reached");
+            fields.missing("name", "expected a name for the service");
         }
         ScalingRules scaling = scaling(fields);
         Probe readiness = probe(fields, "readiness", Probe.READINESS).orElse(Probe.READINESS);

@@ -38,7 +38,7 @@ final class SharingFields {
         }
         Fields inner = elastic.get();
         if (!inner.has("min") && !inner.has("max")) {
-            inner.missing("min", "expected the least workers; max and step may be left out");
+            inner.missing("min", "expected the minimum number of workers; max and step may be left out");
         }
         int max = (int) inner.whole("max", 1, JobSpec.MAX_WORKERS).orElse(job.workers());
         int min = (int) inner.whole("min", 1, JobSpec.MAX_WORKERS).orElse(1);
@@ -115,7 +115,7 @@ final class SharingFields {
         long every = inner.durationMillis("every").orElse(0);
         long restart = inner.durationMillis("restart").orElse(0);
         String path = sharedPath(inner);
-        inner.notYet("interval", "say with `every` how often the job saves by itself");
+        inner.notYet("interval", "set `every` to how often the job saves by itself");
         inner.notYet("sizeHint", "leave it out");
         inner.finish();
         String name = signal.startsWith("SIG") ? signal.substring(3) : signal;
@@ -137,7 +137,7 @@ final class SharingFields {
         String store = inner.text("store").orElse(path.isEmpty() ? "stoker" : "path");
         if (!path.isEmpty() && !path.startsWith("/")) {
             inner.wrong(
-                    "path", "expected a path from the root that all nodes share, found " + path);
+                    "path", "expected an absolute path that all nodes share, found " + path);
             return "";
         }
         if (!List.of("stoker", "path").contains(store)) {

@@ -42,7 +42,7 @@ final class TopologyFields {
             apartLevel = apart.get().choice("level", LEVELS).orElse(Level.NODE);
             Optional<String> key = apart.get().text("key");
             if (key.isEmpty()) {
-                apart.get().missing("key", "expected the name of the jobs that keep apart");
+                apart.get().missing("key", "expected a name for the group of jobs to keep apart");
             }
             apartKey = key.orElse("none");
             apart.get().finish();

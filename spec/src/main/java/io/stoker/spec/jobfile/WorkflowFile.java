@@ -77,7 +77,7 @@ public final class WorkflowFile {
             top.text("kind")
                     .filter(kind -> !kind.equalsIgnoreCase("workflow"))
                     .ifPresent(kind ->
-                            top.wrong("kind", "expected Workflow beside jobs, found " + kind));
+                            top.wrong("kind", "expected Workflow in a file with jobs, found " + kind));
             Optional<String> name = top.text("name");
             if (name.isEmpty()) {
                 top.missing("name", "expected the workflow's name");
@@ -133,7 +133,7 @@ public final class WorkflowFile {
                 for (Fields fields : top.maps("jobs")) {
                     Optional<String> name = fields.text("name");
                     if (name.isEmpty()) {
-                        fields.missing("name", "expected a name, by which other jobs need it");
+                        fields.missing("name", "expected a name that other jobs can use in needs");
                     } else {
                         add(jobs, name.get(), fields, workflow);
                     }
@@ -172,7 +172,7 @@ public final class WorkflowFile {
             if (outside.any() && !needs.isEmpty()) {
                 fields.wrong(
                         "dependencies",
-                        "expected no ? beside needs, which must all hold; found " + outside.text());
+                        "? cannot be combined with needs, which must all hold; found " + outside.text());
             }
             JobSpec job =
                     fields.made(
@@ -185,7 +185,7 @@ public final class WorkflowFile {
                             });
             job = fields.made("name", job, named(job, name));
             if (jobs.put(name, new Named(name, fields, job, needs)) != null) {
-                fields.wrong("name", "expected a name of its own, found %s again".formatted(name));
+                fields.wrong("name", "expected a unique name, found %s again".formatted(name));
             }
         }
 
@@ -255,7 +255,7 @@ public final class WorkflowFile {
                     job.fields()
                             .wrong(
                                     "needs",
-                                    "the jobs would wait for each other in a circle: %s -> %s"
+                                    "the dependencies form a cycle: %s -> %s"
                                             .formatted(String.join(" -> ", circle), other));
                     done.putIfAbsent(other, needed);
                 } else {

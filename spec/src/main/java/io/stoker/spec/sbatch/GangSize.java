@@ -140,7 +140,7 @@ final class GangSize {
                 return 1;
             }
             if (value.contains("-")) {
-                all.approximated("nodes", "`workers`: the least of the range");
+                all.approximated("nodes", "`workers`: the minimum of the range");
             }
             return nodesWithin(minimum, maximum);
         }
@@ -165,11 +165,11 @@ final class GangSize {
         if (tasks > 1) {
             String where = nodes == 1 ? "one node" : nodes + " nodes";
             all.approximated(
-                    "ntasks", "`ranksPerWorker`: all on %s; say --nodes for more".formatted(where));
+                    "ntasks", "`ranksPerWorker`: all on %s; use --nodes for more".formatted(where));
         } else if (nodes > 1) {
             all.approximated(
                     "gpus",
-                    "`gpus`: %d nodes of %d; say --nodes for others".formatted(nodes, usual));
+                    "`gpus`: %d nodes of %d; use --nodes for others".formatted(nodes, usual));
         }
         return nodes;
     }

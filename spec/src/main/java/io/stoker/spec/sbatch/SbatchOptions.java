@@ -110,7 +110,7 @@ public final class SbatchOptions {
             x exclude=             -                mapped       `nodeSelector`
             i input=               INPUT            refused      let the script read it: `program < FILE`
             L licenses=            -                refused      licences are not counted; a queue with a limit of running jobs can stand for one
-            - gpus-per-socket=     -                refused      say `--gpus-per-node`
+            - gpus-per-socket=     -                refused      use `--gpus-per-node`
             - tres-per-task=       -                refused      say `--cpus-per-task` and `--gpus-per-task`
             - container=           CONTAINER        refused      start the container in the script
             - container-id=        CONTAINER_ID     refused      start the container in the script

@@ -202,7 +202,7 @@ public final class SlurmScript {
         }
         if (end > 0 && text.charAt(end - 1) == '\r') {
             throw new Misuse(
-                    "line 1: expected lines that end as on Linux, found those of Windows (\\r\\n); `dos2unix` mends them");
+                    "line 1: expected lines that end as on Linux, found those of Windows (\\r\\n); `dos2unix` converts the file");
         }
     }
 
@@ -219,7 +219,7 @@ public final class SlurmScript {
                 problems.add(
                         parts
                                 ? word.origin()
-                                        + ": jobs of unlike parts are `roles` in a job file, and no scripts"
+                                        + ": for a heterogeneous job, use `roles` in a job file"
                                 : "%s: expected an option such as --nodes=2, found %s"
                                         .formatted(word.origin(), word.text()));
             }
@@ -229,7 +229,7 @@ public final class SlurmScript {
         add(commandLine);
         Optional<GivenOption> wrap = all.option("wrap");
         if (wrap.isPresent() && !submission.text().isEmpty()) {
-            all.problem(wrap.get(), "expected no script beside it, found one");
+            all.problem(wrap.get(), "cannot be combined with a script");
         }
         more.addAll(head.unread());
         for (int line : head.late()) {
@@ -293,7 +293,7 @@ public final class SlurmScript {
         if (USES_GPUS.matcher(text).find() && !submission.lenient()) {
             all.problem(
                     option.get(),
-                    "expected a number of GPUs beside it, since a job gets only what it asks for; "
+                    "needs a number of GPUs, since a job gets only what it asks for; "
                             + remedy);
         }
         all.warn(

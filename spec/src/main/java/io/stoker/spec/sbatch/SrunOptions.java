@@ -72,7 +72,7 @@ public record SrunOptions(Map<String, String> options, List<String> argv) {
                     ":bcast? :bcast-exclude= :send-libs? :compress?",
                     "put the program on a file system that the nodes share",
                     ":gpus-per-socket= :tres-per-task=",
-                    "say `--cpus-per-task` and `--gpus-per-task`",
+                    "use `--cpus-per-task` and `--gpus-per-task`",
                     "F:nodefile=",
                     "say `--nodelist`",
                     "M:clusters= Z:no-allocate :uid= :gid= :external-launcher",
@@ -85,13 +85,13 @@ public record SrunOptions(Map<String, String> options, List<String> argv) {
             Map.of(
                     "wait",
                             "the other tasks go on when one ends; `--kill-on-bad-exit` ends them when one fails",
-                    "signal", "only the `--signal` of the job is sent; say it in an #SBATCH line",
+                    "signal", "only the `--signal` of the job is sent; set it in an #SBATCH line",
                     "immediate", "the step waits for its GPUs",
                     "preserve-env", "tasks get the step's SLURM_NTASKS and SLURM_NNODES");
 
     private static final Pattern SIZE =
             Pattern.compile("-[nNcG]\\d*|--(ntasks|nodes|cpus|gpus|gres|mem|het-group).*");
-    private static final String UNLIKE_PARTS = "jobs of unlike parts are `roles` in a job file";
+    private static final String UNLIKE_PARTS = "for a heterogeneous job, use `roles` in a job file";
 
     private static final List<SbatchOption> KNOWN = known();
 
@@ -158,7 +158,7 @@ public record SrunOptions(Map<String, String> options, List<String> argv) {
                     "tasks get no PMI, so an MPI program would not find its peers; use `mpirun`, or leave it out for PyTorch and NCCL, which need none");
         }
         if (given.option().name().equals("distribution") && given.value().startsWith("arbitrary")) {
-            return Optional.of("say block, cyclic or plane=SIZE, and name nodes with `--nodelist`");
+            return Optional.of("use block, cyclic or plane=SIZE, and name nodes with `--nodelist`");
         }
         if (given.option().name().matches("nodelist|exclude")
                 && given.value().matches("[^$]*/[^$]*")) {

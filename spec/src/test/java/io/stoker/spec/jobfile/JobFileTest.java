@@ -77,14 +77,14 @@ class JobFileTest {
                     afterok:0                                | /dependencies            | found 0
                     afterok:nobody                           | /dependencies            | found nobody
                     afterok:1,afterany:2?singleton           | /dependencies            | found both
-                    singleton:3                              | /dependencies            | no job beside singleton
+                    singleton:3                              | /dependencies            | no job with singleton
                     after:3+soon                             | /dependencies            | minutes or a duration
                     [afterok]                                | /dependencies            | expected a map
                     {any: true}                              | /dependencies/on         | expected a list
                     {on: [{job: 1}]}                         | /dependencies/on/0/kind  | expected one of
                     {on: [{kind: afterok}]}                  | /dependencies/on/0/job   | number or the task_id
-                    {on: [{kind: afterok, job: 1, delay: 5s}]} | /dependencies/on/0/delay | only beside kind: after
-                    {on: [{kind: singleton, job: 1}]}        | /dependencies/on/0/job   | none beside singleton
+                    {on: [{kind: afterok, job: 1, delay: 5s}]} | /dependencies/on/0/delay | only with kind: after
+                    {on: [{kind: singleton, job: 1}]}        | /dependencies/on/0/job   | none with singleton
                     {on: [{kind: afterok, jobs: 1}]}         | /dependencies/on/0/job   | number or the task_id
                     """)
     void refusesDependenciesThatMakeNoSense(String value, String pointer, String message) {

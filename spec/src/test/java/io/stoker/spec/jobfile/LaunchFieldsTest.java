@@ -43,7 +43,7 @@ class LaunchFieldsTest {
                 "run: t\\nlauncher: mpi | /launcher | expected one of torchrun, ranks, batch, exec",
                 "run: t\\nranksPerWorker: 0 | /ranksPerWorker | from 1 to 1024, or gpu",
                 "run: t\\nranksPerWorker: 2\\nranksPerNode: 2 | /ranksPerNode | the same as ranksPerWorker",
-                "run: t\\nlauncher: exec\\nranksPerWorker: 2 | /ranksPerWorker | none beside launcher exec",
+                "run: t\\nlauncher: exec\\nranksPerWorker: 2 | /ranksPerWorker | none with launcher exec",
                 "workload: sleep\\nlauncher: ranks | /launcher | found the built-in workload sleep",
                 "run: t\\nworkers: 2\\nelastic: {min: 1, max: 4}\\nlauncher: batch | /launcher | found elastic",
             })

@@ -37,6 +37,6 @@ class ResultFieldsTest {
                 .contains("expected paths below STOKER_OUTPUT_DIR")
                 .contains("found ../b");
         assertThat(problem("run: x\noutputs: /etc/passwd\n")).contains("found /etc/passwd");
-        assertThat(problem("workload: sleep\noutputs: a\n")).contains("expected run beside it");
+        assertThat(problem("workload: sleep\noutputs: a\n")).contains("needs run");
     }
 }

@@ -94,7 +94,7 @@ class WorkflowFileTest {
                                   c: {needs: [b], run: x}
                                 """))
                 .containsExactly(
-                        "/jobs/b/needs: the jobs would wait for each other in a circle: a -> c -> b -> a");
+                        "/jobs/b/needs: the dependencies form a cycle: a -> c -> b -> a");
     }
 
     @Test
@@ -114,7 +114,7 @@ class WorkflowFileTest {
                 .containsExactly("/jobs: expected at least one job");
         assertThat(problems("name: n\njobs: {a: {run: x, needs: {a: afterok}}}\n"))
                 .containsExactly(
-                        "/jobs/a/needs: the jobs would wait for each other in a circle: a -> a");
+                        "/jobs/a/needs: the dependencies form a cycle: a -> a");
         assertThat(problems("name: n\njobs: {b: {run: x}, a: {run: x, needs: {b: later}}}\n"))
                 .containsExactly(
                         "/jobs/a/needs: expected one of after, afterany, afterok, afternotok, aftercorr for b, found later");

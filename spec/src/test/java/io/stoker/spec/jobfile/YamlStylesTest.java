@@ -130,7 +130,7 @@ class YamlStylesTest {
                 .contains("line 1 has a no-break space");
         assertThat(problems("```yaml\nrun: a\n```").getFirst()).contains("code fence");
         assertThat(problems("{run: a, first: 1, second: 2}"))
-                .filteredOn(line -> line.contains("known are"))
+                .filteredOn(line -> line.contains("known keys"))
                 .hasSize(1);
         assertThat(problems("run: a\n---\nrun: b\n").getFirst())
                 .contains("line 3", "one YAML document");

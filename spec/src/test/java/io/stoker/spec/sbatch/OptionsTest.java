@@ -129,7 +129,7 @@ class OptionsTest {
         assertThat(wrap.file("")).containsEntry("run", "#!/bin/sh\nsrun hostname\n");
         assertThat(SlurmScript.wraps(List.of("--wrap", "true"))).isTrue();
         assertThat(wrap.problems(Scripts.with()))
-                .containsExactly("command line: --wrap: expected no script beside it, found one");
+                .containsExactly("command line: --wrap: cannot be combined with a script");
     }
 
     @Test

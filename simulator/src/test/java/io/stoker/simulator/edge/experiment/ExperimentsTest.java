@@ -127,7 +127,7 @@ class ExperimentsTest {
                     ordr: fifo                   | e.yaml:4:1: unknown key "ordr"; did you mean "order"?
                     place: best_fit              | did you mean "best-fit"?
                     place: thermal               | place: "thermal" is not supported yet; there is best-fit
-                    order: las                   | e.yaml:4:8: the key order stands here twice
+                    order: las                   | e.yaml:4:8: the key order appears twice
                     preemption: on               | preemption: "on" is unknown
                     defragment: always           | defragment: expected true or false, found "always"
                     failures: sometimes          | failures: "sometimes" is unknown
@@ -141,7 +141,7 @@ class ExperimentsTest {
     void refusesWhatItCannotRunAndSaysWhere(String line, String message) {
         String text = line.startsWith("order") ? GOOD + "order: las\n" : GOOD + line + "\n";
         String expected =
-                line.startsWith("order") ? "e.yaml:4:1: the key order stands here twice" : message;
+                line.startsWith("order") ? "e.yaml:4:1: the key order appears twice" : message;
 
         assertThatThrownBy(() -> load(text, Map.of()))
                 .isInstanceOf(ExperimentException.class)
