@@ -271,7 +271,7 @@ class JoinIT {
         assertThatThrownBy(() -> agent("n3", Optional.of(word(late, authority))))
                 .hasMessageContaining("expired at");
         assertThatThrownBy(() -> agent("n3", Optional.of(word(late, other))))
-                .hasMessageContaining("no controller of the token's cluster");
+                .hasMessageContaining("not a controller of the token's cluster");
     }
 
     private static String word(byte[] secret, Authority authority) throws Exception {
@@ -428,7 +428,7 @@ class JoinIT {
             ToAgent answer = heard.poll(30, TimeUnit.SECONDS);
             assertThat(answer).isNotNull();
             assertThat(answer.getRefused().getMessage())
-                    .contains("certificate is that of node n5", "cannot speak for node n6");
+                    .contains("certificate is that of node n5", "is not valid for node n6");
             assertThat(refused(Refusal.WRONG_NAME)).isEqualTo(1);
         } finally {
             channel.shutdownNow();

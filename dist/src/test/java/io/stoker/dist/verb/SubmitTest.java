@@ -319,7 +319,7 @@ class SubmitTest {
                         #   line 2  --partition=gpu  `queue`
                         #   line 3  --export=NONE    `env`
                         # approximated:
-                        #   line 2  --nodes=2-4      `workers`: the least of the range
+                        #   line 2  --nodes=2-4      `workers`: the minimum of the range
                         #   line 2  --mail-type=END  `notify.on`, sent by the operator's `notifyCommand` if there is one; nothing is sent before a time limit or for tasks
                         name: train.sh
                         queue: gpu
