@@ -12,6 +12,7 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.Optional;
 import org.assertj.core.api.Assertions;
 import org.junit.jupiter.api.AfterAll;
@@ -173,22 +174,22 @@ class BadInputTest {
                 "expected 4, the sum over roles, or nothing, found 3");
         refuses(
                 "\"gpus\":1,\"roles\":[{\"name\":\"a\"}]",
-                "stands beside roles; say it in each role");
+                "cannot be combined with roles; set it in each role");
         refuses(
                 "\"roles\":[{\"name\":\"a\"},{\"name\":\"a\"}]",
                 "expected each name once, found a twice");
         refuses(
                 "\"roles\":[{\"name\":\"a\",\"workers\":2}],\"topology\":{\"segment\":2}",
-                "expected no roles beside it, found 1");
+                "cannot be combined with roles, found 1");
         refuses(
                 "\"topology\":{\"preferredFor\":\"5m\"}",
-                "expected preferred beside it, found none");
+                "needs topology.preferred");
         refuses(
                 "\"topology\":{\"exclusive\":\"island\"}",
                 "expected node or a larger level, found island");
         refuses(
                 "\"workers\":2,\"elastic\":{\"min\":1,\"max\":2},\"topology\":{\"exclusive\":\"rack\"}",
-                "expected no elastic beside it");
+                "cannot be combined with elastic");
         refuses(
                 "\"topology\":{\"required\":\"rack\",\"segment\":1,\"segmentLevel\":\"block\"}",
                 "expected segmentLevel to be rack or a smaller level, found block");
@@ -204,6 +205,18 @@ class BadInputTest {
         problem(submit("{\"name\":\"idle\"}"), 422, "missing_field");
         problem(server.post("/submit", "{\"size\":3}"), 422, "missing_field");
         problem(server.post("/tasks", "{\"task_id\":\"t\"}"), 422, "missing_field");
+    }
+
+    @Test
+    void namesTheLargestNodeOnlyForAWorkerThatExceedsIt() {
+        String large = "{\"run\":\"x\",\"gpus\":6}";
+        for (String path : List.of("/jobs", "/jobs?dryRun=true", "/estimates")) {
+            JsonNode refused = problem(server.post("/api/v1" + path, large), 422, "gang_too_large");
+            assertThat(refused.get("detail").asText()).endsWith("; the largest node has 2 GPUs");
+        }
+        JsonNode many =
+                problem(submit("{\"run\":\"x\",\"workers\":3,\"gpus\":2}"), 422, "gang_too_large");
+        assertThat(many.get("detail").asText()).doesNotContain("largest node");
     }
 
     @Test

@@ -28,6 +28,7 @@ import io.stoker.server.http.ProblemException;
 import io.stoker.server.http.Reply;
 import io.stoker.server.http.Request;
 import io.stoker.server.http.Route;
+import io.stoker.server.http.StoredText;
 import io.stoker.server.port.Controller;
 import io.stoker.server.view.Views;
 import io.stoker.spec.jobfile.JobFile;
@@ -126,16 +127,16 @@ public final class ScheduleRoutes implements ResourceApi {
             case Event.ScheduleDeleted e ->
                     EventText.of("schedule %s was deleted by %s", e.name(), e.by()).by(e.by());
             case Event.ScheduleRan e ->
-                    EventText.of("schedule %s made %s", e.name(), Names.job(views, e.jobId()))
+                    EventText.of("schedule %s submitted %s", e.name(), Names.job(views, e.jobId()))
                             .with("dueAt", Json.time(e.dueAt()))
                             .with("nextAt", Json.time(e.nextAt()));
             case Event.ScheduleSkipped e ->
                     EventText.of(
-                                    "schedule %s made no job for %s%s%s",
+                                    "schedule %s submitted no job for %s%s%s",
                                     e.name(),
                                     Instant.ofEpochMilli(e.dueAt()),
-                                    e.waits() ? ", which waits" : "",
-                                    EventText.tail(e.why()))
+                                    e.waits() ? ", and queued that run" : "",
+                                    EventText.tail(StoredText.plain(e.why())))
                             .with("waits", e.waits())
                             .with("why", e.why())
                             .with("dueAt", Json.time(e.dueAt()))
