@@ -165,7 +165,8 @@ public record Listing<T>(String kind, Function<T, Object> name, List<Column<T>> 
         return cell.isEmpty() ? "-" : cell;
     }
 
-    static void noteCut(Session session, long shown, long total) {
+    /// Prints a note on standard error if the list was cut.
+    public static void noteCut(Session session, long shown, long total) {
         if (total > shown) {
             session.out().flush();
             session.say(

@@ -9,6 +9,8 @@ import io.stoker.dist.Shell;
 import io.stoker.dist.StubServer;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -238,6 +240,24 @@ class FollowTest {
 
         assertThat(ran.out()).contains("JobStarted").contains("job/12").contains("job 12 runs");
         assertThat(ran.code()).isEqualTo(ExitCode.UNREACHABLE);
+    }
+
+    @Test
+    void hidesInternalEventsWhenFollowingExceptInJson() {
+        String event =
+                """
+                {"sequence":1,"time":"2026-11-22T01:10:00Z","type":"%s","severity":"info",\
+                "object":{"kind":"Job","id":12},"message":"text"}""";
+        String items =
+                Stream.of("KeyUsed", "JobStarted", "KeyForgotten", "TaskDiverged")
+                        .map(event::formatted)
+                        .collect(Collectors.joining(","));
+        server.stream(
+                "GET /api/v1/stream?topics=events",
+                "event: events\ndata: {\"items\":[%s],\"skipped\":0}\n\n".formatted(items));
+
+        assertThat(shell.run("events", "-f").out()).hasLineCount(1).contains("JobStarted");
+        assertThat(shell.run("events", "-f", "-o", "jsonl").out()).hasLineCount(4);
     }
 
     @Test

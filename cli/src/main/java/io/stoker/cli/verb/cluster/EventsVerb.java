@@ -12,8 +12,10 @@ import io.stoker.cli.core.Options;
 import io.stoker.cli.core.OutputFormat;
 import io.stoker.cli.core.Session;
 import io.stoker.cli.output.Cells;
+import io.stoker.cli.output.EventFilter;
 import io.stoker.cli.output.Listing;
 import io.stoker.cli.verb.Servers;
+import io.stoker.client.Items;
 import io.stoker.client.Query;
 import io.stoker.client.RecordJson;
 import io.stoker.client.StokerClient;
@@ -28,6 +30,8 @@ import picocli.CommandLine.Model.CommandSpec;
 
 /// `stoker events`: what happened, and with `-f` what happens.
 public final class EventsVerb extends NamedVerb {
+    private static final long MAX_LIMIT = 1_000;
+
     public EventsVerb() {
         super(
                 "events",
@@ -45,7 +49,7 @@ public final class EventsVerb extends NamedVerb {
         Options.flag(spec, "Follow new events.", "-f", "--follow");
         Options.text(spec, "ID", "Only events of this job.", "--job");
         Options.text(spec, "NODE", "Only events of this node.", "--node");
-        Options.text(spec, "TYPE", "Only events of this type, such as JobStarted.", "--type");
+        Options.text(spec, "TYPE", "Only events of this type, such as JobStarted. Tables hide KeyUsed, KeyForgotten and TaskDiverged unless named here.", "--type");
         Options.text(spec, "N", "The newest N (default 50).", "--limit");
         Options.outputAndServer(spec);
     }
@@ -54,20 +58,38 @@ public final class EventsVerb extends NamedVerb {
     public int run(Arguments arguments, Session session) throws IOException {
         StokerClient client = Servers.client(arguments, session);
         OutputFormat format = Listing.format(arguments);
-        Query all = Query.NONE.with("limit", arguments.whole("--limit", 1, 1_000).orElse(50L));
+        long limit = arguments.whole("--limit", 1, MAX_LIMIT).orElse(50L);
         Query query =
-                all.with("job", arguments.textOrNull("--job"))
+                Query.NONE
+                        .with("job", arguments.textOrNull("--job"))
                         .with("node", arguments.textOrNull("--node"))
                         .with("type", arguments.textOrNull("--type"));
         if (!arguments.has("-f")) {
-            listing().print(session, format, client.events(query));
+            if (format.forPeople() && !arguments.has("--type")) {
+                printVisible(client, query, limit, format, session);
+            } else {
+                listing().print(session, format, client.events(query.with("limit", limit)));
+            }
             return ExitCode.OK;
         }
-        if (!query.equals(all)) {
+        if (!query.equals(Query.NONE)) {
             throw CliFailure.usage(
                     "-f follows all events; leave out --job, --node and --type, or filter with jq");
         }
         return follow(client, format, session);
+    }
+
+    /// Internal events do not count towards the limit, so this reads the largest page and cuts it.
+    /// Beyond that page, the total includes them.
+    private static void printVisible(
+            StokerClient client, Query query, long limit, OutputFormat format, Session session) {
+        Items<ClusterEvent> page = client.events(query.with("limit", MAX_LIMIT));
+        List<ClusterEvent> visible = EventFilter.visible(page.values());
+        List<ClusterEvent> newest =
+                visible.subList((int) Math.max(0, visible.size() - limit), visible.size());
+        listing().print(session, format, page.json(), newest);
+        Listing.noteCut(
+                session, newest.size(), page.total() - page.values().size() + visible.size());
     }
 
     private static int follow(StokerClient client, OutputFormat format, Session session)
@@ -87,7 +109,7 @@ public final class EventsVerb extends NamedVerb {
                             "%d events were dropped because they came too fast".formatted(skipped));
                 }
                 if (format.forPeople()) {
-                    batch.items().forEach(event -> print(event, session));
+                    EventFilter.visible(batch.items()).forEach(event -> print(event, session));
                 } else {
                     json.at("items")
                             .items()

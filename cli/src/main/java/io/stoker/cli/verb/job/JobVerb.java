@@ -14,6 +14,7 @@ import io.stoker.cli.core.NamedVerb;
 import io.stoker.cli.core.Options;
 import io.stoker.cli.core.Session;
 import io.stoker.cli.output.Cells;
+import io.stoker.cli.output.EventFilter;
 import io.stoker.cli.output.Spans;
 import io.stoker.cli.output.Table;
 import io.stoker.cli.verb.Servers;
@@ -74,7 +75,8 @@ public final class JobVerb extends NamedVerb {
                     printer.workers(Cells.items(status.workers()));
                     printer.attempts(Cells.items(status.attempts()));
                     printer.checkpoints(Cells.items(status.checkpoints()));
-                    printer.events(jobs.events(id, Query.NONE.with("limit", 1_000)).values());
+                    Query newest = Query.NONE.with("limit", 1_000);
+                    printer.events(EventFilter.visible(jobs.events(id, newest).values()));
                 });
         return ExitCode.OK;
     }
