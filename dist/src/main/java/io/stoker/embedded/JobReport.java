@@ -1,5 +1,6 @@
 package io.stoker.embedded;
 
+import io.stoker.cli.output.Plural;
 import io.stoker.model.JobState;
 import java.time.Duration;
 import java.util.Locale;
@@ -26,7 +27,7 @@ public record JobReport(
     public String toString() {
         return String.format(
                 Locale.ROOT,
-                "job %d (%s%s) is %s after %s: %d attempts, %.1f GPU-hours, %.1f of them lost%s",
+                "job %d (%s%s) is %s after %s: %s, %.1f GPU-hours, %.1f of them lost%s",
                 id,
                 name,
                 simulated ? ", simulated" : "",
@@ -35,7 +36,7 @@ public record JobReport(
                         .toString()
                         .substring(2)
                         .toLowerCase(Locale.ROOT),
-                attempts,
+                Plural.of(attempts, "attempt"),
                 gpuHours,
                 lostGpuHours,
                 message.isEmpty() ? "" : "; " + message);

@@ -1,5 +1,6 @@
 package io.stoker.embedded;
 
+import io.stoker.cli.output.Plural;
 import io.stoker.control.Outcome;
 import io.stoker.model.AttemptImage;
 import io.stoker.model.Cause;
@@ -263,7 +264,7 @@ final class SimulatedBackend implements Backend, Observer {
                     case Event.AttemptEnded e when e.cause() != Cause.SUCCESS ->
                             "attempt %d ended: %s".formatted(e.attempt(), e.message());
                     case Event.GangShrunk e ->
-                            "goes on without %d workers".formatted(e.leaving().size());
+                            "continues without " + Plural.of(e.leaving().size(), "worker");
                     case Event.JobFinished e -> {
                         submitted.put(e.jobId(), cluster.state().jobImage(e.jobId()));
                         yield "ended as " + e.state();

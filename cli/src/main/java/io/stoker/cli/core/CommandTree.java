@@ -59,7 +59,7 @@ public final class CommandTree {
         } catch (RuntimeException bug) {
             painted.say(
                     painted.errInk().red("error: ")
-                            + "a mistake of Stoker's own, please report it:");
+                            + "internal error in Stoker, please report it:");
             bug.printStackTrace(painted.err());
             return ExitCode.FAILURE;
         }

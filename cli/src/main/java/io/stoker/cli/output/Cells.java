@@ -1,5 +1,6 @@
 package io.stoker.cli.output;
 
+import java.math.BigDecimal;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.time.format.DateTimeParseException;
@@ -26,6 +27,18 @@ public final class Cells {
         return milli % 1_000 == 0
                 ? Long.toString(milli / 1_000)
                 : String.format(Locale.ROOT, "%.1f", milli / 1_000.0);
+    }
+
+    /// {@return a number of GPUs with its unit, such as `1 GPU` or `0.25 GPUs`}
+    public static String gpus(double gpus) {
+        return Plural.of(amount(gpus), "GPU");
+    }
+
+    /// {@return the number with up to three decimals, without trailing zeros}
+    public static String amount(double number) {
+        return BigDecimal.valueOf(Math.round(number * 1_000), 3)
+                .stripTrailingZeros()
+                .toPlainString();
     }
 
     /// {@return dollars and cents, with more digits below a cent; `unknown` for null}

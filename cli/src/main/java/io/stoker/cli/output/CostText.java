@@ -22,7 +22,7 @@ public final class CostText {
         Double limit = cost.limitDollars();
         if (seconds != null && total != null) {
             text +=
-                    ", %s in all for a run of %s"
+                    ", %s in total for a run of %s"
                             .formatted(
                                     range(cost.minDollars(), total),
                                     Spans.clock(seconds.longValue()));

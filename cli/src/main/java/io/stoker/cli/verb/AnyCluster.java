@@ -72,7 +72,7 @@ final class AnyCluster {
                     "\n  Check with `stoker jobs -a --cluster %s` before you submit it again."
                             .formatted(unknown.cluster());
             String repeat =
-                    "\n  Or repeat this command with `--cluster %s --idempotency-key %s`, which cannot make a second job."
+                    "\n  Or repeat this command with `--cluster %s --idempotency-key %s`, which cannot create a duplicate."
                             .formatted(unknown.cluster(), unknown.key());
             throw new CliFailure(
                     ExitCode.UNREACHABLE, unknown.getMessage() + look + (repeatable ? repeat : ""));

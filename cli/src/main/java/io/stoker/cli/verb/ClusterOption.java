@@ -133,7 +133,7 @@ public final class ClusterOption {
         return "cluster %s %s: %s"
                 .formatted(
                         cluster,
-                        failed.kind().unanswered() ? "is unreachable" : "refuses",
+                        failed.kind().unanswered() ? "is unreachable" : "refused the request",
                         String.valueOf(failed.getMessage()).lines().findFirst().orElse(""));
     }
 }

@@ -33,7 +33,7 @@ public record Choice(Clusters.Answers<Offer> offers) {
 
     private ClientException noCluster() {
         StringBuilder message =
-                new StringBuilder("no cluster takes the job; nothing was submitted");
+                new StringBuilder("no cluster accepts the job; nothing was submitted");
         offers.failures()
                 .forEach((name, failure) ->
                         message.append(

@@ -12,7 +12,7 @@ public final class UnknownOutcomeException extends RuntimeException {
 
     UnknownOutcomeException(String cluster, String key, ClientException cause) {
         super(
-                "cluster %s may have the job, so no other cluster got it: %s"
+                "cluster %s may have accepted the job, so it was not sent to another cluster: %s"
                         .formatted(
                                 cluster,
                                 String.valueOf(cause.getMessage()).lines().findFirst().orElse("")),

@@ -273,13 +273,13 @@ public final class ServerClient {
         if (old && !warned) {
             String millis = answer.header("stoker-age-millis");
             warnings.accept(
-                    "warning: no leader answered; this is what %s knows, and it %s"
+                    "warning: no leader answered; this data is from %s and %s"
                             .formatted(
                                     server(),
                                     millis.matches("\\d{1,18}")
                                             ? "is at least %d s old"
                                                     .formatted(Long.parseLong(millis) / 1_000)
-                                            : "may be old"));
+                                            : "may be stale"));
         }
         warned = old;
     }
@@ -426,7 +426,7 @@ public final class ServerClient {
                         ? broken.getClass().getSimpleName()
                         : broken.getMessage();
         if (broken instanceof SocketTimeoutException) {
-            why = "no answer in time";
+            why = "timed out";
         } else if (broken instanceof java.net.UnknownHostException) {
             why = "no such host";
         } else if (broken instanceof SSLException) {

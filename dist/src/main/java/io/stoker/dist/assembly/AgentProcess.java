@@ -5,6 +5,7 @@ import io.stoker.cli.config.Setting;
 import io.stoker.cli.config.Settings;
 import io.stoker.cli.core.CliFailure;
 import io.stoker.cli.core.ExitCode;
+import io.stoker.cli.output.Plural;
 import io.stoker.trust.Credentials;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -72,7 +73,7 @@ public final class AgentProcess implements AutoCloseable {
         if (!controller.loopback() && credentials.isEmpty()) {
             throw CliFailure.usage(
                     ("agents (%s): %s is another machine, and this one has not joined its cluster.%n"
-                                    + "  Run `stoker certs join` there, and here the line that it prints.")
+                                    + "  Run `stoker certs join` there, then run the command that it prints here.")
                             .formatted(settings.value(Setting.AGENTS).origin(), controller));
         }
     }
@@ -86,12 +87,11 @@ public final class AgentProcess implements AutoCloseable {
     public String offers() {
         var spec = node.agent().spec();
         boolean virtual = spec.gpus().stream().anyMatch(gpu -> gpu.virtual());
-        return "node %s: %d%s GPUs, %d cores, %d MiB"
+        return "node %s: %s, %s, %d MiB"
                 .formatted(
                         spec.name(),
-                        spec.gpus().size(),
-                        virtual ? " virtual" : "",
-                        spec.cpuMilli() / 1_000,
+                        spec.gpus().isEmpty() ? "no GPUs" : Plural.of(spec.gpus().size(), virtual ? "virtual GPU" : "GPU"),
+Plural.of(spec.cpuMilli() / 1_000, "core"),
                         spec.memoryMib());
     }
 

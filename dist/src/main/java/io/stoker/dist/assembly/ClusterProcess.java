@@ -223,7 +223,7 @@ public final class ClusterProcess implements AutoCloseable {
     /// {@return how an agent gets to this controller, as people type it}
     public String agentsLine() {
         return PortGuard.guards(plan.settings(), Setting.AGENTS)
-                ? "`stoker certs join` prints the line for a new machine"
+                ? "`stoker certs join` prints the command for a new machine"
                 : "stoker agent --agents 127.0.0.1:" + agentsPort;
     }
 

@@ -67,7 +67,7 @@ public final class ControllerKeys {
             throw CliFailure.usage(
                     token.kind() != Holder.Kind.CONTROLLER
                             ? "--join: the token is for a node: make one with `stoker certs join --controller`"
-                            : "--join: the token comes from a controller whose API only its own machine reaches; start that one with --http ADDRESS");
+                            : "--join: the token comes from a controller whose API listens on loopback only; start that one with --http ADDRESS");
         }
         Path data = settings.dataDirectory();
         DataDirectory.require(data);

@@ -68,7 +68,7 @@ final class GatewayCertificate extends SSLContextSpi {
                 LOG.info("gatewayCertificate: reloaded {}", file);
             } catch (IOException | IllegalArgumentException unusable) {
                 LOG.warn(
-                        "gatewayCertificate: {} cannot be used, so the last certificate stays: {}",
+                        "gatewayCertificate: {} cannot be used, so the previous certificate stays in use: {}",
                         file,
                         unusable.toString());
             }

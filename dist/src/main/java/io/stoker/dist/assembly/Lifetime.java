@@ -78,7 +78,7 @@ public final class Lifetime {
         if (closed.compareAndSet(false, true)) {
             session.say(
                     session.errInk().red("error: ")
-                            + "the process cannot go on: "
+                            + "fatal error: "
                             + why.getMessage());
             Thread closing =
                     Thread.ofPlatform().daemon().name("close").start(() -> close(process, session));

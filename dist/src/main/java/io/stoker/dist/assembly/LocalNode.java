@@ -60,7 +60,7 @@ final class LocalNode implements AutoCloseable {
         Optional<MetricsPort> port = MetricsPort.of(settings, place.credentials());
         if (settings.text(Setting.JOB_USER).equals(Confinement.SUBMITTER) && !Engine.root()) {
             throw CliFailure.usage(
-                    "jobUser: submitter needs an agent that runs as root; start it so, or leave the setting out");
+                    "jobUser: submitter needs an agent that runs as root; start it as root, or remove the setting");
         }
         String address = settings.text(Setting.NODE_ADDRESS);
         AgentConfig config =

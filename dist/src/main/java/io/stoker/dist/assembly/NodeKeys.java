@@ -134,7 +134,7 @@ final class NodeKeys implements AutoCloseable {
         for (Address controller : controllers) {
             try {
                 Joining.renewExpired(controller.toString(), credentials, directory);
-                LOG.info("this node's certificate had expired, and it has a new one");
+                LOG.info("this node's expired certificate was replaced");
                 return credentials;
             } catch (IOException failed) {
                 failures.add(DataDirectory.message(failed));
@@ -142,8 +142,8 @@ final class NodeKeys implements AutoCloseable {
         }
         throw new CliFailure(
                 ExitCode.NOT_ALLOWED,
-                ("this machine was off for too long: its certificate ended at %s (%s).%n"
-                                + "  Let it join anew: `stoker certs join --name %s` on a controller prints how.")
+                ("this machine was off for too long: its certificate expired at %s (%s).%n"
+                                + "  Join it again: `stoker certs join --name %s` on a controller prints how.")
                         .formatted(end, String.join("; ", failures), credentials.holder().name()));
     }
 
@@ -154,7 +154,7 @@ final class NodeKeys implements AutoCloseable {
         if (given.nodeName().filter(other -> !other.equals(name)).isPresent()) {
             throw CliFailure.usage(
                     ("name (%s): this machine joined as %s, and its certificate is for that name.%n"
-                                    + "  Leave the name out, or join anew: `stoker certs join` on a controller.")
+                                    + "  Leave the name out, or join again: `stoker certs join` on a controller.")
                             .formatted(given.value(Setting.NODE_NAME).origin(), name));
         }
         Settings settings = given.with(Setting.NODE_NAME, name, JOINED);
@@ -190,7 +190,7 @@ final class NodeKeys implements AutoCloseable {
                         }
                     } catch (IOException | RuntimeException later) {
                         LOG.error(
-                                "this node's certificate was not renewed, and ends at {}: {}",
+                                "this node's certificate was not renewed, and expires at {}: {}",
                                 credentials.certificate().getNotAfter().toInstant(),
                                 later.getMessage());
                     }

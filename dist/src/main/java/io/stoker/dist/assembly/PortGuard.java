@@ -93,7 +93,7 @@ final class PortGuard implements AutoCloseable {
                 && !settings.address(Setting.HTTP).loopback()
                 && settings.truth(Setting.INSECURE_LOOPBACK)) {
             throw CliFailure.usage(
-                    ("insecureLoopback (%s): other machines can reach %s (%s), and whoever does could run"
+                    ("insecureLoopback (%s): other machines can reach %s (%s), and could run"
                                     + " programs here without a token.%n"
                                     + "  Leave insecureLoopback out, or use --http 127.0.0.1:8000.")
                             .formatted(
@@ -103,7 +103,7 @@ final class PortGuard implements AutoCloseable {
         }
         if (settings.publicUrl().isPresent() && settings.truth(Setting.INSECURE_LOOPBACK)) {
             throw CliFailure.usage(
-                    ("insecureLoopback (%s): whoever reaches the proxy at %s (%s) could run programs here"
+                    ("insecureLoopback (%s): any client of the proxy at %s (%s) could run programs here"
                                     + " without a token.%n  Leave insecureLoopback or publicUrl out.")
                             .formatted(
                                     settings.value(Setting.INSECURE_LOOPBACK).origin(),

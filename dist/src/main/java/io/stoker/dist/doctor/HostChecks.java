@@ -98,7 +98,7 @@ public final class HostChecks {
                 : Check.note(
                         "cores",
                         "1 core",
-                        "give the controller two or more, or expect slow answers under load");
+                        "give the controller two or more, or expect slow responses under load");
     }
 
     private static Check memory() {
@@ -180,7 +180,7 @@ public final class HostChecks {
             return Check.note(
                     subject,
                     "%s: %s".formatted(address, taken.getMessage()),
-                    "a running Stoker holds it, or move it with %s HOST:PORT or %s"
+                    "Stoker may be running already; otherwise choose another port with %s HOST:PORT or %s"
                             .formatted(setting.flag(), setting.variable()));
         }
     }
@@ -197,13 +197,13 @@ public final class HostChecks {
                             "see what nvidia-smi and `stoker health scan` say; a reset or a reboot may help");
                 }
                 List<String> types = gpus.specs().stream().map(GpuSpec::type).toList();
-                return Check.ok("gpus", "NVIDIA's driver answers and has " + types);
+                return Check.ok("gpus", "NVIDIA driver found, with GPUs " + types);
             }
         }
         return Check.note(
                 "gpus",
                 "no NVIDIA driver (libnvidia-ml.so.1 does not load, or shows no GPU)",
-                "install the driver, or go on with virtual GPU slots: --gpus N");
+                "install the driver, or use virtual GPU slots: --gpus N");
     }
 
     private static Check clock() {

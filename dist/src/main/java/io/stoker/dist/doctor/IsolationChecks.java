@@ -106,7 +106,7 @@ final class IsolationChecks {
             case MEMORY ->
                     Check.note(
                             subject,
-                            "not limited: a job that takes too much memory endangers the others",
+                            "not limited: one job can exhaust the memory of the node",
                             "boot with cgroup_enable=memory, or ask for whole nodes");
             case CPU ->
                     Check.note(
@@ -116,13 +116,13 @@ final class IsolationChecks {
             case PROCESSES ->
                     Check.note(
                             subject,
-                            "not limited: a job that starts processes without end stops the node",
-                            "mount the pids controller; or run the agent as an ordinary user, whose own limit then holds");
+                            "not limited: one job can exhaust the process IDs of the node",
+                            "mount the pids controller; or run the agent as an ordinary user, whose process limit then applies");
             case IO ->
                     Check.note(
                             subject,
-                            "not limited: jobs that read and write much slow down the controller's journal",
-                            "keep the data directory on a disk of its own, or mount the io (version 1: blkio) controller and set nodeDiskRate");
+                            "not limited: jobs with heavy I/O slow down the controller's journal",
+                            "keep the data directory on a separate disk, or mount the io (version 1: blkio) controller and set nodeDiskRate");
             case DEVICES ->
                     Check.note(
                             subject,

@@ -246,7 +246,7 @@ public final class RealWork implements AutoCloseable {
                 job.setValue(Optional.empty());
             } else if (!outage.away() && counting.alive(loss.run())) {
                 LOG.info(
-                        "real: job {} went on all the time as process {}; it is at step {}",
+                        "real: job {} kept running as process {}; it is at step {}",
                         job.getKey(),
                         loss.run().pid(),
                         counting.lastStep(loss.run()));

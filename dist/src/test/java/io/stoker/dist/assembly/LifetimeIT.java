@@ -70,7 +70,7 @@ class LifetimeIT {
             daemon.destroyForcibly();
         }
 
-        assertThat(Files.readString(log)).contains("the process cannot go on: Java heap space");
+        assertThat(Files.readString(log)).contains("fatal error: Java heap space");
         assertThat(daemon.exitValue()).isEqualTo(ExitCode.FAILURE);
         assertThat(Files.readAllLines(Path.of("../deploy/systemd/stoker-" + verb + ".service")))
                 .contains("Restart=always")

@@ -40,7 +40,7 @@ class LifetimeTest {
 
         assertThat(code).isEqualTo(ExitCode.FAILURE);
         assertThat(said.toString(StandardCharsets.UTF_8))
-                .contains("the process cannot go on: a bug")
+                .contains("fatal error: a bug")
                 .contains("it did not stop cleanly within");
     }
 

@@ -55,7 +55,7 @@ class PortGuardTest {
 
     @ParameterizedTest
     @CsvSource({
-        "--public-url https://a.example --insecure-loopback, whoever reaches the proxy",
+        "--public-url https://a.example --insecure-loopback, any client of the proxy",
         "--public-url https://a.example/stoker, expected a URL without a path",
         "--advertise 192.0.2.77, every port listens on loopback only",
         "--advertise a.example:8000, without a port",

@@ -156,7 +156,7 @@ class FilesIT {
         assertThat(shell().run("job", job).out())
                 .containsPattern("outputs +n[12]:/.*/outputs/" + job);
         assertThat(shell().run("cp", job + ":", "all").err())
-                .contains("Left out pipe", "Copied 1 file");
+                .contains("Skipped pipe", "Copied 1 file");
         assertThat(folder.resolve("all/d/f")).hasContent("1");
         shell().run("cp", job + ":d", "into/");
         assertThat(folder.resolve("into/d/f")).hasContent("1");

@@ -177,7 +177,9 @@ class JoinIT {
             awaitNodes(1);
             Shell.Ran ran = shell().run("run", "--gpus", "1", "--", "echo", "hello over TLS");
             assertThat(ran.out()).as(ran.err()).contains("hello over TLS");
-            assertThat(shell().run("certs", "list").out()).contains("n1").doesNotContain("revoked");
+            assertThat(shell().run("certs", "list").out())
+                    .containsPattern("n1 +valid")
+                    .doesNotContain("revoked", "counts");
 
             assertThatThrownBy(() -> agent("n2", Optional.of(word)))
                     .hasMessageContaining("used already");

@@ -28,7 +28,7 @@ class LevelSevenDataIT {
     @Test
     void theJournalReplaysToTheRecordedState() {
         assertThat(output(new Shell(folder), "replay", "data"))
-                .contains("from the first one on; 41 events", "same state 38b3b47ae7fa");
+                .contains("from the start; 41 events", "same state 38b3b47ae7fa");
     }
 
     @Test
@@ -49,7 +49,7 @@ class LevelSevenDataIT {
     @Test
     void theBackupRestores() throws Exception {
         assertThat(output(new Shell(folder), "restore", "cluster.backup", "--data-dir", "restored"))
-                .contains("Restored 2 jobs, 1 nodes and 1 queues", "1 MISSING");
+                .contains("Restored 2 jobs, 1 node and 1 queue", "1 MISSING");
         try (LiveProcess controller = start("controller", "--data-dir restored")) {
             assertRecordedState(admin(controller));
         }

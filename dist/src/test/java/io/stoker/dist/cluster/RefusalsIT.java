@@ -109,7 +109,7 @@ class RefusalsIT {
         TestWaits.await()
                 .untilAsserted(() ->
                         assertThat(shell.run("queue", "show", "busy").out())
-                                .contains("holds    2 GPUs"));
+                                .contains("usage    2 GPUs"));
         refused(
                 shell.run("queue", "set", "busy", "--quota", "1"),
                 "quota",

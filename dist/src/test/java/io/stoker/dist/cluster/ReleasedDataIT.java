@@ -78,7 +78,7 @@ class ReleasedDataIT {
     @Test
     void theBackupRestores() throws Exception {
         assertThat(output(new Shell(folder), "restore", "cluster.backup", "--data-dir", "restored"))
-                .contains("Restored 3 jobs, 1 nodes and 3 queues");
+                .contains("Restored 3 jobs, 1 node and 3 queues");
 
         try (LiveProcess controller =
                 LiveProcess.start("controller", folder, "--data-dir", "restored")) {

@@ -73,7 +73,7 @@ class UpIT {
             assertThat(failing.out()).contains("failures x 2", "work lost");
             assertThat(failing.err()).contains("as in the profile llama3");
             Shell.Ran backup = shell.run("backup", "live.backup");
-            assertThat(backup.out()).as(backup.err()).contains("Saved 4 jobs, 1 nodes");
+            assertThat(backup.out()).as(backup.err()).contains("Saved 4 jobs, 1 node ");
             assertThat(Files.getPosixFilePermissions(folder.resolve("live.backup")))
                     .isEqualTo(PosixFilePermissions.fromString("rw-------"));
             assertThat(up.stop()).isZero();
@@ -143,7 +143,7 @@ class UpIT {
             assertThat(up.shell().run("audit", "show").out())
                     .contains("POST /api/v1/tokens", "ada", "403");
             keepsSecretsOnTheNode(up.shell());
-            assertThat(up.shell().run("audit", "verify", "data").out()).contains("whole");
+            assertThat(up.shell().run("audit", "verify", "data").out()).contains("intact");
         }
     }
 

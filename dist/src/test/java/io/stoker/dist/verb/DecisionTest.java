@@ -40,7 +40,7 @@ class DecisionTest {
     void saysWhatIsLostAndForWhom() {
         assertThat(shell.run("decision", "118.2").out())
                 .contains("job 30 is stopped to make room for job 32")
-                .contains("it loses 4.5 GPU-seconds; the place is kept for job 32 (118.1)")
+                .contains("it loses 4.5 GPU-seconds; its resources are reserved for job 32 (118.1)")
                 .contains("are no longer available");
     }
 

@@ -46,10 +46,10 @@ class QueueTest {
                 .isEqualTo(
                         """
                         queue research/vision is open, weight 3
-                          quota    8 GPUs, borrows up to 4, lends any
-                          limits   any GPUs, 5 jobs; each user 0.500 GPUs, any jobs
-                          holds    9.500 GPUs, lately 6 on average; with the queues below it 1.500 more than the quota, which others may ask for
-                          jobs     3 run, 0 start, 2 wait for 4 GPUs
+                          quota    8 GPUs, borrowing up to 4, lending unlimited
+                          limits   5 jobs; per user: 0.500 GPUs
+                          usage    9.500 GPUs, recent average 6; 1.500 borrowed beyond the quota (including child queues), which other queues can reclaim
+                          jobs     3 running, 0 starting, 2 pending (4 GPUs requested)
                         """);
     }
 

@@ -23,7 +23,7 @@ class WhatIfOptionsTest {
     @Test
     void saysWhatGoesTogether() {
         refuses(ExitCode.USAGE, "add --add-nodes N", "whatif", "--gpus", "8");
-        refuses(ExitCode.USAGE, "name its --data-dir", "whatif", "--since", "2h");
+        refuses(ExitCode.USAGE, "requires --data-dir", "whatif", "--since", "2h");
         refuses(ExitCode.USAGE, "--for needs --load forecast", "whatif", "--for", "2h");
     }
 

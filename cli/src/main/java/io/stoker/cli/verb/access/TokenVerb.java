@@ -138,12 +138,12 @@ public final class TokenVerb {
         NewToken made = reply.value();
         session.out().println(made.secret());
         session.say(
-                "token %s lets %s in as %s%s; it is not shown again."
+                "created token %s for %s with role %s%s; it is not shown again."
                         .formatted(
                                 made.id(),
                                 made.user(),
                                 made.role(),
-                                made.expiresAt() == null ? "" : " until " + made.expiresAt()));
+                                made.expiresAt() == null ? "" : ", valid until " + made.expiresAt()));
         session.say("  The user saves it in ~/.config/stoker/token (mode 0600).");
         return ExitCode.OK;
     }
@@ -213,7 +213,7 @@ public final class TokenVerb {
         if (file.isEmpty()) {
             throw new CliFailure(
                     ExitCode.NOT_FOUND,
-                    "there is no token file for %s to be rotated".formatted(server));
+                    "there is no token file for %s to rotate".formatted(server));
         }
         StokerClient client = Servers.client(arguments, session);
         String old = Cells.text(client.identity().value().token());
@@ -239,7 +239,7 @@ public final class TokenVerb {
         String secret = made.secret();
         SecretFile.write(file.get(), secret);
         new StokerClient(client.connection().withToken(secret)).tokens().revoke(old);
-        session.out().printf("token %s in %s takes the place of %s%n", made.id(), file.get(), old);
+        session.out().printf("token %s in %s replaces %s%n", made.id(), file.get(), old);
         session.say(
                 "  Where other controllers have the old one, copy this file to their data directories.");
         return ExitCode.OK;

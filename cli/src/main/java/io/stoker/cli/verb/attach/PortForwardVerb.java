@@ -104,7 +104,7 @@ public final class PortForwardVerb extends NamedVerb {
             return new ServerSocket(port, 64, InetAddress.getLoopbackAddress());
         } catch (IOException | IllegalArgumentException taken) {
             throw CliFailure.usage(
-                    "local port: expected a free one up to %d, found %d (%s); put another before a colon, or 0 for any"
+                    "local port: expected a free one up to %d, found %d (%s); choose another with LOCAL:PORT, or 0:PORT for any"
                             .formatted(MAX_PORT, port, taken.getMessage()));
         }
     }

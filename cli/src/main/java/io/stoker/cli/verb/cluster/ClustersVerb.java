@@ -183,7 +183,7 @@ public final class ClustersVerb {
                 .println(
                         "Removed cluster "
                                 + name
-                                + ". Its jobs go on, and its token is not revoked.");
+                                + ". Its jobs keep running, and its token is not revoked.");
         return ExitCode.OK;
     }
 

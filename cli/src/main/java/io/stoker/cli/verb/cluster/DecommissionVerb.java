@@ -104,7 +104,7 @@ public final class DecommissionVerb extends NamedVerb {
             Thread.currentThread().interrupt();
             throw new CliFailure(
                     ExitCode.FAILURE,
-                    "interrupted; the decommission of node %s goes on".formatted(name));
+                    "interrupted; the decommission of node %s continues".formatted(name));
         }
         throw new CliFailure(
                 ExitCode.FAILURE, "the decommission of node %s was cancelled".formatted(name));

@@ -14,6 +14,7 @@ import io.stoker.cli.core.Session;
 import io.stoker.cli.output.Cells;
 import io.stoker.cli.output.EventFilter;
 import io.stoker.cli.output.Listing;
+import io.stoker.cli.output.Plural;
 import io.stoker.cli.verb.Servers;
 import io.stoker.client.Items;
 import io.stoker.client.Query;
@@ -98,15 +99,14 @@ public final class EventsVerb extends NamedVerb {
             while (true) {
                 Optional<EventStream.Message> message = stream.next();
                 if (message.isEmpty()) {
-                    session.say("the controller has ended the stream");
+                    session.say("the controller closed the stream");
                     return ExitCode.UNREACHABLE;
                 }
                 Json json = message.get().data();
                 EventBatch batch = RecordJson.read(json, EventBatch.class);
                 long skipped = batch.skipped();
                 if (skipped > 0) {
-                    session.say(
-                            "%d events were dropped because they came too fast".formatted(skipped));
+                    session.say("skipped " + Plural.of(skipped, "event") + ": the event rate is too high");
                 }
                 if (format.forPeople()) {
                     EventFilter.visible(batch.items()).forEach(event -> print(event, session));

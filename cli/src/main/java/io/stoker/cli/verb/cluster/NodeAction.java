@@ -7,6 +7,7 @@ import io.stoker.cli.core.Arguments;
 import io.stoker.cli.core.Options;
 import io.stoker.cli.core.Session;
 import io.stoker.cli.core.Verb;
+import io.stoker.cli.output.Plural;
 import io.stoker.cli.verb.EachName;
 import io.stoker.cli.verb.Servers;
 import io.stoker.cli.verb.job.JobRequest;
@@ -27,7 +28,7 @@ public record NodeAction(boolean draining) implements Verb {
     public String summary() {
         return draining
                 ? "Drain nodes: running jobs finish, and no new jobs start."
-                : "Let drained nodes take work again.";
+                : "Let drained nodes accept jobs again.";
     }
 
     @Override
@@ -79,7 +80,7 @@ public record NodeAction(boolean draining) implements Verb {
         if (!draining) {
             return "node "
                     + client.nodes().undrain(node).value().metadata().name()
-                    + " takes work again";
+                    + " accepts jobs again";
         }
         Node changed = client.nodes().drain(node, arguments.textOrNull("--reason")).value();
         String name = changed.metadata().name();
@@ -89,10 +90,7 @@ public record NodeAction(boolean draining) implements Verb {
                         name,
                         jobs == 0
                                 ? "drained"
-                                : "draining: "
-                                        + jobs
-                                        + (jobs == 1 ? " job" : " jobs")
-                                        + " still there");
+                                : "draining: " + Plural.of(jobs, "job") + " still there");
     }
 
     /// A drain to come is maintenance without an end: it ends when it is deleted.
@@ -116,7 +114,7 @@ public record NodeAction(boolean draining) implements Verb {
                         null,
                         arguments.textOrNull("--reason"));
         Reservation made = client.reservations().create(window).value();
-        return "node %s drains at %s; until then only jobs that end before start there (`stoker reservation delete drain-%s` takes it back)"
+        return "node %s drains at %s; until then a job starts there only if it ends in time (undo: `stoker reservation delete drain-%s`)"
                 .formatted(name, made.status().startAt(), name);
     }
 }

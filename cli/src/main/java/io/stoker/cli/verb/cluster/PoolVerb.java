@@ -12,6 +12,7 @@ import io.stoker.cli.core.Options;
 import io.stoker.cli.core.Session;
 import io.stoker.cli.core.Verb;
 import io.stoker.cli.output.Listing;
+import io.stoker.cli.output.Plural;
 import io.stoker.cli.verb.EachName;
 import io.stoker.cli.verb.ListVerb;
 import io.stoker.cli.verb.Servers;
@@ -173,12 +174,12 @@ public final class PoolVerb {
         if (Listing.format(arguments).forPeople()) {
             session.out()
                     .printf(
-                            "pool %s %s: %d to %d nodes of %s%n",
+                            "pool %s %s: %d to %s of %s%n",
                             pool.metadata().name(),
                             done,
                             pool.spec().min(),
-                            pool.spec().max(),
-                            pool.spec().nodes().isEmpty() ? "none" : pool.spec().nodes());
+                            Plural.of(pool.spec().max(), "node"),
+ pool.spec().nodes().isEmpty() ? "none" : pool.spec().nodes());
         } else {
             listing().print(session, Listing.format(arguments), reply);
         }

@@ -14,6 +14,7 @@ import io.stoker.cli.core.OutputFormat;
 import io.stoker.cli.core.Session;
 import io.stoker.cli.core.Verb;
 import io.stoker.cli.output.Listing;
+import io.stoker.cli.output.Plural;
 import io.stoker.cli.verb.Servers;
 import io.stoker.client.Items;
 import io.stoker.client.PowerBudgets;
@@ -104,12 +105,12 @@ public final class PowerVerb {
             int expected = (cluster ? 1 : 2) + (sets ? 1 : 0);
             if (words.size() != expected) {
                 throw CliFailure.usage(
-                        "expected %s, found %d words"
+                        "expected %s, found %s"
                                 .formatted(
                                         sets
                                                 ? "a domain and watts, such as `stoker power set rack b1/r2 8kW`"
                                                 : "a domain, such as `stoker power lift rack b1/r2`",
-                                        words.size()));
+Plural.of(words.size(), "argument")));
             }
             PowerBudgets budgets = Servers.client(arguments, session).powerBudgets();
             String domain = cluster ? "" : words.get(1);

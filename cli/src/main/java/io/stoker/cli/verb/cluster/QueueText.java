@@ -6,6 +6,7 @@ import static io.stoker.cli.output.Listing.Column.right;
 import io.stoker.api.policy.Queue;
 import io.stoker.cli.output.Cells;
 import io.stoker.cli.output.Listing;
+import io.stoker.cli.output.Plural;
 import io.stoker.cli.output.Spans;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,18 +29,13 @@ final class QueueText {
                                 spec.weight()));
         lines.add("  quota    " + quota(spec));
         lines.add(
-                "  limits   %s GPUs, %s jobs; each user %s GPUs, %s jobs"
-                        .formatted(
-                                limit(gpus(spec.maxGpuMilli())),
-                                limit(Integer.toString(spec.maxJobsRunning())),
-                                limit(gpus(spec.maxGpuMilliPerUser())),
-                                limit(Integer.toString(spec.maxJobsPerUser()))));
+                "  limits   %s; per user: %s".formatted(limits(spec.maxGpuMilli(), spec.maxJobsRunning()), limits(spec.maxGpuMilliPerUser(), spec.maxJobsPerUser())));
         if (spec.budgetGpuSeconds() > 0) {
             lines.add("  budget   " + budget(spec, status));
         }
         if (spec.budgetDollars() > 0) {
             lines.add(
-                    "  dollars  %s of %s spent, the next budget begins at %s"
+                    "  dollars  %s of %s spent, resets at %s"
                             .formatted(
                                     Cells.dollars(status.spentDollars()),
                                     Cells.dollars(spec.budgetDollars()),
@@ -64,58 +60,63 @@ final class QueueText {
                     "  policies order %s, place %s"
                             .formatted(own(spec.order()), own(spec.place())));
         }
-        lines.add("  holds    " + holds(spec, status));
+        lines.add("  usage    " + holds(spec, status));
         lines.add(
-                "  jobs     %s run, %s start, %s wait for %s GPUs"
+                "  jobs     %s running, %s starting, %s pending%s"
                         .formatted(
                                 status.running(),
                                 status.scheduled(),
                                 status.pending(),
-                                gpus(status.pendingGpuMilli())));
+                                status.pendingGpuMilli() == 0 ? "" : " (" + Plural.of(gpus(status.pendingGpuMilli()), "GPU") + " requested)"));
         return lines;
     }
 
     private static String quota(Queue.Spec spec) {
         return spec.quotaGpuMilli() == 0 && spec.borrowGpuMilli() < 0
                 ? "none"
-                : "%s GPUs, borrows %s, lends %s"
-                        .formatted(
-                                gpus(spec.quotaGpuMilli()),
+                : "%s, borrowing %s, lending %s".formatted(Plural.of(gpus(spec.quotaGpuMilli()), "GPU"),
                                 atMost(spec.borrowGpuMilli()),
                                 atMost(spec.lendGpuMilli()));
     }
 
     private static String holds(Queue.Spec spec, Queue.Status status) {
         String held =
-                "%s GPUs, lately %s on average"
-                        .formatted(gpus(status.heldGpuMilli()), gpus(status.recentGpuMilli()));
+                "%s, recent average %s".formatted(Plural.of(gpus(status.heldGpuMilli()), "GPU"), gpus(status.recentGpuMilli()));
         long borrowed = status.borrowedGpuMilli();
         return spec.quotaGpuMilli() == 0 || borrowed == 0
                 ? held
                 : held
-                        + "; with the queues below it %s more than the quota, which others may ask for"
+                        + "; %s borrowed beyond the quota (including child queues), which other queues can reclaim"
                                 .formatted(gpus(status.borrowedGpuMilli()));
     }
 
     private static String own(String name) {
-        return name.isEmpty() ? "as the cluster" : name;
+        return name.isEmpty() ? "(cluster default)" : name;
     }
 
     private static String budget(Queue.Spec spec, Queue.Status status) {
         return String.format(
                 Locale.ROOT,
-                "%.2f of %.2f GPU-hours spent, the next begins at %s",
+                "%.2f of %.2f GPU-hours spent, resets at %s",
                 status.spentGpuSeconds() / 3_600,
                 spec.budgetGpuSeconds() / 3_600,
                 status.budgetRefillsAt());
     }
 
     private static String atMost(long milli) {
-        return milli < 0 ? "any" : "up to " + gpus(milli);
+        return milli < 0 ? "unlimited" : "up to " + gpus(milli);
     }
 
-    private static String limit(String number) {
-        return number.equals("0") ? "any" : number;
+    /// Zero means no limit.
+    private static String limits(long gpuMilli, int jobs) {
+        List<String> set = new ArrayList<>();
+        if (gpuMilli > 0) {
+            set.add(Plural.of(gpus(gpuMilli), "GPU"));
+        }
+        if (jobs > 0) {
+            set.add(Plural.of(jobs, "job"));
+        }
+        return set.isEmpty() ? "none" : String.join(", ", set);
     }
 
     static String gpus(long milli) {

@@ -12,6 +12,7 @@ import io.stoker.cli.core.Options;
 import io.stoker.cli.core.Session;
 import io.stoker.cli.core.Verb;
 import io.stoker.cli.output.Listing;
+import io.stoker.cli.output.Plural;
 import io.stoker.cli.verb.ListVerb;
 import io.stoker.cli.verb.Servers;
 import io.stoker.cli.verb.job.JobRequest;
@@ -54,14 +55,14 @@ public final class ReservationVerb {
     /// {@return one line, such as `demo begins at 2026-01-05T06:00:00Z on 2 nodes (16 GPUs)`}
     static String line(Reservation reservation) {
         Reservation.Status status = reservation.status();
-        return "%s %s %s%s on %d nodes (%s GPUs)"
+        return "%s %s %s%s on %s (%s)"
                 .formatted(
                         reservation.metadata().name(),
-                        status.open() ? "is open since" : "begins at",
+                        status.open() ? "has been active since" : "begins at",
                         status.startAt(),
                         status.endAt() == null ? "" : ", ends at " + status.endAt(),
-                        status.nodes().size(),
-                        status.gpus());
+                        Plural.of(status.nodes().size(), "node"),
+Plural.of(status.gpus(), "GPU"));
     }
 
     private static Verb createVerb() {

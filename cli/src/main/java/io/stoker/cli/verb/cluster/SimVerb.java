@@ -10,6 +10,7 @@ import io.stoker.cli.core.Options;
 import io.stoker.cli.core.Session;
 import io.stoker.cli.core.Verb;
 import io.stoker.cli.output.Listing;
+import io.stoker.cli.output.Plural;
 import io.stoker.cli.verb.Servers;
 import io.stoker.client.Reply;
 import io.stoker.client.StokerClient;
@@ -159,12 +160,12 @@ public final class SimVerb {
         private static String sentence(Simulation simulation) {
             GeneratorSettings spec = simulation.spec();
             String preset = spec.preset() == null ? "" : " (" + spec.preset() + ")";
-            return "generator: %s jobs a minute%s%s, %s simulated nodes"
+            return "generator: %s jobs a minute%s%s, %s"
                     .formatted(
                             spec.jobsPerMinute(),
                             preset,
                             spec.paused() ? ", paused" : "",
-                            simulation.status().simulatedNodes());
+                            Plural.of(simulation.status().simulatedNodes(), "simulated node"));
         }
     }
 }

@@ -121,9 +121,7 @@ public final class StatusVerb extends NamedVerb {
                             Cells.dollars(cost.knownDollarsPerSecond() * 3_600),
                             cost.unpricedGpus() == 0
                                     ? ""
-                                    : ", and "
-                                            + Cells.milli(Math.round(cost.unpricedGpus() * 1_000))
-                                            + " held GPUs without a price"));
+                                    : ", and " + Cells.gpus(cost.unpricedGpus()) + " in use without a price"));
         }
         Cluster.Waits wait = cluster.waitSeconds();
         if (wait.samples() > 0) {
@@ -206,12 +204,12 @@ public final class StatusVerb extends NamedVerb {
         String leader =
                 all.stream()
                         .filter(one -> one.status().role().equals("leader"))
-                        .map(one -> one.metadata().name() + " leads")
+                        .map(one -> "leader " + one.metadata().name())
                         .findFirst()
-                        .orElse("none leads");
+                        .orElse("no leader");
         long away = all.stream().filter(ControllersVerb::away).count();
         return "%d controllers, %s%s"
-                .formatted(all.size(), leader, away == 0 ? "" : ", " + away + " away");
+                .formatted(all.size(), leader, away == 0 ? "" : ", " + away + " not responding");
     }
 
     private static void line(Session session, String name, String value) {

@@ -6,6 +6,7 @@ import io.stoker.cli.core.ExitCode;
 import io.stoker.cli.core.NamedVerb;
 import io.stoker.cli.core.Options;
 import io.stoker.cli.core.Session;
+import io.stoker.cli.output.Plural;
 import io.stoker.cli.verb.Servers;
 import io.stoker.client.Query;
 import io.stoker.model.edge.Frames;
@@ -79,10 +80,9 @@ public final class CpVerb extends NamedVerb {
                     .filter(path -> !path.isEmpty())
                     .forEach(path -> session.say(skipped(path)));
             session.say(
-                    "Copied %d %s (%s) to %s."
+                    "Copied %s (%s) to %s."
                             .formatted(
-                                    totals.files(),
-                                    totals.files() == 1 ? "file" : "files",
+                                    Plural.of(totals.files(), "file"),
                                     size(totals.bytes()),
                                     target));
             return ExitCode.OK;
@@ -109,7 +109,7 @@ public final class CpVerb extends NamedVerb {
     }
 
     static String skipped(String path) {
-        return "Left out %s: it is a pipe, socket or device.".formatted(path);
+        return "Skipped %s: it is a pipe, socket or device.".formatted(path);
     }
 
     static String size(long bytes) {

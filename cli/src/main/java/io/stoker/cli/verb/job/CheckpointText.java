@@ -2,6 +2,7 @@ package io.stoker.cli.verb.job;
 
 import io.stoker.api.job.JobStatus;
 import io.stoker.cli.output.Cells;
+import io.stoker.cli.output.Plural;
 import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
@@ -59,7 +60,7 @@ final class CheckpointText {
         List<String> nodes = saved.keptOn();
         return nodes.isEmpty()
                 ? ""
-                : "on " + String.join(", ", nodes) + (nodes.size() == 1 ? " alone" : "");
+                : "on " + String.join(", ", nodes) + (nodes.size() == 1 ? " only" : "");
     }
 
     /// {@return what became of one checkpoint}
@@ -86,7 +87,7 @@ final class CheckpointText {
     static String bytes(@Nullable Long count) {
         long bytes = count == null ? 0 : count;
         if (bytes < 1 << 10) {
-            return bytes + " bytes";
+            return Plural.of(bytes, "byte");
         }
         String[] units = {"KiB", "MiB", "GiB", "TiB"};
         double size = bytes / 1024.0;

@@ -7,6 +7,7 @@ import io.stoker.cli.core.ExitCode;
 import io.stoker.cli.core.NamedVerb;
 import io.stoker.cli.core.Options;
 import io.stoker.cli.core.Session;
+import io.stoker.cli.output.Plural;
 import io.stoker.cli.verb.Servers;
 import io.stoker.client.Reply;
 import java.util.List;
@@ -38,8 +39,7 @@ public final class ConstrainVerb extends NamedVerb {
         List<String> words = arguments.positionals();
         if (words.size() != 2) {
             throw CliFailure.usage(
-                    "expected a job and a selector, such as `stoker constrain 12 zone=b`, found %d words"
-                            .formatted(words.size()));
+                    "expected a job and a selector, such as `stoker constrain 12 zone=b`, found " + Plural.of(words.size(), "argument"));
         }
         String id = words.getFirst().replaceFirst("^job/", "");
         String selector = words.getLast().equals("none") ? "" : words.getLast();

@@ -16,6 +16,7 @@ import io.stoker.cli.core.OutputFormat;
 import io.stoker.cli.core.Session;
 import io.stoker.cli.output.Cells;
 import io.stoker.cli.output.Listing;
+import io.stoker.cli.output.Plural;
 import io.stoker.cli.verb.Servers;
 import io.stoker.client.Query;
 import io.stoker.client.Reply;
@@ -87,7 +88,7 @@ public final class DecisionVerb extends NamedVerb {
 
     private static String sentence(Decision decision) {
         return decision.message()
-                + (decision.refused() == null ? "" : " (not done: " + decision.refused() + ")");
+                + (decision.refused() == null ? "" : " (not applied: " + decision.refused() + ")");
     }
 
     private static void print(SchedulingPlan plan, Session session) {
@@ -121,7 +122,7 @@ public final class DecisionVerb extends NamedVerb {
         if (eviction != null) {
             say(
                     session,
-                    "it loses %s; the place is kept for job %s (%s)"
+                    "it loses %s; its resources are reserved for job %s (%s)"
                             .formatted(
                                     lost(eviction.lostGpuSeconds()),
                                     eviction.forJob(),
@@ -162,27 +163,25 @@ public final class DecisionVerb extends NamedVerb {
         }
         say(
                 session,
-                "seen: %s jobs waiting, %s running%s%s"
-                        .formatted(
-                                seen.waiting(),
+                "inputs: %s pending, %s running%s%s".formatted(Plural.of(seen.waiting(), "job"),
                                 seen.running(),
                                 free(seen.real(), "real"),
                                 free(seen.simulated(), "simulated")));
         for (PassedOverJobs passed : passedOver) {
-            String alike = passed.jobs() > 1 ? " and %d like it".formatted(passed.jobs() - 1) : "";
+            String alike = passed.jobs() > 1 ? " and %d similar".formatted(passed.jobs() - 1) : "";
             say(
                     session,
-                    "passed over: job %s%s: %s".formatted(passed.job(), alike, passed.message()));
+                    "skipped: job %s%s: %s".formatted(passed.job(), alike, passed.message()));
         }
         if (more > 0) {
-            say(session, "and %s more kinds".formatted(more));
+            say(session, "and " + Plural.of(more, "more group") + " of skipped jobs");
         }
     }
 
     private static String free(PlanInput.@Nullable Capacity supply, String realm) {
         return supply == null
                 ? ""
-                : ", %s of %s %s GPUs free".formatted(supply.freeGpus(), supply.gpus(), realm);
+                : ", %s of %s %s GPUs free".formatted(Cells.amount(supply.freeGpus()), Cells.amount(supply.gpus()), realm);
     }
 
     private static void say(Session session, String line) {

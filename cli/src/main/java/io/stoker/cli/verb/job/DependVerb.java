@@ -8,6 +8,7 @@ import io.stoker.cli.core.NamedVerb;
 import io.stoker.cli.core.Options;
 import io.stoker.cli.core.Session;
 import io.stoker.cli.output.Cells;
+import io.stoker.cli.output.Plural;
 import io.stoker.cli.verb.Servers;
 import io.stoker.client.Reply;
 import java.util.List;
@@ -37,8 +38,8 @@ public final class DependVerb extends NamedVerb {
         List<String> words = arguments.positionals();
         if (words.size() != 2) {
             throw CliFailure.usage(
-                    "expected a job and what it waits for, such as `stoker depend 12 afterok:9`,"
-                            + " found %d words".formatted(words.size()));
+                    "expected a job and its dependencies, such as `stoker depend 12 afterok:9`,"
+                            + " found " + Plural.of(words.size(), "argument"));
         }
         String job = words.getFirst();
         String id = job.startsWith("job/") ? job.substring(4) : job;

@@ -90,13 +90,13 @@ public final class EffVerb extends NamedVerb {
 
     private static String gpu(Efficiency.GpuUse gpu) {
         if (gpu.count() == 0) {
-            return "asked for none";
+            return "none requested";
         }
-        String held = "%s held".formatted(plain(gpu.count()));
+        String held = "%s allocated".formatted(plain(gpu.count()));
         if (gpu.busyRatio() == null) {
-            return held + "; how busy they are was not measured, as for virtual GPUs";
+            return held + "; utilization not measured (virtual GPUs report none)";
         }
-        return "%s, busy %s of the time, at most %s of memory used on one"
+        return "%s, utilization %s, peak memory %s per GPU"
                 .formatted(
                         held,
                         percent(gpu.busyRatio()),
@@ -110,22 +110,22 @@ public final class EffVerb extends NamedVerb {
         String used =
                 String.format(
                         Locale.ROOT,
-                        "%s of processor time, %.2f cores a worker",
+                        "%s of CPU time, %.2f cores per worker",
                         span(cpu.usedSeconds()),
                         cpu.coresUsed());
         return cpu.usedRatio() == null
-                ? used + " (no number of cores was asked for)"
-                : used + ", %s of what was held".formatted(percent(cpu.usedRatio()));
+                ? used + " (no CPU request)"
+                : used + ", %s of the allocation".formatted(percent(cpu.usedRatio()));
     }
 
     private static String memory(Efficiency.MemoryUse memory) {
         if (memory.peakBytes() == null) {
             return "not measured";
         }
-        String used = "at most %s in a worker".formatted(CheckpointText.bytes(memory.peakBytes()));
+        String used = "peak %s per worker".formatted(CheckpointText.bytes(memory.peakBytes()));
         return memory.usedRatio() == null
-                ? used + " (no amount was asked for)"
-                : "%s, %s of the %s that each held"
+                ? used + " (no memory request)"
+                : "%s, %s of the %s allocated"
                         .formatted(
                                 used,
                                 percent(memory.usedRatio()),
@@ -133,7 +133,7 @@ public final class EffVerb extends NamedVerb {
     }
 
     private static String time(Efficiency.Times time) {
-        return "%s in all: waited %s, started %s, ran %s; of that %s saving, %s lost"
+        return "%s total: pending %s, startup %s, running %s (checkpointing %s, lost %s)"
                 .formatted(
                         span(time.totalSeconds()),
                         span(time.waitingSeconds()),

@@ -7,6 +7,7 @@ import io.stoker.cli.core.NamedVerb;
 import io.stoker.cli.core.Options;
 import io.stoker.cli.core.OutputFormat;
 import io.stoker.cli.core.Session;
+import io.stoker.cli.output.Cells;
 import io.stoker.cli.output.CostText;
 import io.stoker.cli.output.Listing;
 import io.stoker.cli.verb.Servers;
@@ -68,8 +69,7 @@ public final class EstimateVerb extends NamedVerb {
             for (Estimate.WorkerPlace worker : estimate.place()) {
                 session.out()
                         .println(
-                                "  rank %s on %s with %s GPUs"
-                                        .formatted(worker.rank(), worker.node(), worker.gpus()));
+                                "  rank %s on %s with %s".formatted(worker.rank(), worker.node(), Cells.gpus(worker.gpus())));
             }
             return;
         }

@@ -27,7 +27,7 @@ public record JobAction(Kind kind) implements Verb {
                 true),
         HOLD("Keep waiting jobs from starting.", "held", false),
         RELEASE("Let held jobs start.", "released", false),
-        REQUEUE("Stop jobs and put them back into their queue.", "put back into its queue", true);
+        REQUEUE("Stop jobs and put them back into their queue.", "requeued", true);
 
         private final String summary;
         private final String done;

@@ -361,7 +361,7 @@ public record JobRequest(
             return deadline.map(Json::of);
         }
         if (deadline.isEmpty()) {
-            throw CliFailure.usage("--admission: expected --deadline beside it, found none");
+            throw CliFailure.usage("--admission: requires --deadline");
         }
         Map<String, Json> fields = new LinkedHashMap<>();
         fields.put("at", Json.of(deadline.get()));

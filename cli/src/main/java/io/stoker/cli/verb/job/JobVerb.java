@@ -15,6 +15,7 @@ import io.stoker.cli.core.Options;
 import io.stoker.cli.core.Session;
 import io.stoker.cli.output.Cells;
 import io.stoker.cli.output.EventFilter;
+import io.stoker.cli.output.Plural;
 import io.stoker.cli.output.Spans;
 import io.stoker.cli.output.Table;
 import io.stoker.cli.verb.Servers;
@@ -144,10 +145,10 @@ public final class JobVerb extends NamedVerb {
             if (rules == null) {
                 return "";
             }
-            return "%s%s, elastic %s to %s by %s, %s s between changes"
+            return "%s%s, elastic %s to %s in steps of %s, %s s between changes"
                     .formatted(
-                            now == 0 ? "not running" : now + " workers",
-                            rules.wanted() == null ? "" : " (" + rules.wanted() + " wanted)",
+                            now == 0 ? "not running" : Plural.of(now, "worker"),
+                            rules.wanted() == null ? "" : " (" + rules.wanted() + " requested)",
                             rules.min(),
                             rules.max(),
                             rules.step(),
@@ -212,7 +213,7 @@ public final class JobVerb extends NamedVerb {
                                 "  %s  started %s  %s%s%n",
                                 attempt.number(),
                                 Cells.time(attempt.startedAt()),
-                                Objects.toString(attempt.cause(), "lives"),
+                                Objects.toString(attempt.cause(), "running"),
                                 attempt.message().isEmpty() ? "" : ": " + attempt.message());
             }
         }

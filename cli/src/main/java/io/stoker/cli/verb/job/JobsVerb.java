@@ -8,6 +8,7 @@ import io.stoker.cli.core.OutputFormat;
 import io.stoker.cli.core.Session;
 import io.stoker.cli.output.Listing;
 import io.stoker.cli.output.PagedListing;
+import io.stoker.cli.output.Plural;
 import io.stoker.cli.verb.AllClusters;
 import io.stoker.cli.verb.ClusterOption;
 import io.stoker.cli.verb.Servers;
@@ -107,8 +108,8 @@ public final class JobsVerb extends NamedVerb {
         if (format.forPeople() && counts.isEmpty()) {
             session.say(
                     arguments.has("-a") || filters.text().contains("&")
-                            ? "No such jobs."
-                            : "No job waits or runs. `stoker jobs -a` shows finished ones.");
+                            ? "No matching jobs."
+                            : "No pending or running jobs. `stoker jobs -a` shows finished ones.");
             return ExitCode.OK;
         }
         if (format.forPeople() && session.terminal().outInteractive()) {
@@ -121,6 +122,6 @@ public final class JobsVerb extends NamedVerb {
         List<String> parts = new ArrayList<>();
         counts.forEach((state, count) -> parts.add(count + " " + state.replace('_', ' ')));
         int total = counts.values().stream().mapToInt(Integer::intValue).sum();
-        return total + (total == 1 ? " job: " : " jobs: ") + String.join(", ", parts);
+        return Plural.of(total, "job") + ": " + String.join(", ", parts);
     }
 }

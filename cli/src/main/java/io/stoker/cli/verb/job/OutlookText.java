@@ -31,14 +31,14 @@ final class OutlookText {
                         "    forecast of %d s ago, from %s"
                                 .formatted(Math.round(start.ageSeconds()), start.basis()));
         if (start.endedEarly() != null) {
-            session.out().println("    ended early: " + start.endedEarly());
+            session.out().println("    forecast cut short: " + start.endedEarly());
         }
     }
 
     static void printAdvice(List<BlockingJob> blockers, List<Remedy> remedies, Session session) {
         blockers.forEach(blocker -> session.out().println("  " + blocker(blocker)));
         for (Remedy help : remedies) {
-            String who = help.who().equals("operator") ? " (an operator's change)" : "";
+            String who = help.who().equals("operator") ? " (needs an operator)" : "";
             session.out()
                     .println(
                             "  would start %s with %s%s"
@@ -73,14 +73,14 @@ final class OutlookText {
         String who = "job %s of %s".formatted(blocker.job(), blocker.owner());
         String release = blocker.expectedRelease();
         if (blocker.gpus() == 0 && release == null) {
-            return who + " is not over";
+            return who + " has not finished";
         }
-        return "%s holds %s GPUs%s"
+        return "%s holds %s%s"
                 .formatted(
                         who,
-                        blocker.gpus(),
+Cells.gpus(blocker.gpus()),
                         release == null
-                                ? ", its end is not known"
+                                ? ", end time unknown"
                                 : " until about " + Cells.time(release));
     }
 }

@@ -107,7 +107,7 @@ public final class RunVerb extends NamedVerb {
         } catch (ClientException failure) {
             if (failure.kind().unanswered() && stdin.reconnectTimeout().isZero()) {
                 session.say(
-                        "job %s may have got only part of its standard input. If it needs none, run it with --no-stdin."
+                        "job %s may have received only part of its standard input. If it needs none, run it with --no-stdin."
                                 .formatted(id));
             }
             throw failure;
@@ -146,7 +146,7 @@ public final class RunVerb extends NamedVerb {
                         _ -> {
                             if (System.nanoTime() > tellAt && !told.getAndSet(true)) {
                                 session.say(
-                                        "The job waits; `stoker why %s` says why. Ctrl-C cancels it."
+                                        "The job is pending; `stoker why %s` says why. Ctrl-C cancels it."
                                                 .formatted(id + target.flag()));
                             }
                         });

@@ -7,6 +7,7 @@ import io.stoker.cli.core.ExitCode;
 import io.stoker.cli.core.NamedVerb;
 import io.stoker.cli.core.Options;
 import io.stoker.cli.core.Session;
+import io.stoker.cli.output.Plural;
 import io.stoker.cli.verb.Servers;
 import io.stoker.client.Reply;
 import java.util.List;
@@ -36,8 +37,8 @@ public final class ScaleVerb extends NamedVerb {
         List<String> words = arguments.positionals();
         if (words.size() != 2) {
             throw CliFailure.usage(
-                    "expected a job and how many workers it is to have, such as `stoker scale 12 8`,"
-                            + " found %d words".formatted(words.size()));
+                    "expected a job and a number of workers, such as `stoker scale 12 8`,"
+                            + " found " + Plural.of(words.size(), "argument"));
         }
         String job = words.getFirst();
         String id = job.startsWith("job/") ? job.substring(4) : job;
@@ -70,11 +71,11 @@ public final class ScaleVerb extends NamedVerb {
             return name + ": the scheduler chooses its size again";
         }
         if (now == 0) {
-            return "%s starts with at most %s workers".formatted(name, wanted);
+            return "%s starts with at most %s".formatted(name, Plural.of(wanted, "worker"));
         }
         return now >= wanted
-                ? "%s has %s workers".formatted(name, wanted)
-                : "%s has %d workers and grows to %s when GPUs are idle that no waiting job could use"
-                        .formatted(name, now, wanted);
+                ? "%s has %s".formatted(name, Plural.of(wanted, "worker"))
+                : "%s has %s and grows to %s when there are idle GPUs that no pending job can use"
+.formatted(name, Plural.of(now, "worker"), wanted);
     }
 }

@@ -97,7 +97,7 @@ final class ServiceText {
         if (now == null) {
             session.out()
                     .println(
-                            "Load       unknown: no gateway reports, so the number of replicas stays");
+                            "Load       unknown: no gateway is reporting, so the replica count is unchanged");
             return;
         }
         session.out()
@@ -107,7 +107,7 @@ final class ServiceText {
                         service.spec().replicas().metric(),
                         now.load(),
                         service.spec().job().realm().equals("simulated") ? " (simulated)" : "",
-                        now.forecast() ? "on, floor " + now.floor() : "off",
+                        now.forecast() ? "on, minimum replicas " + now.floor() : "off",
                         now.forecastReason());
     }
 

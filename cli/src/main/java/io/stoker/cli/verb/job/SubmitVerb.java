@@ -18,6 +18,7 @@ import io.stoker.cli.core.Session;
 import io.stoker.cli.output.Cells;
 import io.stoker.cli.output.CostText;
 import io.stoker.cli.output.Listing;
+import io.stoker.cli.output.Plural;
 import io.stoker.cli.verb.AllClusters;
 import io.stoker.cli.verb.ClusterOption;
 import io.stoker.cli.verb.Destination;
@@ -184,10 +185,10 @@ public final class SubmitVerb extends NamedVerb {
         } else {
             session.out()
                     .printf(
-                            "%s workflow %s: %d jobs.%n",
+                            "%s workflow %s: %s.%n",
                             reply.replayed() ? "Already submitted" : "Submitted",
                             workflow.metadata().name(),
-                            jobs.size());
+Plural.of(jobs.size(), "job"));
             for (SubmittedWorkflow.Step job : jobs) {
                 String needs = String.join(", ", job.needs().keySet());
                 session.out()
@@ -253,8 +254,8 @@ public final class SubmitVerb extends NamedVerb {
         }
         if (words.size() > 1) {
             throw CliFailure.usage(
-                    "expected one job file, found %d words\n  `stoker submit --help` shows examples."
-                            .formatted(words.size()));
+                    "expected one job file, found %s\n  `stoker submit --help` shows examples."
+.formatted(Plural.of(words.size(), "argument")));
         }
         return JobRequest.ofFile(file, arguments, session);
     }

@@ -61,7 +61,7 @@ public final class WhyVerb extends NamedVerb {
     private static void printPriority(Why why, Session session) {
         Why.Priority priority = why.priority();
         if (priority == null) {
-            session.out().println("  it does not wait for a place: " + why.summary());
+            session.out().println("  the job is not queued: " + why.summary());
             return;
         }
         session.out().printf("  class       %10s%n", priority.class_());
@@ -73,16 +73,16 @@ public final class WhyVerb extends NamedVerb {
                         points(priority.fairShare()),
                         priority.fairShareCounts()
                                 ? ""
-                                : "   (not added: only the order multifactor adds it)");
+                                : "   (not added: only order=multifactor uses it)");
         session.out().printf("  total       %s%n", points(priority.total()));
         if (why.position() != null) {
             String own =
                     priority.queueOrder().equals(priority.order())
                             ? ""
-                            : ", in its queue " + priority.queueOrder();
+                            : "; within its queue: " + priority.queueOrder();
             session.out()
                     .printf(
-                            "  %s, by the order %s%s%n",
+                            "  %s (order: %s%s)%n",
                             place(why.position()), priority.order(), own);
         }
     }
@@ -92,7 +92,7 @@ public final class WhyVerb extends NamedVerb {
     }
 
     private static String place(Why.Position position) {
-        return "place %s in its queue, %s of %s overall"
+        return "position %s in its queue, %s of %s overall"
                 .formatted(position.queue(), position.overall(), position.of());
     }
 
@@ -103,7 +103,7 @@ public final class WhyVerb extends NamedVerb {
             out.println(
                     "  "
                             + place(why.position())
-                            + ", for "
+                            + ", pending for "
                             + Spans.age((long) why.waitingSeconds()));
         }
         for (WaitReason reason : why.all()) {
@@ -115,7 +115,7 @@ public final class WhyVerb extends NamedVerb {
             out.println("  " + OutlookText.deadline(why.deadline()).strip());
         }
         if (why.decision() != null) {
-            out.println("  last decided in %1$s: stoker decision %1$s".formatted(why.decision()));
+            out.println("  last decision: stoker decision %s".formatted(why.decision()));
         }
         OutlookText.printStart(why.estimate(), session);
         OutlookText.printAdvice(

@@ -14,6 +14,7 @@ import io.stoker.cli.core.Session;
 import io.stoker.cli.core.Verb;
 import io.stoker.cli.output.Cells;
 import io.stoker.cli.output.Listing;
+import io.stoker.cli.output.Plural;
 import io.stoker.cli.output.Spans;
 import io.stoker.cli.verb.Servers;
 import io.stoker.client.Query;
@@ -122,8 +123,8 @@ public final class PriceVerb {
         List<String> words = arguments.positionals();
         if (words.size() != 2) {
             throw CliFailure.usage(
-                    "expected a name and a value, such as `stoker price set H100 2.50`, found %d words; write * in quotes"
-                            .formatted(words.size()));
+                    "expected a name and a value, such as `stoker price set H100 2.50`, found %s; write * in quotes"
+.formatted(Plural.of(words.size(), "argument")));
         }
         List<Double> values =
                 Arrays.stream(words.getLast().split(",", -1)).map(PriceVerb::number).toList();

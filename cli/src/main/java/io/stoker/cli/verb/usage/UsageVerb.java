@@ -90,7 +90,7 @@ public final class UsageVerb extends NamedVerb {
         Reply<UsageReport> reply = Servers.client(arguments, session).usage(query);
         List<UsageReport.Item> rows = rows(reply, format).values();
         if (format.forPeople() && rows.isEmpty()) {
-            session.say("Nothing ran in this time.");
+            session.say("No jobs ran in this period.");
         } else {
             listing(by, format.forPeople()).print(session, format, reply.json(), rows);
         }
@@ -123,7 +123,7 @@ public final class UsageVerb extends NamedVerb {
                     "note: "
                             + cluster
                             + (report.total().knownCostDollars() == 0
-                                    ? "no price was set for this time, so its cost is unknown; `stoker price set` sets prices"
+                                    ? "no price was set for this period, so its cost is unknown; `stoker price set` sets prices"
                                     : String.format(
                                             Locale.ROOT,
                                             "%.3f GPU-hours had no price, so their cost is unknown; the rest cost $%.2f. `stoker price set` sets prices.",

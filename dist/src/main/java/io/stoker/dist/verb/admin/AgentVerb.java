@@ -98,7 +98,7 @@ public final class AgentVerb extends NamedVerb {
                 arguments
                         .text("--join")
                         .orElseThrow(() ->
-                                CliFailure.usage("--join-only: expected --join TOKEN beside it"));
+                                CliFailure.usage("--join-only: requires --join TOKEN"));
         AgentProcess.join(settings, token);
         session.out().println("joined; the certificate is in " + settings.dataDirectory());
         return ExitCode.OK;

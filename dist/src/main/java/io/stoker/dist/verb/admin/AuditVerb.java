@@ -12,6 +12,7 @@ import io.stoker.cli.core.Options;
 import io.stoker.cli.core.Session;
 import io.stoker.cli.core.Verb;
 import io.stoker.cli.output.Listing;
+import io.stoker.cli.output.Plural;
 import io.stoker.cli.verb.Servers;
 import io.stoker.client.Query;
 import io.stoker.server.access.AuditFiles;
@@ -88,9 +89,9 @@ public final class AuditVerb {
         if (!found.damage().isEmpty()) {
             throw new CliFailure(
                     ExitCode.FAILURE,
-                    "%s%n  %d lines before it are intact".formatted(found.damage(), found.lines()));
+                    "%s%n  %s intact before it".formatted(found.damage(), Plural.of(found.lines(), "line")));
         }
-        session.out().printf("%d lines, whole; the last is %s%n", found.lines(), found.last());
+        session.out().printf("%s, intact; the last is %s%n", Plural.of(found.lines(), "line"), found.last());
         return ExitCode.OK;
     }
 

@@ -6,6 +6,7 @@ import io.stoker.cli.core.ExitCode;
 import io.stoker.cli.core.NamedVerb;
 import io.stoker.cli.core.Options;
 import io.stoker.cli.core.Session;
+import io.stoker.cli.output.Plural;
 import io.stoker.cli.output.Spans;
 import io.stoker.cli.verb.Servers;
 import io.stoker.model.StateImage;
@@ -98,10 +99,10 @@ public final class BackupVerb extends NamedVerb {
             StateImage image = Objects.requireNonNull(checked.get());
             session.out()
                     .printf(
-                            "Saved %d jobs, %d nodes and %d queues, as of %s, in %s.%n",
-                            image.jobs().size(),
-                            image.nodes().size(),
-                            image.queues().size(),
+                            "Saved %s, %s and %s, as of %s, in %s.%n",
+                            Plural.of(image.jobs().size(), "job"),
+                            Plural.of(image.nodes().size(), "node"),
+                            Plural.of(image.queues().size(), "queue"),
                             time(image),
                             file);
             BackupParts.describe(image, Backup.unpack(file, Optional.empty()))
@@ -140,7 +141,7 @@ public final class BackupVerb extends NamedVerb {
             } catch (HistoryUnavailableException | IllegalArgumentException refused) {
                 throw new CliFailure(
                         ExitCode.FAILURE,
-                        refused.getMessage() + "; --history off saves the state alone");
+                        refused.getMessage() + "; --history off saves only the state");
             }
         }
     }

@@ -155,8 +155,8 @@ public final class CertsVerb {
             if (!Authority.isIn(directory)) {
                 throw new CliFailure(
                         ExitCode.NOT_FOUND,
-                        ("no certificates in %s: its controller speaks to this machine alone.%n"
-                                        + "  Start it where others reach it, such as `stoker controller --listen"
+                        ("no certificates in %s: its controller listens on loopback only.%n"
+                                        + "  Start it on a reachable address, such as `stoker controller --listen"
                                         + " 10.0.0.1`, or name its directory with --data-dir.")
                                 .formatted(data));
             }
@@ -203,7 +203,7 @@ public final class CertsVerb {
             Faces faces = Faces.read(Doorkeeper.authorityIn(data)).orElse(Faces.NONE);
             if (faces.agents().isEmpty()) {
                 throw CliFailure.usage(
-                        "no machine can join: this controller's agents' port speaks no TLS. Start it with `--listen ADDRESS`, such as --listen 10.0.0.1, or with `--tls on`, and try again");
+                        "no machine can join: this controller's agent port does not use TLS. Start it with `--listen ADDRESS`, such as --listen 10.0.0.1, or with `--tls on`, and try again");
             }
             String agents = arguments.text("--address").map(Part::address).orElse(faces.agents());
             Duration valid = valid(arguments);
@@ -258,7 +258,7 @@ public final class CertsVerb {
             if (!owner.equals("root") && System.getProperty("user.name", "").equals("root")) {
                 throw new CliFailure(
                         ExitCode.NOT_ALLOWED,
-                        "%s belongs to user %s, who could not read what root writes there.%n  Run the command as that user: sudo -u %s stoker certs ..."
+                        "%s belongs to user %s, who could not read files that root creates there.%n  Run the command as that user: sudo -u %s stoker certs ..."
                                 .formatted(directory, owner, owner));
             }
         }

@@ -7,6 +7,7 @@ import io.stoker.cli.core.NamedVerb;
 import io.stoker.cli.core.Options;
 import io.stoker.cli.core.Session;
 import io.stoker.cli.output.Listing;
+import io.stoker.cli.output.Plural;
 import io.stoker.cli.output.Spans;
 import io.stoker.raft.JournalReplay;
 import io.stoker.raft.api.JournalException;
@@ -58,12 +59,11 @@ public final class ReplayVerb extends NamedVerb {
     private static void print(JournalReplay replay, Session session) {
         String from =
                 replay.startedAfter() == 0
-                        ? "from the first one on"
-                        : "from the snapshot after command %d on".formatted(replay.startedAfter());
+                        ? "from the start"
+                        : "from the snapshot after command %d".formatted(replay.startedAfter());
         session.out()
                 .printf(
-                        "commands  %d in %d entries, %s; %d events%n",
-                        replay.commands(), replay.entries(), from, replay.events());
+                        "commands  %d in %s, %s; %s%n", replay.commands(), Plural.of(replay.entries(), "entry", "entries"), from, Plural.of(replay.events(), "event"));
         if (replay.commands() > 0) {
             long until = replay.state().lastAt();
             session.out()

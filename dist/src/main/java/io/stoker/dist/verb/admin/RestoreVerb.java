@@ -6,6 +6,7 @@ import io.stoker.cli.core.ExitCode;
 import io.stoker.cli.core.NamedVerb;
 import io.stoker.cli.core.Options;
 import io.stoker.cli.core.Session;
+import io.stoker.cli.output.Plural;
 import io.stoker.dist.logging.Logging;
 import io.stoker.model.StateImage;
 import io.stoker.raft.Backup;
@@ -61,12 +62,12 @@ public final class RestoreVerb extends NamedVerb {
             Backup.restore(image, data.resolve("journal"), System.currentTimeMillis());
             session.out()
                     .printf(
-                            "Restored %d jobs, %d nodes and %d queues, as of %s.%n%s%n"
+                            "Restored %s, %s and %s, as of %s.%n%s%n"
                                     + "Stop what is left of the old cluster, then start the first controller:%n"
                                     + "  stoker controller --data-dir %s%n",
-                            image.jobs().size(),
-                            image.nodes().size(),
-                            image.queues().size(),
+                            Plural.of(image.jobs().size(), "job"),
+                            Plural.of(image.nodes().size(), "node"),
+                            Plural.of(image.queues().size(), "queue"),
                             BackupVerb.time(image),
                             String.join("\n", BackupParts.describe(image, contents)),
                             data);

@@ -10,6 +10,7 @@ import io.stoker.cli.core.ExitCode;
 import io.stoker.cli.core.Options;
 import io.stoker.cli.core.Session;
 import io.stoker.cli.core.Verb;
+import io.stoker.cli.output.Plural;
 import io.stoker.cli.verb.Servers;
 import io.stoker.dist.assembly.ClusterPlan;
 import io.stoker.dist.assembly.ClusterProcess;
@@ -229,7 +230,7 @@ public record UpVerb(Kind kind) implements Verb {
         String farewell =
                 demo
                         ? "stopped; its data is deleted"
-                        : "stopped; `stoker " + name() + "` goes on where it was";
+                        : "stopped; `stoker " + name() + "` resumes from the saved state";
         int code = Lifetime.last(process.broken(), whole, farewell, session);
         return code == ExitCode.OK ? code : ExitCode.FAILURE;
     }
@@ -293,11 +294,10 @@ public record UpVerb(Kind kind) implements Verb {
         plan.demo()
                 .ifPresent(demo ->
                         out.println(
-                                "  simulated  %d nodes with %d %s GPUs each, three teams, %.0f more jobs a minute; prices are assumed"
+                                "  simulated  %s with %s each, three teams, %.0f more jobs a minute; prices are assumed"
                                         .formatted(
-                                                demo.nodes(),
-                                                demo.gpusPerNode(),
-                                                demo.gpuType(),
+                                                Plural.of(demo.nodes(), "node"),
+Plural.of(demo.gpusPerNode(), demo.gpuType() + " GPU"),
                                                 demo.milliJobsPerMinute() / 1_000.0)));
         if (plan.demo().filter(ClusterPlan.DemoPlan::real).isPresent()) {
             out.println("  real       " + RealWork.description());
@@ -309,13 +309,13 @@ public record UpVerb(Kind kind) implements Verb {
         if (kind == Kind.CONTROLLER) {
             out.println("  agents     " + process.agentsLine());
             out.println(
-                    "  one more   "
+                    "  add more   "
                             + (address.startsWith("https")
-                                    ? "`stoker certs join --controller` prints the line for it"
+                                    ? "`stoker certs join --controller` prints the command to add one"
                                     : "stoker controller --name NAME --join " + address));
         }
         out.println("  submit     stoker run --gpus 1" + server + " -- echo hello");
-        out.println("  look       stoker jobs" + server);
+        out.println("  list       stoker jobs" + server);
         out.println("  stop       Ctrl-C");
         out.flush();
     }

@@ -99,7 +99,7 @@ public final class HealthVerb extends NamedVerb {
                             all.expectedFailures());
             session.out()
                     .printf(
-                            "Warnings:  %d open; %d of %d came true; %d of %d failures had one (since %s)%n",
+                            "Warnings:  %d open; %d of %d followed by a failure; %d of %d failures predicted (since %s)%n",
                             score.openWarnings(),
                             score.hits(),
                             score.hits() + score.falseAlarms(),

@@ -9,6 +9,7 @@ import io.stoker.cli.core.OutputFormat;
 import io.stoker.cli.core.Session;
 import io.stoker.cli.output.Listing;
 import io.stoker.cli.output.Listing.Column;
+import io.stoker.cli.output.Plural;
 import io.stoker.simulator.edge.trace.TraceInput;
 import io.stoker.spec.json.Json;
 import java.io.IOException;
@@ -51,7 +52,7 @@ final class KernelLogScan {
                     .println(
                             scan.saved.skipped().isEmpty()
                                     ? "No GPU incident in this log."
-                                    : "This log could not be judged.");
+                                    : "This log could not be analysed.");
         } else {
             listing(scan.incidents.stream().map(Map.Entry::getKey).distinct().count() > 1)
                     .print(
@@ -62,8 +63,7 @@ final class KernelLogScan {
         }
         if (scan.leftOut > 0) {
             session.say(
-                    "%d incidents after the first %d are left out"
-                            .formatted(scan.leftOut, MAX_INCIDENTS));
+                    "%s omitted after the first %d".formatted(Plural.of(scan.leftOut, "incident"), MAX_INCIDENTS));
         }
         scan.saved.skipped().ifPresent(session::say);
         return items.isEmpty() && scan.saved.skipped().isPresent() ? ExitCode.FAILURE : ExitCode.OK;

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
+import io.stoker.cli.output.Plural;
 import java.io.BufferedInputStream;
 import java.io.EOFException;
 import java.io.IOException;
@@ -76,11 +77,11 @@ final class OperatorTimes {
                 event(json);
                 if (events >= maxEvents || threads.size() >= MAX_THREADS) {
                     notice =
-                            "only its first %d events count; profile fewer steps".formatted(events);
+                            "only its first %d events are used; profile fewer steps".formatted(events);
                 }
             }
         } catch (JsonProcessingException | EOFException cut) {
-            notice = "it is cut off or damaged after %d events, which count".formatted(events);
+            notice = "it is truncated or damaged after %s; the rest is ignored".formatted(Plural.of(events, "event"));
         }
         if (events == 0) {
             throw new IOException(

@@ -9,6 +9,7 @@ import io.stoker.cli.core.NamedVerb;
 import io.stoker.cli.core.Options;
 import io.stoker.cli.core.Session;
 import io.stoker.cli.output.Listing;
+import io.stoker.cli.output.Plural;
 import io.stoker.cli.verb.Servers;
 import io.stoker.client.RecordJson;
 import io.stoker.client.Reply;
@@ -168,7 +169,7 @@ public final class ProfileVerb extends NamedVerb {
                         one.phase(),
                         one.name().replaceAll("\\p{Cntrl}", " ")));
         if (all > operators.size()) {
-            session.say("%d more operators; --top shows more.".formatted(all - operators.size()));
+            session.say(Plural.of(all - operators.size(), "more operator") + "; --top shows more.");
         }
     }
 

@@ -6,6 +6,7 @@ import io.stoker.chaos.edge.PlantedBug;
 import io.stoker.chaos.edge.Tally;
 import io.stoker.cli.core.OutputFormat;
 import io.stoker.cli.core.Session;
+import io.stoker.cli.output.Plural;
 import io.stoker.spec.json.JsonReader;
 import io.stoker.spec.json.JsonWriter;
 import java.util.List;
@@ -25,7 +26,7 @@ record ChaosReport(Tally tally, List<BugBank.Found> bank) {
         tally.violations()
                 .forEach((seed, verdict) ->
                         session.say(
-                                "%s%s (again: stoker chaos --seed %d)"
+                                "%s%s (reproduce: stoker chaos --seed %d)"
                                         .formatted(
                                                 session.errInk().red("violation: "),
                                                 verdict.violation().orElse(""),
@@ -37,22 +38,21 @@ record ChaosReport(Tally tally, List<BugBank.Found> bank) {
             session.out()
                     .printf(
                             Locale.ROOT,
-                            "%d trials with %d faults and requests: %d violations%n%.1f trials per CPU second, digest %s%n",
-                            tally.seeds(),
-                            tally.steps(),
-                            tally.violations().size(),
+                            "%s with %d faults and requests: %s%n%.1f trials per CPU second, digest %s%n",
+                            Plural.of(tally.seeds(), "trial"),
+tally.steps(),
+Plural.of(tally.violations().size(), "violation"),
                             tally.seedsPerCpuSecond(),
                             tally.digest());
             session.out()
                     .printf(
-                            "%d of %d kinds of commands made%n",
+                            "%d of %d command types exercised%n",
                             tally.commands().size(), CommandKinds.known().size());
         }
         for (BugBank.Found one : bank) {
             session.out()
                     .printf(
-                            "%-9s after %3d trials: %s%n",
-                            one.found() ? "found" : "NOT FOUND", one.seeds(), one.bug().text());
+                            "%-9s after %10s: %s%n", one.found() ? "found" : "NOT FOUND", Plural.of(one.seeds(), "trial"), one.bug().text());
         }
         if (!bank.isEmpty()) {
             session.out().printf("%d of %d planted bugs found%n", found(), bank.size());

@@ -19,6 +19,7 @@ import io.stoker.cli.core.Options;
 import io.stoker.cli.core.OutputFormat;
 import io.stoker.cli.core.Session;
 import io.stoker.cli.output.Listing;
+import io.stoker.cli.output.Plural;
 import io.stoker.kubernetes.trial.PodTrial;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
@@ -74,22 +75,22 @@ public final class ChaosVerb extends NamedVerb {
     @Override
     public int run(Arguments arguments, Session session) {
         if (arguments.has("--seed") && (arguments.has("--seeds") || arguments.has("--bug-bank"))) {
-            throw CliFailure.usage("--seed: expected neither --seeds nor --bug-bank beside it");
+            throw CliFailure.usage("--seed: cannot be combined with --seeds or --bug-bank");
         }
         boolean pods = arguments.has("--kubernetes");
         if (pods && arguments.has("--bug-bank")) {
-            throw CliFailure.usage("--kubernetes: expected no --bug-bank beside it");
+            throw CliFailure.usage("--kubernetes: cannot be combined with --bug-bank");
         }
         boolean trace = arguments.has("--trace");
         if (trace && (pods || !arguments.has("--seed") && !arguments.has("--script"))) {
             throw CliFailure.usage(
-                    "--trace: expected --seed or --script beside it, and no --kubernetes");
+                    "--trace: requires --seed or --script, and cannot be combined with --kubernetes");
         }
         var features = new FeatureReplay(session);
         if (arguments.has("--script")) {
             if (Stream.of("--seed", "--seeds", "--bug-bank", "--kubernetes", "-o")
                     .anyMatch(arguments::has)) {
-                throw CliFailure.usage("--script: expected no other option than --trace beside it");
+                throw CliFailure.usage("--script: can be combined only with --trace");
             }
             return features.run(
                     FeatureReplay.read(Path.of(arguments.text("--script").orElseThrow())), trace);
@@ -153,7 +154,7 @@ public final class ChaosVerb extends NamedVerb {
     private static int pods(long first, long last, Arguments arguments, Session session) {
         if (arguments.has("-o")) {
             throw CliFailure.usage(
-                    "--kubernetes: expected no --output beside it; it prints a line for each violation");
+                    "--kubernetes: cannot be combined with --output; it prints a line for each violation");
         }
         long binds = 0;
         long violations = 0;
@@ -167,8 +168,7 @@ public final class ChaosVerb extends NamedVerb {
         }
         session.out()
                 .printf(
-                        "%d trials, %d pods bound, %d violations%n",
-                        last - first + 1, binds, violations);
+                        "%s, %s bound, %s%n", Plural.of(last - first + 1, "trial"), Plural.of(binds, "pod"), Plural.of(violations, "violation"));
         return violations == 0 ? ExitCode.OK : ExitCode.FAILURE;
     }
 
@@ -201,10 +201,7 @@ public final class ChaosVerb extends NamedVerb {
         if (verdict.violation().isEmpty()) {
             session.out()
                     .printf(
-                            "trial %d: %d controllers, %d nodes, %d journal entries, no violation; state %s%n",
-                            seed,
-                            trial.controllers(),
-                            trial.nodes(),
+                            "trial %d: %s, %s, %d journal entries, no violation; state %s%n", seed, Plural.of(trial.controllers(), "controller"), Plural.of(trial.nodes(), "node"),
                             verdict.entries(),
                             verdict.digest());
             return ExitCode.OK;
@@ -223,12 +220,11 @@ public final class ChaosVerb extends NamedVerb {
                         });
         session.out()
                 .printf(
-                        "%d controllers, %d nodes. It takes:%n",
-                        trial.controllers(), trial.nodes());
+                        "%s, %s. Minimal steps:%n", Plural.of(trial.controllers(), "controller"), Plural.of(trial.nodes(), "node"));
         for (Happening happening : least.happenings()) {
             session.out().println(happening.told());
         }
-        session.out().println("What happened last:");
+        session.out().println("Last events:");
         lines.forEach(session.out()::println);
         session.out().println(session.ink().red(again.violation().orElse("")));
         return ExitCode.FAILURE;

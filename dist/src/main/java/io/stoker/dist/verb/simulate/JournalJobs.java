@@ -47,7 +47,7 @@ final class JournalJobs implements JournalReplay.Watcher {
         JournalReplay.of(directory, jobs);
         jobs.live.forEach((id, job) -> {
             if (job.spec.array().isEmpty()) {
-                jobs.leaveOut(id, "expected a job that has ended, found one that waits or runs");
+                jobs.leaveOut(id, "expected a job that has ended, found a pending or running one");
             }
         });
         long first = jobs.rows.stream().mapToLong(PlainRow::submitMillis).min().orElse(0);

@@ -1,6 +1,7 @@
 package io.stoker.dist.verb.simulate;
 
 import io.stoker.cli.core.Session;
+import io.stoker.cli.output.Plural;
 import io.stoker.simulator.edge.learn.Trainer;
 import io.stoker.simulator.learn.Training;
 import java.nio.file.Path;
@@ -65,7 +66,7 @@ final class LearningCurve implements Trainer.Listener {
         showProgress("");
         print(
                 "%n%-48s  %8.0f s",
-                "order=learned after " + best.episodes() + " episodes", best.jctSeconds());
+                "order=learned after " + Plural.of(best.episodes(), "episode"), best.jctSeconds());
         for (Training.Baseline each : baselines) {
             print(
                     "%-48s  %8.0f s  learned: %+.1f %%",
@@ -75,7 +76,7 @@ final class LearningCurve implements Trainer.Listener {
         }
         print("%nwrote %s, checksum %s, in %.0f s", out, best.weights().checksum(), seconds());
         if (interruption.asked()) {
-            session.say("note: interrupted: these are the best weights until then");
+            session.say("note: interrupted: these are the best weights so far");
         } else if (best.episodes() == 0) {
             session.say(
                     "note: training found nothing better than the untrained network, which was written; try more --episodes or more jobs");

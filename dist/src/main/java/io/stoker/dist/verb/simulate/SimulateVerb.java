@@ -243,7 +243,7 @@ public final class SimulateVerb extends NamedVerb {
                     }
                 });
         if (result.horizonReached()) {
-            session.say("note: the horizon ended the run with work left");
+            session.say("note: the run reached its horizon with jobs unfinished");
         }
         result.notices().forEach(notice -> session.say("note: " + notice));
         for (String violation : result.measures().violations()) {

@@ -46,12 +46,12 @@ record TraceArgument(String name, TraceSource source, int gpusPerNode, String gp
         Options.text(
                 spec,
                 "N",
-                "GPUs of a node, for traces that count GPUs alone (default 8).",
+                "GPUs per node, for traces that give only a GPU count (default 8).",
                 "--gpus-per-node");
         Options.text(
                 spec,
                 "TYPE",
-                "Whose run times to take, for traces that have them by GPU type (default V100).",
+                "GPU type whose run times are used, for traces that have several (default V100).",
                 "--gpu-type");
     }
 

@@ -9,6 +9,7 @@ import io.stoker.cli.core.ExitCode;
 import io.stoker.cli.core.NamedVerb;
 import io.stoker.cli.core.Options;
 import io.stoker.cli.core.Session;
+import io.stoker.cli.output.Plural;
 import io.stoker.cli.output.Table;
 import io.stoker.simulator.edge.experiment.Experiment;
 import io.stoker.simulator.edge.experiment.Experiments;
@@ -50,7 +51,7 @@ final class TraceFit extends NamedVerb {
         List<PlainRow> jobs = read.rows().stream().filter(job -> job.totalMilli() > 0).toList();
         if (jobs.isEmpty()) {
             throw CliFailure.usage(
-                    "%s: expected jobs that want GPUs, found none".formatted(trace.name()));
+                    "%s: expected jobs that request GPUs, found none".formatted(trace.name()));
         }
         TraceProfile profile = TraceProfile.of(jobs, read.originAt());
         FittedWorkload fitted;
@@ -64,8 +65,7 @@ final class TraceFit extends NamedVerb {
         read.notices().forEach(notice -> session.say("note: " + notice));
         if (jobs.size() < read.rows().size()) {
             session.say(
-                    "note: %d jobs without a GPU are not fitted"
-                            .formatted(read.rows().size() - jobs.size()));
+                    "note: the fit ignores %s without a GPU".formatted(Plural.of(read.rows().size() - jobs.size(), "job")));
         }
         compare(jobs, yaml, session);
         return ExitCode.OK;
@@ -95,6 +95,6 @@ final class TraceFit extends NamedVerb {
         }
         table.print(session.err(), session.errInk(), 0);
         session.say(
-                "Distance: the most by which the shares of jobs up to any value differ (Kolmogorov-Smirnov).");
+                "Distance: the maximum difference between the cumulative distributions (Kolmogorov-Smirnov).");
     }
 }

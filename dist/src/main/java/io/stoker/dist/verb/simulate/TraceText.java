@@ -4,6 +4,7 @@ import static io.stoker.cli.output.Table.Heading.left;
 import static io.stoker.cli.output.Table.Heading.right;
 
 import io.stoker.cli.core.Session;
+import io.stoker.cli.output.Plural;
 import io.stoker.cli.output.Spans;
 import io.stoker.cli.output.Table;
 import io.stoker.simulator.edge.trace.BrokenRow;
@@ -35,35 +36,34 @@ final class TraceText {
     void print(String name, String format, TraceProfile profile, List<BrokenRow> broken) {
         session.out()
                 .printf(
-                        "%s  %s, %d jobs, %s%n%n",
-                        session.ink().bold(name), format, profile.jobs(), dates(profile));
+                        "%s  %s, %s, %s%n%n", session.ink().bold(name), format, Plural.of(profile.jobs(), "job"), dates(profile));
         Table numbers =
                 new Table(
                         List.of(
                                 left(""),
                                 right("MEAN"),
-                                right("HALF"),
+                                right("MEDIAN"),
                                 right("90%"),
                                 right("99%")));
-        numbers.row(row("GPUs of a job", profile.gpus(), SimulateVerb::number));
+        numbers.row(row("GPUs per job", profile.gpus(), SimulateVerb::number));
         numbers.row(row("run time", profile.runSeconds(), TraceText::span));
         numbers.row(row("time between jobs", profile.gapSeconds(), TraceText::span));
         numbers.print(session.out(), session.ink(), 0);
         String first = profile.pattern().firstDay();
         session.out()
                 .printf(
-                        "%nGPUs wanted        %s on average, %s at most, if every job could start at once%n",
+                        "%nGPUs requested     %s on average, %s at peak, if every job could start at once%n",
                         profile.spanSeconds() == 0 ? "-" : number(profile.offeredGpus()),
                         number(profile.demand().peakGpus()));
         session.out()
                 .printf(
-                        "jobs by hour       %s  from %s on%n",
+                        "jobs by hour       %s  from %s%n",
                         bars(profile.pattern().hours()),
-                        first.isEmpty() ? "the trace's time 0" : "midnight, UTC,");
+                        first.isEmpty() ? "the trace's time 0" : "midnight UTC");
         session.out()
                 .printf(
-                        "jobs by day        %s  from %s on%n%n",
-                        bars(profile.pattern().days()), first.isEmpty() ? "the first" : first);
+                        "jobs by day        %s  from %s%n%n",
+                        bars(profile.pattern().days()), first.isEmpty() ? "the first day" : first);
         groups("GPUS", profile.sizes());
         session.out().println();
         groups("USER", profile.users());
@@ -88,7 +88,7 @@ final class TraceText {
                                 right("JOBS"),
                                 right("GPU-HOURS"),
                                 right("SHARE"),
-                                right("HALF RUN"),
+                                right("MEDIAN RUN"),
                                 right("99% RUN")));
         double least =
                 all.stream()
@@ -111,7 +111,7 @@ final class TraceText {
         }
         table.print(session.out(), session.ink(), 0);
         if (all.size() > MOST_GROUPS) {
-            session.out().printf("and %d smaller ones%n", all.size() - MOST_GROUPS);
+            session.out().printf("and %d more with less usage%n", all.size() - MOST_GROUPS);
         }
     }
 
@@ -131,7 +131,7 @@ final class TraceText {
                                     reason.example().message()));
         }
         if (reasons.size() > MOST_REASONS) {
-            session.say("        and %d more reasons".formatted(reasons.size() - MOST_REASONS));
+            session.say("        and " + Plural.of(reasons.size() - MOST_REASONS, "more reason"));
         }
     }
 
@@ -145,19 +145,19 @@ final class TraceText {
                         List.of(
                                 left(""),
                                 right("MEAN"),
-                                right("HALF"),
+                                right("MEDIAN"),
                                 right("90%"),
                                 right("99%")));
-        numbers.row(row("requests a second", Distribution.of(perSecond), TraceText::number));
+        numbers.row(row("requests per second", Distribution.of(perSecond), TraceText::number));
         requests.promptTokens()
                 .ifPresent(tokens ->
-                        numbers.row(row("tokens of a prompt", tokens, TraceText::number)));
+                        numbers.row(row("tokens per prompt", tokens, TraceText::number)));
         requests.answerTokens()
                 .ifPresent(tokens ->
-                        numbers.row(row("tokens of an answer", tokens, TraceText::number)));
+                        numbers.row(row("tokens per response", tokens, TraceText::number)));
         numbers.print(session.out(), session.ink(), 0);
         session.say(
-                "Requests to a service are no jobs: an experiment takes them as a service's load.");
+                "This trace has requests, not jobs; an experiment uses it as a service's load.");
         new TraceText(session)
                 .leftOut((int) Math.min(requests.requests(), 1e9), requests.broken(), "in line");
     }

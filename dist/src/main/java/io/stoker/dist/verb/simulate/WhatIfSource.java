@@ -47,7 +47,7 @@ record WhatIfSource(Outset outset, String load) {
         if (arguments.has("--since")) {
             if (data.isEmpty() || arguments.has("--load")) {
                 throw CliFailure.usage(
-                        "--since goes on with the jobs of a journal: name its --data-dir, and no --load");
+                        "--since replays the jobs of a journal: it requires --data-dir and cannot be combined with --load");
             }
             return since(data.get(), span(arguments, "--since").orElse(DAY_MILLIS));
         }

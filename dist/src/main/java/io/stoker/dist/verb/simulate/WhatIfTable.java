@@ -160,18 +160,18 @@ record WhatIfTable(WhatIfSource source, List<Long> jobs, Outlook asItIs, List<Ou
         String from = Spans.time(Instant.ofEpochMilli(now), Instant.now(), ZoneId.systemDefault());
         List<String> notes = new ArrayList<>();
         notes.add(
-                "simulated: a copy of the state of %s, run ahead by the scheduler itself, %s"
+                "simulated: the scheduler ran on a copy of the state at %s, %s"
                         .formatted(
                                 from,
-                                asItIs.runs() == 1 ? "once each" : asItIs.runs() + " times each"));
+                                asItIs.runs() == 1 ? "once per column" : asItIs.runs() + " times per column"));
         notes.add(basis());
-        notes.add("jobs to come: " + source.load());
+        notes.add("future jobs: " + source.load());
         if (changed.stream().anyMatch(each -> !byChance(each).isEmpty())) {
             notes.add("~ this difference may be due to chance: other seeds could reverse it");
         }
         if (asItIs.cutShort() || changed.stream().anyMatch(Outlook::cutShort)) {
             notes.add(
-                    "note: a run took too many steps and was ended early; what came later is missing");
+                    "note: a run reached the step limit and ended early, so its results are partial");
         }
         return notes;
     }

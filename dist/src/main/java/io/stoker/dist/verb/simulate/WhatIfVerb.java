@@ -51,12 +51,12 @@ public final class WhatIfVerb extends NamedVerb {
                 "--set");
         Options.text(spec, "N", "Number of nodes to add.", "--add-nodes");
         Options.text(
-                spec, "N", "GPUs of each new node (default: like one that is there).", "--gpus");
+                spec, "N", "GPUs per new node (default: as on an existing node).", "--gpus");
         Options.text(spec, "NAME", "GPU type of the new nodes, such as H100.", "--type");
         Options.texts(
                 spec,
                 "NODE",
-                "A node is lost for good; also rack:NAME, block:NAME, row:NAME.",
+                "Remove a node permanently; also rack:NAME, block:NAME, row:NAME.",
                 "--lose-node");
         Options.texts(spec, "QUEUE=GPUS", "Another quota.", "--quota");
         Options.texts(spec, "TYPE=DOLLARS", "Another price of a GPU-hour.", "--price");
@@ -86,7 +86,7 @@ public final class WhatIfVerb extends NamedVerb {
                 "How machines behave in every column, with the keys of experiments, such as startup=20s.",
                 "--world");
         Options.text(
-                spec, "DIR", "Ask a stopped controller's data directory, or a copy.", "--data-dir");
+                spec, "DIR", "Read a stopped controller's data directory, or a copy.", "--data-dir");
         Options.text(
                 spec,
                 "TIME",

@@ -69,7 +69,7 @@ public final class CompatVerb {
             }
             if (arguments.command().isEmpty()) {
                 throw CliFailure.usage(
-                        "expected --install DIR, or a command behind --, such as `stoker compat slurm -- squeue`");
+                        "expected --install DIR, or a command after --, such as `stoker compat slurm -- squeue`");
             }
             return new SlurmProgram(arguments, session).run(arguments.command());
         }

@@ -240,7 +240,7 @@ class SeveralClustersIT {
         Shell.Ran free =
                 ok("submit --cluster any --gpus 4 --time 1h --name takes-west -- sleep 600");
         assertThat(free.err())
-                .contains("Chose cluster west: the job would start now.", "cluster east refuses: ");
+                .contains("Chose cluster west: the job would start now.", "cluster east refused the request: ");
         assertThat(free.out()).contains("on cluster west.", "-f --cluster west");
         assertThat(holders("takes-west")).containsExactly("west");
         TestWaits.await()
@@ -288,7 +288,7 @@ class SeveralClustersIT {
         Shell.Ran lost = run("submit --cluster any --name lost-always -- true");
 
         assertThat(lost.code()).isEqualTo(ExitCode.UNREACHABLE);
-        assertThat(lost.err()).contains("cluster east may have the job");
+        assertThat(lost.err()).contains("cluster east may have accepted the job");
         assertThat(west.requests).noneMatch(LossyProxy::isSubmission);
         Matcher advice =
                 Pattern.compile("`(--cluster east --idempotency-key \\w+)`").matcher(lost.err());
@@ -321,7 +321,7 @@ class SeveralClustersIT {
         ok("clusters add east " + east.url() + " --token-file - --default");
 
         assertThat(ok("submit --cluster any --name only-viewer -- true").err())
-                .contains("cluster east refuses");
+                .contains("cluster east refused the request");
         assertThat(holders("only-viewer")).containsExactly("west");
     }
 

@@ -67,7 +67,7 @@ class OperatorTimesTest {
             if (length < firstEvent) {
                 assertThatThrownBy(() -> read(cut, 100)).hasMessageContaining("found no operator");
             } else {
-                assertThat(read(cut, 100).notice()).contains("cut off");
+                assertThat(read(cut, 100).notice()).contains("truncated");
             }
         }
     }
