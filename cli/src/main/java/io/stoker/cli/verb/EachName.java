@@ -28,8 +28,9 @@ public final class EachName {
             if (failure.exitCode() == ExitCode.UNREACHABLE) {
                 throw failure;
             }
-            session.say(
-                    session.errInk().red("error: ") + kind + " " + name + ": " + failure.words());
+            String subject = kind + " " + name;
+            String prefix = failure.words().startsWith(subject + " ") ? "" : subject + ": ";
+            session.say(session.errInk().red("error: ") + prefix + failure.words());
             exitCode = failure.exitCode();
         }
         return exitCode;
