@@ -92,6 +92,7 @@ class HelpTest {
                             echo "${COMPREPLY[@]}"
                         }
                         ask su; ask jobs --qu; ask queue create --quo; ask logs 1
+                        ask tokens --js; ask pool se; ask gpu l; ask job li; ask job list --qu; ask job 1
                         """
                                 .formatted(file));
 
@@ -103,7 +104,7 @@ class HelpTest {
                         java.nio.charset.StandardCharsets.UTF_8);
 
         assertThat(bash.waitFor(10, TimeUnit.SECONDS)).isTrue();
-        assertThat(said).isEqualTo("submit\n--queue\n--quota\n12 13\n");
+        assertThat(said).isEqualTo("submit\n--queue\n--quota\n12 13\n--json\nset\nlist\nlist\n--queue\n12 13\n");
     }
 
     @Test
@@ -113,7 +114,8 @@ class HelpTest {
                 .contains("_picocli_stoker_submit");
         assertThat(new Shell(folder).run("completion", "fish").out())
                 .contains("-a submit")
-                .contains("-l queue");
+                .contains("-l queue")
+                .contains("from pool' -a set");
         assertThat(new Shell(folder).run("completion", "fihs").err())
                 .contains("did you mean fish?");
     }

@@ -1,5 +1,6 @@
 package io.stoker.cli.verb.tool;
 
+import io.stoker.cli.core.Alias;
 import io.stoker.cli.core.Arguments;
 import io.stoker.cli.core.CliFailure;
 import io.stoker.cli.core.CommandTree;
@@ -11,6 +12,7 @@ import io.stoker.cli.core.Verb;
 import io.stoker.spec.document.Suggestions;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Supplier;
 import picocli.AutoComplete;
 import picocli.CommandLine;
@@ -67,6 +69,7 @@ public final class CompletionVerb extends NamedVerb {
         Options.flag(root, "Show help.", "--help");
         Options.flag(root, "Show the version.", "--version");
         addVerbs(root, verbs.get());
+        Alias.ALL.forEach(alias -> addAlias(root, alias));
         return AutoComplete.bash("stoker", new CommandLine(root))
                 + """
 
@@ -81,7 +84,8 @@ public final class CompletionVerb extends NamedVerb {
                         *) return 0 ;;
                     esac
                     list="$(timeout 1 "${COMP_WORDS[0]}" "${list[@]}" -o name 2>/dev/null | sed "s,^$kind/,,")"
-                    COMPREPLY=()
+                    # Keep `list` and `show` once the user has begun to type them.
+                    [[ $COMP_CWORD -eq 2 && $current == [a-z]* && ${COMP_WORDS[1]} == "$kind" ]] || COMPREPLY=()
                     while IFS= read -r kind; do
                         [[ -n $kind && $kind == "$current"* ]] && COMPREPLY+=("$kind")
                     done <<<"$list"
@@ -98,6 +102,30 @@ public final class CompletionVerb extends NamedVerb {
             addVerbs(spec, verb.verbs());
             parent.addSubcommand(verb.name(), spec);
         }
+    }
+
+    /// An alias completes the options of its target. Its noun may be no verb, as in `gpu list`.
+    private void addAlias(CommandSpec root, Alias alias) {
+        CommandSpec parent = root;
+        if (alias.words().size() > 1) {
+            String noun = alias.words().getFirst();
+            if (!root.subcommands().containsKey(noun)) {
+                root.addSubcommand(noun, CommandSpec.create());
+            }
+            parent = root.subcommands().get(noun).getCommandSpec();
+        }
+        String name = alias.words().getLast();
+        parent.addSubcommand(name, CommandTree.spec(target(alias), alias.words()).name(name));
+    }
+
+    /// The last word of a target may be a parameter, as in `controllers remove`.
+    private Verb target(Alias alias) {
+        Verb verb = named(verbs.get(), alias.target().getFirst()).orElseThrow();
+        return named(verb.verbs(), alias.target().getLast()).orElse(verb);
+    }
+
+    private static Optional<Verb> named(List<Verb> level, String name) {
+        return level.stream().filter(verb -> verb.name().equals(name)).findFirst();
     }
 
     /// Zsh runs the same script. From a file in `fpath`, its first call must also complete.
@@ -129,6 +157,7 @@ public final class CompletionVerb extends NamedVerb {
                 }
             }
         }
+        lines.append(fishAliases());
         String jobs = "(stoker jobs -a --limit 200 -o name 2>/dev/null | string replace job/ \"\")";
         String nodes = "(stoker nodes -o name 2>/dev/null | string replace node/ \"\")";
         String seen = "complete -c stoker -f -n '__fish_seen_subcommand_from ";
@@ -142,6 +171,20 @@ public final class CompletionVerb extends NamedVerb {
                 .append("' -a '")
                 .append(nodes)
                 .append("'\n");
+        return lines.toString();
+    }
+
+    private static String fishAliases() {
+        StringBuilder lines = new StringBuilder();
+        for (Alias alias : Alias.ALL) {
+            String condition =
+                    alias.words().size() == 1
+                            ? "__fish_use_subcommand"
+                            : "'__fish_seen_subcommand_from " + alias.words().getFirst() + "'";
+            lines.append(
+                    "complete -c stoker -n %s -a %s -d '%s'\n"
+                            .formatted(condition, alias.words().getLast(), alias.meaning()));
+        }
         return lines.toString();
     }
 
