@@ -14,6 +14,8 @@ import io.stoker.cli.core.NamedVerb;
 import io.stoker.cli.core.Options;
 import io.stoker.cli.core.Session;
 import io.stoker.cli.output.Cells;
+import io.stoker.cli.output.EventFilter;
+import io.stoker.cli.output.Plural;
 import io.stoker.cli.output.Spans;
 import io.stoker.cli.output.Table;
 import io.stoker.cli.verb.Servers;
@@ -74,7 +76,8 @@ public final class JobVerb extends NamedVerb {
                     printer.workers(Cells.items(status.workers()));
                     printer.attempts(Cells.items(status.attempts()));
                     printer.checkpoints(Cells.items(status.checkpoints()));
-                    printer.events(jobs.events(id, Query.NONE.with("limit", 1_000)).values());
+                    Query newest = Query.NONE.with("limit", 1_000);
+                    printer.events(EventFilter.visible(jobs.events(id, newest).values()));
                 });
         return ExitCode.OK;
     }
@@ -142,10 +145,10 @@ public final class JobVerb extends NamedVerb {
             if (rules == null) {
                 return "";
             }
-            return "%s%s, elastic %s to %s by %s, %s s between changes"
+            return "%s%s, elastic %s to %s in steps of %s, %s s between changes"
                     .formatted(
-                            now == 0 ? "not running" : now + " workers",
-                            rules.wanted() == null ? "" : " (" + rules.wanted() + " wanted)",
+                            now == 0 ? "not running" : Plural.of(now, "worker"),
+                            rules.wanted() == null ? "" : " (" + rules.wanted() + " requested)",
                             rules.min(),
                             rules.max(),
                             rules.step(),
@@ -210,7 +213,7 @@ public final class JobVerb extends NamedVerb {
                                 "  %s  started %s  %s%s%n",
                                 attempt.number(),
                                 Cells.time(attempt.startedAt()),
-                                Objects.toString(attempt.cause(), "lives"),
+                                Objects.toString(attempt.cause(), "running"),
                                 attempt.message().isEmpty() ? "" : ": " + attempt.message());
             }
         }
