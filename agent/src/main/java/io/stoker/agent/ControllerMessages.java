@@ -53,7 +53,9 @@ final class ControllerMessages implements Link.Hearer {
         try {
             Wire.decode(message).ifPresent(input -> core.accept(input, stream));
         } catch (MalformedException malformed) {
-            LOG.error("ignored an invalid instruction from the controller: {}", malformed.getMessage());
+            LOG.error(
+                    "ignored an invalid instruction from the controller: {}",
+                    malformed.getMessage());
         }
     }
 

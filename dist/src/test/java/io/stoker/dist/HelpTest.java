@@ -104,7 +104,9 @@ class HelpTest {
                         java.nio.charset.StandardCharsets.UTF_8);
 
         assertThat(bash.waitFor(10, TimeUnit.SECONDS)).isTrue();
-        assertThat(said).isEqualTo("submit\n--queue\n--quota\n12 13\n--json\nset\nlist\nlist\n--queue\n12 13\n");
+        assertThat(said)
+                .isEqualTo(
+                        "submit\n--queue\n--quota\n12 13\n--json\nset\nlist\nlist\n--queue\n12 13\n");
     }
 
     @Test

@@ -97,8 +97,8 @@ final class Call {
                                     ? Buffer.buffer(chunk.getBytes())
                                     : body.appendBuffer(chunk);
                 }));
-        request.exceptionHandler(_ ->
-                fail(new GatewayError(400, "bad_request", "the body is not valid HTTP")));
+        request.exceptionHandler(
+                _ -> fail(new GatewayError(400, "bad_request", "the body is not valid HTTP")));
         request.endHandler(_ -> guarded(() -> then.accept(body.getBytes())));
         request.resume();
     }

@@ -36,8 +36,7 @@ public record CheckpointRules(
                     "checkpoint.restart: expected 0 or more ms, found " + restartMillis);
         }
         if (!resumes && (onNotice || everyMillis > 0)) {
-            throw new IllegalArgumentException(
-                    "checkpoint: onNotice and every need resumes");
+            throw new IllegalArgumentException("checkpoint: onNotice and every need resumes");
         }
     }
 

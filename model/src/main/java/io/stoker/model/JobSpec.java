@@ -150,7 +150,8 @@ public record JobSpec(
             }
             if (elastic.active()) {
                 throw new IllegalArgumentException(
-                        "elastic: cannot be combined with roles, found %d of them".formatted(roles.size()));
+                        "elastic: cannot be combined with roles, found %d of them"
+                                .formatted(roles.size()));
             }
         }
         if (elastic.active()

@@ -28,8 +28,7 @@ public record TimeRules(
         requireNotNegative("time.expected", expectedMillis);
         if (admission != Admission.NONE && deadlineAt == 0) {
             throw new IllegalArgumentException(
-                    "time.deadline.admission: needs a deadline, found "
-                            + admission.word());
+                    "time.deadline.admission: needs a deadline, found " + admission.word());
         }
         if (waitFor != WaitFor.NONE
                 && (deadlineAt == 0 || limitMillis == 0 && expectedMillis == 0)) {
@@ -39,8 +38,7 @@ public record TimeRules(
         }
         if (admission.wantsPromise() && limitMillis == 0) {
             throw new IllegalArgumentException(
-                    "time.limit: required with a deadline that is %s"
-                            .formatted(admission.word()));
+                    "time.limit: required with a deadline that is %s".formatted(admission.word()));
         }
     }
 

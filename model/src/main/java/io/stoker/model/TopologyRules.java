@@ -53,8 +53,7 @@ public record TopologyRules(
                     "topology.preferredFor: expected 0 or more ms, found " + preferredForMillis);
         }
         if (preferredForMillis > 0 && preferred.isEmpty()) {
-            throw new IllegalArgumentException(
-                    "topology.preferredFor: needs topology.preferred");
+            throw new IllegalArgumentException("topology.preferredFor: needs topology.preferred");
         }
         if (preferredForMillis > 0
                 && segmentWorkers > 0

@@ -174,7 +174,8 @@ public final class Membership {
             }
             requireGone(former.get(), formerSeat);
             requireTurn(itsTurn);
-            LOG.info("Controller {} joins again; its former membership is removed", newcomer.name());
+            LOG.info(
+                    "Controller {} joins again; its former membership is removed", newcomer.name());
             changes.make(with(members, former.get(), Optional.empty()));
             members = peers();
         }

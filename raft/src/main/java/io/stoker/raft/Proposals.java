@@ -22,8 +22,7 @@ final class Proposals {
     /// How long a batch waits for the log to tell. A new leader is found in less.
     private static final long UNTOLD_MILLIS = 3_000;
 
-    private static final String LOST =
-            "the journal lost its leader before the entry was confirmed";
+    private static final String LOST = "the journal lost its leader before the entry was confirmed";
 
     private final ClientId client = ClientId.randomId();
     private final AtomicLong nextCall = new AtomicLong(1);

@@ -187,7 +187,8 @@ public final class Credentials {
     /// {@return who this process is}
     public Holder holder() {
         return Holder.of(certificate())
-                .orElseThrow(() -> new IllegalStateException("its own certificate has no holder name"));
+                .orElseThrow(
+                        () -> new IllegalStateException("its own certificate has no holder name"));
     }
 
     /// {@return whom this process believes now}

@@ -75,8 +75,7 @@ public record JoinToken(
     public static JoinToken parse(String word) {
         String text = word.strip();
         if (!text.startsWith(START) || text.length() > MOST_CHARACTERS) {
-            throw new IllegalArgumentException(
-                    "expected a join token, which begins with " + START);
+            throw new IllegalArgumentException("expected a join token, which begins with " + START);
         }
         return decode(text.substring(START.length()))
                 .orElseThrow(() ->

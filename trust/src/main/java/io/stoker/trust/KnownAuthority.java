@@ -32,7 +32,8 @@ public final class KnownAuthority implements X509TrustManager {
             }
         }
         throw new UntrustedException(
-                Refusal.FOREIGN, "the server at that address is not a controller of the token's cluster");
+                Refusal.FOREIGN,
+                "the server at that address is not a controller of the token's cluster");
     }
 
     private boolean known(X509Certificate authority) throws CertificateException {

@@ -37,7 +37,8 @@ final class PeerTrust extends X509ExtendedTrustManager {
     private void check(X509Certificate[] chain) throws CertificateException {
         try {
             if (chain.length == 0) {
-                throw new UntrustedException(Refusal.NO_CERTIFICATE, "no certificate was presented");
+                throw new UntrustedException(
+                        Refusal.NO_CERTIFICATE, "no certificate was presented");
             }
             Holder holder = trust.get().check(chain[0], clock.instant());
             if (!kinds.contains(holder.kind())) {

@@ -119,7 +119,8 @@ final class SavedQueue {
                                             origin.parts(),
                                             saved.path()));
         } catch (IOException diskFull) {
-            LOG.warn("{} will be lost when this agent exits: {}", saved.path(), diskFull.toString());
+            LOG.warn(
+                    "{} will be lost when this agent exits: {}", saved.path(), diskFull.toString());
         }
     }
 }

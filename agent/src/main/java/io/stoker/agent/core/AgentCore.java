@@ -364,9 +364,7 @@ public final class AgentCore {
                     Level.WARN,
                     "lost the controller (" + reason + "); workers keep running, reconnecting");
         } else if (fruitless++ % ATTEMPTS_A_NOTE == 0) {
-            out.note(
-                    Level.WARN,
-                    "no controller yet (" + reason + "); retrying");
+            out.note(Level.WARN, "no controller yet (" + reason + "); retrying");
         }
         setLink(Link.DOWN);
         connectAt = now + controllers.pauseMillis();

@@ -60,7 +60,8 @@ record Manifest(ContentId id, CheckpointManifest content, byte[] bytes) {
         try {
             content = CheckpointManifest.parseFrom(bytes);
         } catch (InvalidProtocolBufferException strange) {
-            throw new IOException("checkpoint " + id + " has no manifest in a known format", strange);
+            throw new IOException(
+                    "checkpoint " + id + " has no manifest in a known format", strange);
         }
         if (!content.getName().isEmpty()) {
             requireInside(content.getName());

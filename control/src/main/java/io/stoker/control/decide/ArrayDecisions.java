@@ -162,7 +162,8 @@ public final class ArrayDecisions {
     }
 
     static void forEachOpen(ClusterState state, Job array, Consumer<Job> action) {
-        ArrayProgress tasks = Invariant.present(array.tasks(), "job %d is not an array", array.id(), 0);
+        ArrayProgress tasks =
+                Invariant.present(array.tasks(), "job %d is not an array", array.id(), 0);
         tasks.forEachOpen(place -> {
             Job task = state.jobs().get(ArrayTask.numberOf(array.id(), place));
             if (task != null && !task.state().terminal()) {
@@ -264,7 +265,8 @@ public final class ArrayDecisions {
 
     private static void freeOne(
             ClusterState state, long at, Job array, int index, Map<Long, Event> freed) {
-        ArrayProgress tasks = Invariant.present(array.tasks(), "job %d is not an array", array.id(), 0);
+        ArrayProgress tasks =
+                Invariant.present(array.tasks(), "job %d is not an array", array.id(), 0);
         int place = tasks.rules().placeOf(index);
         long number = ArrayTask.numberOf(array.id(), place);
         Job task = place < 0 || array.state().terminal() ? null : find(state, number);

@@ -82,7 +82,8 @@ final class ReservationDecisions {
         }
         if (nodes.isEmpty()) {
             return Optional.of(
-                    "nodes: expected a block or rack with nodes, found none in %s".formatted(spec.place()));
+                    "nodes: expected a block or rack with nodes, found none in %s"
+                            .formatted(spec.place()));
         }
         for (ReservationImage other : state.reservations().values()) {
             boolean meets =

@@ -90,8 +90,10 @@ public final class AgentProcess implements AutoCloseable {
         return "node %s: %s, %s, %d MiB"
                 .formatted(
                         spec.name(),
-                        spec.gpus().isEmpty() ? "no GPUs" : Plural.of(spec.gpus().size(), virtual ? "virtual GPU" : "GPU"),
-Plural.of(spec.cpuMilli() / 1_000, "core"),
+                        spec.gpus().isEmpty()
+                                ? "no GPUs"
+                                : Plural.of(spec.gpus().size(), virtual ? "virtual GPU" : "GPU"),
+                        Plural.of(spec.cpuMilli() / 1_000, "core"),
                         spec.memoryMib());
     }
 

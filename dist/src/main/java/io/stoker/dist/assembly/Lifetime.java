@@ -76,10 +76,7 @@ public final class Lifetime {
         Runtime.getRuntime().addShutdownHook(stop);
         Throwable why = broken.join();
         if (closed.compareAndSet(false, true)) {
-            session.say(
-                    session.errInk().red("error: ")
-                            + "fatal error: "
-                            + why.getMessage());
+            session.say(session.errInk().red("error: ") + "fatal error: " + why.getMessage());
             Thread closing =
                     Thread.ofPlatform().daemon().name("close").start(() -> close(process, session));
             try {

@@ -247,7 +247,8 @@ class FollowTest {
         String event =
                 """
                 {"sequence":1,"time":"2026-11-22T01:10:00Z","type":"%s","severity":"info",\
-                "object":{"kind":"Job","id":12},"message":"text"}""";
+                "object":{"kind":"Job","id":12},"message":"text"}\
+                """;
         String items =
                 Stream.of("KeyUsed", "JobStarted", "KeyForgotten", "TaskDiverged")
                         .map(event::formatted)

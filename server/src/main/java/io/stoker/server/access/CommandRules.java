@@ -346,7 +346,10 @@ final class CommandRules {
                         && who.jobId() == 0
                         && who.role().includes(token.role());
         if (!own) {
-            require(who, AccessRole.ADMIN, "revoke tokens of other users, or tokens with more permissions");
+            require(
+                    who,
+                    AccessRole.ADMIN,
+                    "revoke tokens of other users, or tokens with more permissions");
         }
         if (!who.reaches(token)) {
             throw new NotAllowedException(

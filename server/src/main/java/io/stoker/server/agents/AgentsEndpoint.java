@@ -462,7 +462,8 @@ public final class AgentsEndpoint extends AgentsGrpc.AgentsImplBase
     @Override
     public void close() {
         checkpoints.close();
-        sessions.values().forEach(session -> session.end("closing", "the controller is shutting down"));
+        sessions.values()
+                .forEach(session -> session.end("closing", "the controller is shutting down"));
     }
 
     private boolean suspended(int nodeId) {

@@ -78,7 +78,9 @@ final class LeadProof {
             try {
                 work.run();
             } catch (RuntimeException violation) {
-                LOG.error("an action that waited for the confirmation of leadership failed", violation);
+                LOG.error(
+                        "an action that waited for the confirmation of leadership failed",
+                        violation);
             }
         }
     }

@@ -97,7 +97,8 @@ public final class Asking {
                                     .formatted(PATIENCE_SECONDS)));
         } catch (InterruptedException stopping) {
             Thread.currentThread().interrupt();
-            throw new ProblemException(Problem.of(ProblemCode.NOT_READY, "the server is shutting down"));
+            throw new ProblemException(
+                    Problem.of(ProblemCode.NOT_READY, "the server is shutting down"));
         }
     }
 }

@@ -59,10 +59,8 @@ final class LimitText {
                 text =
                         rule.stored()
                                 .matcher(text)
-                                .replaceAll(
-                                        found ->
-                                                Matcher.quoteReplacement(
-                                                        rule.shown().apply(found)));
+                                .replaceAll(found ->
+                                        Matcher.quoteReplacement(rule.shown().apply(found)));
             }
         }
         return text;

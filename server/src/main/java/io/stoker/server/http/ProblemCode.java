@@ -133,9 +133,7 @@ public enum ProblemCode {
             "A dependency names an unknown job",
             "Leave the condition out, or name a job that `GET /api/v1/jobs` lists."),
     DEPENDENCY_CYCLE(
-            422,
-            "The dependencies form a cycle",
-            "Remove one of the dependencies in the cycle."),
+            422, "The dependencies form a cycle", "Remove one of the dependencies in the cycle."),
     TOO_MANY_SCHEDULES(
             422, "The maximum number of schedules is reached", "Delete one that is not needed."),
     NOT_BY_INDEX(

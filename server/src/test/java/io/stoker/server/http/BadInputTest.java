@@ -181,9 +181,7 @@ class BadInputTest {
         refuses(
                 "\"roles\":[{\"name\":\"a\",\"workers\":2}],\"topology\":{\"segment\":2}",
                 "cannot be combined with roles, found 1");
-        refuses(
-                "\"topology\":{\"preferredFor\":\"5m\"}",
-                "needs topology.preferred");
+        refuses("\"topology\":{\"preferredFor\":\"5m\"}", "needs topology.preferred");
         refuses(
                 "\"topology\":{\"exclusive\":\"island\"}",
                 "expected node or a larger level, found island");

@@ -32,9 +32,7 @@ final class LaunchFields {
             return launched;
         }
         if (launched.workload() instanceof Workload.Builtin builtin && !fields.has("run")) {
-            fields.wrong(
-                    "image",
-                    "needs run, found the built-in workload " + builtin.executor());
+            fields.wrong("image", "needs run, found the built-in workload " + builtin.executor());
             return launched;
         }
         return fields.made(

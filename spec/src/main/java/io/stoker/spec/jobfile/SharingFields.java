@@ -38,7 +38,8 @@ final class SharingFields {
         }
         Fields inner = elastic.get();
         if (!inner.has("min") && !inner.has("max")) {
-            inner.missing("min", "expected the minimum number of workers; max and step may be left out");
+            inner.missing(
+                    "min", "expected the minimum number of workers; max and step may be left out");
         }
         int max = (int) inner.whole("max", 1, JobSpec.MAX_WORKERS).orElse(job.workers());
         int min = (int) inner.whole("min", 1, JobSpec.MAX_WORKERS).orElse(1);
@@ -136,8 +137,7 @@ final class SharingFields {
         String path = inner.text("path").orElse("");
         String store = inner.text("store").orElse(path.isEmpty() ? "stoker" : "path");
         if (!path.isEmpty() && !path.startsWith("/")) {
-            inner.wrong(
-                    "path", "expected an absolute path that all nodes share, found " + path);
+            inner.wrong("path", "expected an absolute path that all nodes share, found " + path);
             return "";
         }
         if (!List.of("stoker", "path").contains(store)) {

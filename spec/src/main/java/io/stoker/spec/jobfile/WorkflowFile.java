@@ -77,7 +77,9 @@ public final class WorkflowFile {
             top.text("kind")
                     .filter(kind -> !kind.equalsIgnoreCase("workflow"))
                     .ifPresent(kind ->
-                            top.wrong("kind", "expected Workflow in a file with jobs, found " + kind));
+                            top.wrong(
+                                    "kind",
+                                    "expected Workflow in a file with jobs, found " + kind));
             Optional<String> name = top.text("name");
             if (name.isEmpty()) {
                 top.missing("name", "expected the workflow's name");
@@ -172,7 +174,8 @@ public final class WorkflowFile {
             if (outside.any() && !needs.isEmpty()) {
                 fields.wrong(
                         "dependencies",
-                        "? cannot be combined with needs, which must all hold; found " + outside.text());
+                        "? cannot be combined with needs, which must all hold; found "
+                                + outside.text());
             }
             JobSpec job =
                     fields.made(

@@ -293,8 +293,7 @@ public final class SlurmScript {
         if (USES_GPUS.matcher(text).find() && !submission.lenient()) {
             all.problem(
                     option.get(),
-                    "needs a number of GPUs, since a job gets only what it asks for; "
-                            + remedy);
+                    "needs a number of GPUs, since a job gets only what it asks for; " + remedy);
         }
         all.warn(
                 "exclusive", "the job gets no GPUs and only the cores that it asks for; " + remedy);

@@ -93,8 +93,7 @@ class WorkflowFileTest {
                                   b: {needs: [a], run: x}
                                   c: {needs: [b], run: x}
                                 """))
-                .containsExactly(
-                        "/jobs/b/needs: the dependencies form a cycle: a -> c -> b -> a");
+                .containsExactly("/jobs/b/needs: the dependencies form a cycle: a -> c -> b -> a");
     }
 
     @Test
@@ -113,8 +112,7 @@ class WorkflowFileTest {
         assertThat(problems("name: n\njobs: []\n"))
                 .containsExactly("/jobs: expected at least one job");
         assertThat(problems("name: n\njobs: {a: {run: x, needs: {a: afterok}}}\n"))
-                .containsExactly(
-                        "/jobs/a/needs: the dependencies form a cycle: a -> a");
+                .containsExactly("/jobs/a/needs: the dependencies form a cycle: a -> a");
         assertThat(problems("name: n\njobs: {b: {run: x}, a: {run: x, needs: {b: later}}}\n"))
                 .containsExactly(
                         "/jobs/a/needs: expected one of after, afterany, afterok, afternotok, aftercorr for b, found later");

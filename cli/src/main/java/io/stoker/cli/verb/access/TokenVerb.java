@@ -143,7 +143,9 @@ public final class TokenVerb {
                                 made.id(),
                                 made.user(),
                                 made.role(),
-                                made.expiresAt() == null ? "" : ", valid until " + made.expiresAt()));
+                                made.expiresAt() == null
+                                        ? ""
+                                        : ", valid until " + made.expiresAt()));
         session.say("  The user saves it in ~/.config/stoker/token (mode 0600).");
         return ExitCode.OK;
     }

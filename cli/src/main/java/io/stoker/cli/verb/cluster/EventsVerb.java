@@ -50,7 +50,11 @@ public final class EventsVerb extends NamedVerb {
         Options.flag(spec, "Follow new events.", "-f", "--follow");
         Options.text(spec, "ID", "Only events of this job.", "--job");
         Options.text(spec, "NODE", "Only events of this node.", "--node");
-        Options.text(spec, "TYPE", "Only events of this type, such as JobStarted. Tables hide KeyUsed, KeyForgotten and TaskDiverged unless named here.", "--type");
+        Options.text(
+                spec,
+                "TYPE",
+                "Only events of this type, such as JobStarted. Tables hide KeyUsed, KeyForgotten and TaskDiverged unless named here.",
+                "--type");
         Options.text(spec, "N", "The newest N (default 50).", "--limit");
         Options.outputAndServer(spec);
     }
@@ -106,7 +110,10 @@ public final class EventsVerb extends NamedVerb {
                 EventBatch batch = RecordJson.read(json, EventBatch.class);
                 long skipped = batch.skipped();
                 if (skipped > 0) {
-                    session.say("skipped " + Plural.of(skipped, "event") + ": the event rate is too high");
+                    session.say(
+                            "skipped "
+                                    + Plural.of(skipped, "event")
+                                    + ": the event rate is too high");
                 }
                 if (format.forPeople()) {
                     EventFilter.visible(batch.items()).forEach(event -> print(event, session));

@@ -179,7 +179,7 @@ public final class PoolVerb {
                             done,
                             pool.spec().min(),
                             Plural.of(pool.spec().max(), "node"),
- pool.spec().nodes().isEmpty() ? "none" : pool.spec().nodes());
+                            pool.spec().nodes().isEmpty() ? "none" : pool.spec().nodes());
         } else {
             listing().print(session, Listing.format(arguments), reply);
         }

@@ -110,7 +110,7 @@ public final class PowerVerb {
                                         sets
                                                 ? "a domain and watts, such as `stoker power set rack b1/r2 8kW`"
                                                 : "a domain, such as `stoker power lift rack b1/r2`",
-Plural.of(words.size(), "argument")));
+                                        Plural.of(words.size(), "argument")));
             }
             PowerBudgets budgets = Servers.client(arguments, session).powerBudgets();
             String domain = cluster ? "" : words.get(1);

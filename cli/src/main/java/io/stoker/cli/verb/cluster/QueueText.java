@@ -29,7 +29,10 @@ final class QueueText {
                                 spec.weight()));
         lines.add("  quota    " + quota(spec));
         lines.add(
-                "  limits   %s; per user: %s".formatted(limits(spec.maxGpuMilli(), spec.maxJobsRunning()), limits(spec.maxGpuMilliPerUser(), spec.maxJobsPerUser())));
+                "  limits   %s; per user: %s"
+                        .formatted(
+                                limits(spec.maxGpuMilli(), spec.maxJobsRunning()),
+                                limits(spec.maxGpuMilliPerUser(), spec.maxJobsPerUser())));
         if (spec.budgetGpuSeconds() > 0) {
             lines.add("  budget   " + budget(spec, status));
         }
@@ -67,21 +70,30 @@ final class QueueText {
                                 status.running(),
                                 status.scheduled(),
                                 status.pending(),
-                                status.pendingGpuMilli() == 0 ? "" : " (" + Plural.of(gpus(status.pendingGpuMilli()), "GPU") + " requested)"));
+                                status.pendingGpuMilli() == 0
+                                        ? ""
+                                        : " ("
+                                                + Plural.of(gpus(status.pendingGpuMilli()), "GPU")
+                                                + " requested)"));
         return lines;
     }
 
     private static String quota(Queue.Spec spec) {
         return spec.quotaGpuMilli() == 0 && spec.borrowGpuMilli() < 0
                 ? "none"
-                : "%s, borrowing %s, lending %s".formatted(Plural.of(gpus(spec.quotaGpuMilli()), "GPU"),
+                : "%s, borrowing %s, lending %s"
+                        .formatted(
+                                Plural.of(gpus(spec.quotaGpuMilli()), "GPU"),
                                 atMost(spec.borrowGpuMilli()),
                                 atMost(spec.lendGpuMilli()));
     }
 
     private static String holds(Queue.Spec spec, Queue.Status status) {
         String held =
-                "%s, recent average %s".formatted(Plural.of(gpus(status.heldGpuMilli()), "GPU"), gpus(status.recentGpuMilli()));
+                "%s, recent average %s"
+                        .formatted(
+                                Plural.of(gpus(status.heldGpuMilli()), "GPU"),
+                                gpus(status.recentGpuMilli()));
         long borrowed = status.borrowedGpuMilli();
         return spec.quotaGpuMilli() == 0 || borrowed == 0
                 ? held

@@ -62,7 +62,7 @@ public final class ReservationVerb {
                         status.startAt(),
                         status.endAt() == null ? "" : ", ends at " + status.endAt(),
                         Plural.of(status.nodes().size(), "node"),
-Plural.of(status.gpus(), "GPU"));
+                        Plural.of(status.gpus(), "GPU"));
     }
 
     private static Verb createVerb() {

@@ -121,7 +121,9 @@ public final class StatusVerb extends NamedVerb {
                             Cells.dollars(cost.knownDollarsPerSecond() * 3_600),
                             cost.unpricedGpus() == 0
                                     ? ""
-                                    : ", and " + Cells.gpus(cost.unpricedGpus()) + " in use without a price"));
+                                    : ", and "
+                                            + Cells.gpus(cost.unpricedGpus())
+                                            + " in use without a price"));
         }
         Cluster.Waits wait = cluster.waitSeconds();
         if (wait.samples() > 0) {

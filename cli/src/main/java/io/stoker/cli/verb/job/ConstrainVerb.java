@@ -39,7 +39,8 @@ public final class ConstrainVerb extends NamedVerb {
         List<String> words = arguments.positionals();
         if (words.size() != 2) {
             throw CliFailure.usage(
-                    "expected a job and a selector, such as `stoker constrain 12 zone=b`, found " + Plural.of(words.size(), "argument"));
+                    "expected a job and a selector, such as `stoker constrain 12 zone=b`, found "
+                            + Plural.of(words.size(), "argument"));
         }
         String id = words.getFirst().replaceFirst("^job/", "");
         String selector = words.getLast().equals("none") ? "" : words.getLast();

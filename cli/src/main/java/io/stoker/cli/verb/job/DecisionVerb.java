@@ -163,15 +163,15 @@ public final class DecisionVerb extends NamedVerb {
         }
         say(
                 session,
-                "inputs: %s pending, %s running%s%s".formatted(Plural.of(seen.waiting(), "job"),
+                "inputs: %s pending, %s running%s%s"
+                        .formatted(
+                                Plural.of(seen.waiting(), "job"),
                                 seen.running(),
                                 free(seen.real(), "real"),
                                 free(seen.simulated(), "simulated")));
         for (PassedOverJobs passed : passedOver) {
             String alike = passed.jobs() > 1 ? " and %d similar".formatted(passed.jobs() - 1) : "";
-            say(
-                    session,
-                    "skipped: job %s%s: %s".formatted(passed.job(), alike, passed.message()));
+            say(session, "skipped: job %s%s: %s".formatted(passed.job(), alike, passed.message()));
         }
         if (more > 0) {
             say(session, "and " + Plural.of(more, "more group") + " of skipped jobs");
@@ -181,7 +181,11 @@ public final class DecisionVerb extends NamedVerb {
     private static String free(PlanInput.@Nullable Capacity supply, String realm) {
         return supply == null
                 ? ""
-                : ", %s of %s %s GPUs free".formatted(Cells.amount(supply.freeGpus()), Cells.amount(supply.gpus()), realm);
+                : ", %s of %s %s GPUs free"
+                        .formatted(
+                                Cells.amount(supply.freeGpus()),
+                                Cells.amount(supply.gpus()),
+                                realm);
     }
 
     private static void say(Session session, String line) {

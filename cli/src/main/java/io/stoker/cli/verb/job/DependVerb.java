@@ -39,7 +39,8 @@ public final class DependVerb extends NamedVerb {
         if (words.size() != 2) {
             throw CliFailure.usage(
                     "expected a job and its dependencies, such as `stoker depend 12 afterok:9`,"
-                            + " found " + Plural.of(words.size(), "argument"));
+                            + " found "
+                            + Plural.of(words.size(), "argument"));
         }
         String job = words.getFirst();
         String id = job.startsWith("job/") ? job.substring(4) : job;

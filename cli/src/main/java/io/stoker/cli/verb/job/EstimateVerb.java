@@ -69,7 +69,11 @@ public final class EstimateVerb extends NamedVerb {
             for (Estimate.WorkerPlace worker : estimate.place()) {
                 session.out()
                         .println(
-                                "  rank %s on %s with %s".formatted(worker.rank(), worker.node(), Cells.gpus(worker.gpus())));
+                                "  rank %s on %s with %s"
+                                        .formatted(
+                                                worker.rank(),
+                                                worker.node(),
+                                                Cells.gpus(worker.gpus())));
             }
             return;
         }

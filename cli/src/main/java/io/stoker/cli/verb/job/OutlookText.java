@@ -78,7 +78,7 @@ final class OutlookText {
         return "%s holds %s%s"
                 .formatted(
                         who,
-Cells.gpus(blocker.gpus()),
+                        Cells.gpus(blocker.gpus()),
                         release == null
                                 ? ", end time unknown"
                                 : " until about " + Cells.time(release));

@@ -38,7 +38,8 @@ public final class ScaleVerb extends NamedVerb {
         if (words.size() != 2) {
             throw CliFailure.usage(
                     "expected a job and a number of workers, such as `stoker scale 12 8`,"
-                            + " found " + Plural.of(words.size(), "argument"));
+                            + " found "
+                            + Plural.of(words.size(), "argument"));
         }
         String job = words.getFirst();
         String id = job.startsWith("job/") ? job.substring(4) : job;
@@ -76,6 +77,6 @@ public final class ScaleVerb extends NamedVerb {
         return now >= wanted
                 ? "%s has %s".formatted(name, Plural.of(wanted, "worker"))
                 : "%s has %s and grows to %s when there are idle GPUs that no pending job can use"
-.formatted(name, Plural.of(now, "worker"), wanted);
+                        .formatted(name, Plural.of(now, "worker"), wanted);
     }
 }

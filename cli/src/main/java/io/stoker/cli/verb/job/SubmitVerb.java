@@ -188,7 +188,7 @@ public final class SubmitVerb extends NamedVerb {
                             "%s workflow %s: %s.%n",
                             reply.replayed() ? "Already submitted" : "Submitted",
                             workflow.metadata().name(),
-Plural.of(jobs.size(), "job"));
+                            Plural.of(jobs.size(), "job"));
             for (SubmittedWorkflow.Step job : jobs) {
                 String needs = String.join(", ", job.needs().keySet());
                 session.out()
@@ -255,7 +255,7 @@ Plural.of(jobs.size(), "job"));
         if (words.size() > 1) {
             throw CliFailure.usage(
                     "expected one job file, found %s\n  `stoker submit --help` shows examples."
-.formatted(Plural.of(words.size(), "argument")));
+                            .formatted(Plural.of(words.size(), "argument")));
         }
         return JobRequest.ofFile(file, arguments, session);
     }

@@ -81,9 +81,7 @@ public final class WhyVerb extends NamedVerb {
                             ? ""
                             : "; within its queue: " + priority.queueOrder();
             session.out()
-                    .printf(
-                            "  %s (order: %s%s)%n",
-                            place(why.position()), priority.order(), own);
+                    .printf("  %s (order: %s%s)%n", place(why.position()), priority.order(), own);
         }
     }
 

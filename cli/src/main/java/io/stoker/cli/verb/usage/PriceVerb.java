@@ -124,7 +124,7 @@ public final class PriceVerb {
         if (words.size() != 2) {
             throw CliFailure.usage(
                     "expected a name and a value, such as `stoker price set H100 2.50`, found %s; write * in quotes"
-.formatted(Plural.of(words.size(), "argument")));
+                            .formatted(Plural.of(words.size(), "argument")));
         }
         List<Double> values =
                 Arrays.stream(words.getLast().split(",", -1)).map(PriceVerb::number).toList();

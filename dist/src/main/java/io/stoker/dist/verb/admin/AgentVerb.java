@@ -97,8 +97,7 @@ public final class AgentVerb extends NamedVerb {
         String token =
                 arguments
                         .text("--join")
-                        .orElseThrow(() ->
-                                CliFailure.usage("--join-only: requires --join TOKEN"));
+                        .orElseThrow(() -> CliFailure.usage("--join-only: requires --join TOKEN"));
         AgentProcess.join(settings, token);
         session.out().println("joined; the certificate is in " + settings.dataDirectory());
         return ExitCode.OK;

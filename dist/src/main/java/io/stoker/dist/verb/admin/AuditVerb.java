@@ -89,9 +89,13 @@ public final class AuditVerb {
         if (!found.damage().isEmpty()) {
             throw new CliFailure(
                     ExitCode.FAILURE,
-                    "%s%n  %s intact before it".formatted(found.damage(), Plural.of(found.lines(), "line")));
+                    "%s%n  %s intact before it"
+                            .formatted(found.damage(), Plural.of(found.lines(), "line")));
         }
-        session.out().printf("%s, intact; the last is %s%n", Plural.of(found.lines(), "line"), found.last());
+        session.out()
+                .printf(
+                        "%s, intact; the last is %s%n",
+                        Plural.of(found.lines(), "line"), found.last());
         return ExitCode.OK;
     }
 

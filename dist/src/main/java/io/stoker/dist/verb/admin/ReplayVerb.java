@@ -63,7 +63,11 @@ public final class ReplayVerb extends NamedVerb {
                         : "from the snapshot after command %d".formatted(replay.startedAfter());
         session.out()
                 .printf(
-                        "commands  %d in %s, %s; %s%n", replay.commands(), Plural.of(replay.entries(), "entry", "entries"), from, Plural.of(replay.events(), "event"));
+                        "commands  %d in %s, %s; %s%n",
+                        replay.commands(),
+                        Plural.of(replay.entries(), "entry", "entries"),
+                        from,
+                        Plural.of(replay.events(), "event"));
         if (replay.commands() > 0) {
             long until = replay.state().lastAt();
             session.out()

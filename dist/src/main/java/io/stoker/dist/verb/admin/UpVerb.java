@@ -297,7 +297,9 @@ public record UpVerb(Kind kind) implements Verb {
                                 "  simulated  %s with %s each, three teams, %.0f more jobs a minute; prices are assumed"
                                         .formatted(
                                                 Plural.of(demo.nodes(), "node"),
-Plural.of(demo.gpusPerNode(), demo.gpuType() + " GPU"),
+                                                Plural.of(
+                                                        demo.gpusPerNode(),
+                                                        demo.gpuType() + " GPU"),
                                                 demo.milliJobsPerMinute() / 1_000.0)));
         if (plan.demo().filter(ClusterPlan.DemoPlan::real).isPresent()) {
             out.println("  real       " + RealWork.description());

@@ -63,7 +63,8 @@ final class KernelLogScan {
         }
         if (scan.leftOut > 0) {
             session.say(
-                    "%s omitted after the first %d".formatted(Plural.of(scan.leftOut, "incident"), MAX_INCIDENTS));
+                    "%s omitted after the first %d"
+                            .formatted(Plural.of(scan.leftOut, "incident"), MAX_INCIDENTS));
         }
         scan.saved.skipped().ifPresent(session::say);
         return items.isEmpty() && scan.saved.skipped().isPresent() ? ExitCode.FAILURE : ExitCode.OK;

@@ -77,11 +77,14 @@ final class OperatorTimes {
                 event(json);
                 if (events >= maxEvents || threads.size() >= MAX_THREADS) {
                     notice =
-                            "only its first %d events are used; profile fewer steps".formatted(events);
+                            "only its first %d events are used; profile fewer steps"
+                                    .formatted(events);
                 }
             }
         } catch (JsonProcessingException | EOFException cut) {
-            notice = "it is truncated or damaged after %s; the rest is ignored".formatted(Plural.of(events, "event"));
+            notice =
+                    "it is truncated or damaged after %s; the rest is ignored"
+                            .formatted(Plural.of(events, "event"));
         }
         if (events == 0) {
             throw new IOException(

@@ -40,8 +40,8 @@ record ChaosReport(Tally tally, List<BugBank.Found> bank) {
                             Locale.ROOT,
                             "%s with %d faults and requests: %s%n%.1f trials per CPU second, digest %s%n",
                             Plural.of(tally.seeds(), "trial"),
-tally.steps(),
-Plural.of(tally.violations().size(), "violation"),
+                            tally.steps(),
+                            Plural.of(tally.violations().size(), "violation"),
                             tally.seedsPerCpuSecond(),
                             tally.digest());
             session.out()
@@ -52,7 +52,10 @@ Plural.of(tally.violations().size(), "violation"),
         for (BugBank.Found one : bank) {
             session.out()
                     .printf(
-                            "%-9s after %10s: %s%n", one.found() ? "found" : "NOT FOUND", Plural.of(one.seeds(), "trial"), one.bug().text());
+                            "%-9s after %10s: %s%n",
+                            one.found() ? "found" : "NOT FOUND",
+                            Plural.of(one.seeds(), "trial"),
+                            one.bug().text());
         }
         if (!bank.isEmpty()) {
             session.out().printf("%d of %d planted bugs found%n", found(), bank.size());

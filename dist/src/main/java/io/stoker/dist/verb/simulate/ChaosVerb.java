@@ -168,7 +168,10 @@ public final class ChaosVerb extends NamedVerb {
         }
         session.out()
                 .printf(
-                        "%s, %s bound, %s%n", Plural.of(last - first + 1, "trial"), Plural.of(binds, "pod"), Plural.of(violations, "violation"));
+                        "%s, %s bound, %s%n",
+                        Plural.of(last - first + 1, "trial"),
+                        Plural.of(binds, "pod"),
+                        Plural.of(violations, "violation"));
         return violations == 0 ? ExitCode.OK : ExitCode.FAILURE;
     }
 
@@ -201,7 +204,10 @@ public final class ChaosVerb extends NamedVerb {
         if (verdict.violation().isEmpty()) {
             session.out()
                     .printf(
-                            "trial %d: %s, %s, %d journal entries, no violation; state %s%n", seed, Plural.of(trial.controllers(), "controller"), Plural.of(trial.nodes(), "node"),
+                            "trial %d: %s, %s, %d journal entries, no violation; state %s%n",
+                            seed,
+                            Plural.of(trial.controllers(), "controller"),
+                            Plural.of(trial.nodes(), "node"),
                             verdict.entries(),
                             verdict.digest());
             return ExitCode.OK;
@@ -220,7 +226,9 @@ public final class ChaosVerb extends NamedVerb {
                         });
         session.out()
                 .printf(
-                        "%s, %s. Minimal steps:%n", Plural.of(trial.controllers(), "controller"), Plural.of(trial.nodes(), "node"));
+                        "%s, %s. Minimal steps:%n",
+                        Plural.of(trial.controllers(), "controller"),
+                        Plural.of(trial.nodes(), "node"));
         for (Happening happening : least.happenings()) {
             session.out().println(happening.told());
         }

@@ -65,7 +65,8 @@ final class TraceFit extends NamedVerb {
         read.notices().forEach(notice -> session.say("note: " + notice));
         if (jobs.size() < read.rows().size()) {
             session.say(
-                    "note: the fit ignores %s without a GPU".formatted(Plural.of(read.rows().size() - jobs.size(), "job")));
+                    "note: the fit ignores %s without a GPU"
+                            .formatted(Plural.of(read.rows().size() - jobs.size(), "job")));
         }
         compare(jobs, yaml, session);
         return ExitCode.OK;

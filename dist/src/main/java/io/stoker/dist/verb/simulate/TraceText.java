@@ -36,7 +36,11 @@ final class TraceText {
     void print(String name, String format, TraceProfile profile, List<BrokenRow> broken) {
         session.out()
                 .printf(
-                        "%s  %s, %s, %s%n%n", session.ink().bold(name), format, Plural.of(profile.jobs(), "job"), dates(profile));
+                        "%s  %s, %s, %s%n%n",
+                        session.ink().bold(name),
+                        format,
+                        Plural.of(profile.jobs(), "job"),
+                        dates(profile));
         Table numbers =
                 new Table(
                         List.of(
@@ -150,8 +154,8 @@ final class TraceText {
                                 right("99%")));
         numbers.row(row("requests per second", Distribution.of(perSecond), TraceText::number));
         requests.promptTokens()
-                .ifPresent(tokens ->
-                        numbers.row(row("tokens per prompt", tokens, TraceText::number)));
+                .ifPresent(
+                        tokens -> numbers.row(row("tokens per prompt", tokens, TraceText::number)));
         requests.answerTokens()
                 .ifPresent(tokens ->
                         numbers.row(row("tokens per response", tokens, TraceText::number)));

@@ -163,7 +163,9 @@ record WhatIfTable(WhatIfSource source, List<Long> jobs, Outlook asItIs, List<Ou
                 "simulated: the scheduler ran on a copy of the state at %s, %s"
                         .formatted(
                                 from,
-                                asItIs.runs() == 1 ? "once per column" : asItIs.runs() + " times per column"));
+                                asItIs.runs() == 1
+                                        ? "once per column"
+                                        : asItIs.runs() + " times per column"));
         notes.add(basis());
         notes.add("future jobs: " + source.load());
         if (changed.stream().anyMatch(each -> !byChance(each).isEmpty())) {

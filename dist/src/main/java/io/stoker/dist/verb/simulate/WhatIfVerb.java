@@ -50,8 +50,7 @@ public final class WhatIfVerb extends NamedVerb {
                 "Other policies, as `stoker policy` has them; with commas they change together.",
                 "--set");
         Options.text(spec, "N", "Number of nodes to add.", "--add-nodes");
-        Options.text(
-                spec, "N", "GPUs per new node (default: as on an existing node).", "--gpus");
+        Options.text(spec, "N", "GPUs per new node (default: as on an existing node).", "--gpus");
         Options.text(spec, "NAME", "GPU type of the new nodes, such as H100.", "--type");
         Options.texts(
                 spec,
@@ -86,7 +85,10 @@ public final class WhatIfVerb extends NamedVerb {
                 "How machines behave in every column, with the keys of experiments, such as startup=20s.",
                 "--world");
         Options.text(
-                spec, "DIR", "Read a stopped controller's data directory, or a copy.", "--data-dir");
+                spec,
+                "DIR",
+                "Read a stopped controller's data directory, or a copy.",
+                "--data-dir");
         Options.text(
                 spec,
                 "TIME",

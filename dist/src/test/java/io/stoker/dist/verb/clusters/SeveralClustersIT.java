@@ -240,7 +240,9 @@ class SeveralClustersIT {
         Shell.Ran free =
                 ok("submit --cluster any --gpus 4 --time 1h --name takes-west -- sleep 600");
         assertThat(free.err())
-                .contains("Chose cluster west: the job would start now.", "cluster east refused the request: ");
+                .contains(
+                        "Chose cluster west: the job would start now.",
+                        "cluster east refused the request: ");
         assertThat(free.out()).contains("on cluster west.", "-f --cluster west");
         assertThat(holders("takes-west")).containsExactly("west");
         TestWaits.await()

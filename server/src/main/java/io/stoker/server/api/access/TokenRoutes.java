@@ -205,7 +205,8 @@ public final class TokenRoutes implements ResourceApi {
             fields.wrong("user", "expected a name, found a reserved word");
         }
         if (Sessions.isNote(fields.text("note").orElse(""))) {
-            fields.wrong("note", "expected another text; this one is reserved for browser sessions");
+            fields.wrong(
+                    "note", "expected another text; this one is reserved for browser sessions");
         }
         boolean ever = fields.text("expires").filter("never"::equals).isPresent();
         return new Wish(

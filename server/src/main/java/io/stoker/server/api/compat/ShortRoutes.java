@@ -74,7 +74,11 @@ public final class ShortRoutes implements ResourceApi {
                 Route.get("/status/{id}", TAG, "A job's status", this::status)
                         .needs(AccessRole.VIEWER)
                         .replies(ShortJobStatus.class),
-                Route.post("/tasks", TAG, "Submits a task that holds GPUs for a given time", this::submitTask)
+                Route.post(
+                                "/tasks",
+                                TAG,
+                                "Submits a task that holds GPUs for a given time",
+                                this::submitTask)
                         .needs(AccessRole.SUBMITTER)
                         .takes(TaskSubmission.class)
                         .idempotency(Route.Idempotency.BY_HANDLER)
@@ -196,7 +200,9 @@ public final class ShortRoutes implements ResourceApi {
                 job.retries(),
                 List.copyOf(shape.nodeNames(job)),
                 shape.onVirtualGpu(job),
-                job.state() == JobState.PENDING ? StoredText.plain(Reasons.of(views, job).message()) : null,
+                job.state() == JobState.PENDING
+                        ? StoredText.plain(Reasons.of(views, job).message())
+                        : null,
                 Json.time(job.submittedAt()),
                 Json.time(JobShape.newest(job).map(AttemptImage::startedAt).orElse(0L)),
                 Json.time(job.finishedAt()),

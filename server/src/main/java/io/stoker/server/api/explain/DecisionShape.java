@@ -148,9 +148,12 @@ final class DecisionShape {
 
     private String because(Choice choice, String first) {
         String room =
-                choice.room() == 0 ? "" : "; there was room for " + EventText.count(choice.room(), "such worker");
+                choice.room() == 0
+                        ? ""
+                        : "; there was room for " + EventText.count(choice.room(), "such worker");
         return switch (choice.by()) {
-            case CLAIM -> "these resources were reserved for it by an earlier plan, and are free now";
+            case CLAIM ->
+                    "these resources were reserved for it by an earlier plan, and are free now";
             case PROMISE -> "its deadline was guaranteed, and this is the place and time for it";
             case DOMAINS ->
                     "the tightest domain with room for all that its topology or its roles ask for";

@@ -48,7 +48,8 @@ final class ForkTurns {
             }
         } catch (InterruptedException stopping) {
             Thread.currentThread().interrupt();
-            throw new ProblemException(Problem.of(ProblemCode.NOT_READY, "the server is shutting down"));
+            throw new ProblemException(
+                    Problem.of(ProblemCode.NOT_READY, "the server is shutting down"));
         }
         try {
             return work.get();

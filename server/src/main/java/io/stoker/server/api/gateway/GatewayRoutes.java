@@ -85,7 +85,8 @@ public record GatewayRoutes(GatewayHub hub, Views views) implements ResourceApi 
             return Reply.json(hub.poll(request.query().value("known").orElse("")));
         } catch (InterruptedException stopping) {
             Thread.currentThread().interrupt();
-            throw new ProblemException(Problem.of(ProblemCode.NOT_READY, "the server is shutting down"));
+            throw new ProblemException(
+                    Problem.of(ProblemCode.NOT_READY, "the server is shutting down"));
         }
     }
 
@@ -100,7 +101,8 @@ public record GatewayRoutes(GatewayHub hub, Views views) implements ResourceApi 
         if (!hub.report(name, Bodies.fields(request, GatewayRoutes::update))) {
             throw new ProblemException(
                     Problem.of(
-                            ProblemCode.NOT_LEADER, "this controller is not the leader; try another one"));
+                            ProblemCode.NOT_LEADER,
+                            "this controller is not the leader; try another one"));
         }
         return Reply.empty(204);
     }

@@ -62,7 +62,9 @@ final class JobEvents {
             case Event.DependenciesChanged e -> dependencies(job, e);
             case Event.GangClaimed e -> claimed(job, e.workers());
             case Event.ClaimDropped e ->
-                    of("resources are no longer reserved for %s%s", job, tail(StoredText.plain(e.reason())))
+                    of(
+                                    "resources are no longer reserved for %s%s",
+                                    job, tail(StoredText.plain(e.reason())))
                             .with("reason", e.reason());
             case Event.DeadlinePromised e ->
                     promise("%s will end by %s: its deadline is guaranteed", job, e.promise());
@@ -178,9 +180,7 @@ final class JobEvents {
 
     private static EventText atRisk(String job, Promise promise) {
         String why =
-                promise.endAt() == 0
-                        ? "no start can be estimated"
-                        : "it is expected to end by %s";
+                promise.endAt() == 0 ? "no start can be estimated" : "it is expected to end by %s";
         return promise("%s will miss its deadline: " + why, job, promise).warning(true);
     }
 

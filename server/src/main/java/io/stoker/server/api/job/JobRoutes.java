@@ -93,7 +93,10 @@ public final class JobRoutes implements ResourceApi {
                         .query("user", "string", "users separated by commas")
                         .query("realm", "string", "real or simulated")
                         .query("kind", "string", "training, batch or service")
-                        .query("array", "integer", "only tasks of this array that are tracked separately")
+                        .query(
+                                "array",
+                                "integer",
+                                "only tasks of this array that are tracked separately")
                         .query(
                                 "withoutTasks",
                                 "boolean",

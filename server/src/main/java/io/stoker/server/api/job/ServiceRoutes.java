@@ -124,7 +124,9 @@ public record ServiceRoutes(Asking asking) implements ResourceApi {
         EventText text =
                 switch (event) {
                     case ServiceEvent.ServiceChanged e ->
-                            EventText.of("service %s: %s", service.name(), StoredText.plain(e.summary()))
+                            EventText.of(
+                                            "service %s: %s",
+                                            service.name(), StoredText.plain(e.summary()))
                                     .by(e.by())
                                     .warning(e.summary().contains(" failed: "));
                     case ServiceEvent.ReplicasAdded e ->

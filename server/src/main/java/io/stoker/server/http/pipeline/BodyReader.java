@@ -100,7 +100,8 @@ final class BodyReader {
     /// [BodyRoom] interrupts the reader whose memory it needs.
     private static void requireRoom() throws IOException {
         if (Thread.interrupted()) {
-            throw new IOException("the request body was dropped because too many are being received");
+            throw new IOException(
+                    "the request body was dropped because too many are being received");
         }
     }
 }

@@ -285,7 +285,8 @@ final class Relay implements Filter, AutoCloseable {
                 throw uncertain(leader);
             } catch (InterruptedException stopping) {
                 Thread.currentThread().interrupt();
-                throw new ProblemException(Problem.of(ProblemCode.NOT_READY, "the server is shutting down"));
+                throw new ProblemException(
+                        Problem.of(ProblemCode.NOT_READY, "the server is shutting down"));
             }
         }
     }
