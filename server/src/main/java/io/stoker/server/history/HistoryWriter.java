@@ -23,6 +23,8 @@ final class HistoryWriter implements Runnable {
     private static final long PRUNE_MILLIS = 60_000;
     private static final long MEASURE_MILLIS = 600_000;
     private static final String SET_ASIDE = "set aside: ";
+    private static final String NEWER_THAN_JOURNAL =
+            "it is newer than the journal, which came back from an older copy, and is kept as it is; name an empty database in the setting history";
     private static final int MAX_REMOVED_NODES = 100_000;
 
     private final HistoryConfig config;
@@ -110,8 +112,7 @@ final class HistoryWriter implements Runnable {
 
     private Tables.Position position(Tables.Progress progress) throws SQLException {
         if (progress.cluster().startsWith(SET_ASIDE)) {
-            throw new SQLException(
-                    "it is newer than the journal, which came back from an older copy, and is kept as it is; name an empty database in the setting history");
+            throw new SQLException(NEWER_THAN_JOURNAL);
         }
         if (!progress.cluster().isEmpty() && !progress.cluster().equals(cluster)) {
             throw new SQLException(
@@ -160,8 +161,11 @@ final class HistoryWriter implements Runnable {
                 && found.at() > 0) {
             new Sql("update progress set cluster = ?", SET_ASIDE + cluster).run(connection);
             connection.commit();
+            var newer = new SQLException(NEWER_THAN_JOURNAL);
+            // Readers that find the database closed must find the reason too.
+            noteFailure(newer);
             opened = false;
-            position(Tables.progress(connection));
+            throw newer;
         }
     }
 
@@ -217,6 +221,8 @@ final class HistoryWriter implements Runnable {
     private <T> void finish(Backlog.Task<T> task, Connection connection) {
         try {
             try {
+                // The task may have come with commands that this step has not checked.
+                requireSameJournal(connection);
                 task.done().complete(task.work().on(connection));
             } finally {
                 connection.rollback();
@@ -231,13 +237,17 @@ final class HistoryWriter implements Runnable {
     }
 
     private void fail(Exception failed) {
+        noteFailure(failed);
+        tried.complete(null);
+        backlog.fail(new HistoryUnavailableException(failure));
+    }
+
+    private void noteFailure(Exception failed) {
         String reason = database.explain(failed);
         if (!reason.equals(failure)) {
             LOG.warn("the history database {} is unavailable, and jobs go on: {}", config, reason);
         }
         failure = reason;
-        tried.complete(null);
-        backlog.fail(new HistoryUnavailableException(reason));
     }
 
     /// {@return completes after the first attempt to open the database}
