@@ -91,7 +91,7 @@ final class ChunkReceiver {
     }
 
     private void write(Path chunk, byte[] data) throws IOException {
-        store.reserve(folder, data.length);
+        store.reserve(chunk, data.length);
         writers.acquireUninterruptibly();
         Thread.startVirtualThread(() -> {
             try {
@@ -102,6 +102,7 @@ final class ChunkReceiver {
             } catch (IOException failed) {
                 failure.compareAndSet(null, failed);
             } finally {
+                store.written(chunk);
                 writers.release();
             }
         });

@@ -57,6 +57,10 @@ public final class UploadStore {
     private final Supplier<Optional<Set<Key>>> needed;
     private final Set<Set<Path>> pins = Collections.newSetFromMap(new IdentityHashMap<>());
     private final Map<Path, Long> usedBytes = new HashMap<>();
+
+    /// Sizes of the chunks that have room and may not be on the disk yet.
+    private final Map<Path, Long> writing = new HashMap<>();
+
     private boolean counted;
 
     public record Key(String user, String id) {}
@@ -164,7 +168,9 @@ public final class UploadStore {
         return Files.exists(chunk) ? Files.size(chunk) : 0;
     }
 
-    synchronized void reserve(Path folder, long size) throws IOException {
+    /// Makes room for a chunk until [#written].
+    synchronized void reserve(Path chunk, long size) throws IOException {
+        Path folder = chunk.resolveSibling("");
         long bytes = Math.max(BLOCK_BYTES, size);
         if (!counted) {
             sweep(KEEP_MILLIS);
@@ -179,6 +185,11 @@ public final class UploadStore {
             }
         }
         usedBytes.merge(folder, bytes, Long::sum);
+        writing.put(chunk, bytes);
+    }
+
+    synchronized void written(Path chunk) {
+        writing.remove(chunk);
     }
 
     private Optional<String> shortage(Path folder, long bytes) {
@@ -214,7 +225,14 @@ public final class UploadStore {
         long now = System.currentTimeMillis();
         long before = known.isPresent() ? now - ClockSteps.SYSTEM.extend(keepMillis) : 0;
         for (Path folder : folders) {
-            usedBytes.put(folder, sweep(files(folder), stay, before));
+            List<Path> files = files(folder);
+            long bytes = sweep(files, stay, before);
+            for (var chunk : writing.entrySet()) {
+                if (chunk.getKey().startsWith(folder) && !files.contains(chunk.getKey())) {
+                    bytes += chunk.getValue();
+                }
+            }
+            usedBytes.put(folder, bytes);
         }
         counted = true;
     }

@@ -160,6 +160,16 @@ class UploadStoreTest {
     }
 
     @Test
+    void chunksThatAreStillBeingWrittenCountAfterASweep() throws IOException {
+        UploadStore store = store();
+        Path own = Files.createDirectory(folder.resolve("ada"));
+        store.reserve(own.resolve("first"), 10L * MIB);
+
+        assertThatThrownBy(() -> store.reserve(own.resolve("second"), 10L * MIB))
+                .hasMessageContaining("one user may take 16 MiB");
+    }
+
+    @Test
     void aDamagedUploadIsReceivedAgain() throws IOException {
         UploadStore store = store();
         byte[] bytes = {1, 2, 3};
