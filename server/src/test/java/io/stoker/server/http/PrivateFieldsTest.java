@@ -264,7 +264,7 @@ class PrivateFieldsTest {
                 route.parameters()
                         .getFirst()
                         .description()
-                        .replaceAll("some of |, with .*| ", "")
+                        .replaceAll("some of |, separated .*| ", "")
                         .replace("ID", "1");
         Matcher id = Pattern.compile("id: ?(\\S+)-\\d+").matcher(read(token, topics));
         return id.find() ? read(token, topics + "&lastEventId=" + id.group(1) + "-0") : "";

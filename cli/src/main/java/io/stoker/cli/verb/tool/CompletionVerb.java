@@ -12,6 +12,7 @@ import io.stoker.cli.core.Verb;
 import io.stoker.spec.document.Suggestions;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Supplier;
 import picocli.AutoComplete;
@@ -112,7 +113,7 @@ public final class CompletionVerb extends NamedVerb {
             if (!root.subcommands().containsKey(noun)) {
                 root.addSubcommand(noun, CommandSpec.create());
             }
-            parent = root.subcommands().get(noun).getCommandSpec();
+            parent = Objects.requireNonNull(root.subcommands().get(noun)).getCommandSpec();
         }
         String name = alias.words().getLast();
         parent.addSubcommand(name, CommandTree.spec(target(alias), alias.words()).name(name));
