@@ -279,18 +279,19 @@ public final class ControllerProcess implements AutoCloseable {
     /// Stops: agents first, so that nothing new arrives, the journal last.
     @Override
     public void close() {
-        forecasts.close();
-        local.shutdownNow();
-        agents.shutdownNow();
         try {
+            forecasts.close();
+            local.shutdownNow();
+            agents.shutdownNow();
             local.awaitTermination(2, TimeUnit.SECONDS);
             agents.awaitTermination(2, TimeUnit.SECONDS);
         } catch (InterruptedException hurried) {
             Thread.currentThread().interrupt();
+        } finally {
+            noteState();
+            journal.close();
+            shell.close();
         }
-        noteState();
-        journal.close();
-        shell.close();
     }
 
     /// Leaves the hash of the last state beside the journal, unless the shell has stopped already.

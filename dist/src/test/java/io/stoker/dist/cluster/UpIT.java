@@ -80,7 +80,9 @@ class UpIT {
 
             Shell.Ran replayed = shell.run("replay", "data");
             assertThat(replayed.code()).as(replayed.out()).isZero();
-            assertThat(replayed.out()).contains("stop      after command", "same state");
+            assertThat(replayed.out())
+                    .as("%s", Files.readString(folder.resolve("data/logs/up.log")))
+                    .contains("stop      after command", "same state");
             Shell.Ran past =
                     shell.run("whatif", "--data-dir", "data", "--since", "1h", "-o", "json");
             assertThat(past.code()).as(past.err()).isZero();
