@@ -223,7 +223,7 @@ public sealed interface Rejection {
 
         public String message() {
             return index < 0
-                    ? "aftercorr:%d needs two arrays, and only one of these jobs is an array; use afterok:%d"
+                    ? "aftercorr:%d joins tasks of two arrays, and only one of these is an array; say afterok:%d"
                             .formatted(jobId, jobId)
                     : "aftercorr:%d needs the same index there, and array %d has no index %d"
                             .formatted(jobId, jobId, index);
@@ -237,7 +237,7 @@ public sealed interface Rejection {
         }
 
         public String message() {
-            return "aftercorr needs two arrays with the same indices, and job %s has other indices or is not an array; use afterok"
+            return "aftercorr joins tasks of two arrays with the same indices, and job %s has others or is no array; say afterok"
                     .formatted(job);
         }
     }
