@@ -212,11 +212,27 @@ final class EvictionSearch {
                 victims.thin(gang.workers());
                 List<Allocation> place = place(victims.gangs());
                 if (!place.isEmpty()) {
-                    return Optional.of(new Result.Found(victims.gangs(), place));
+                    var found = new Result.Found(victims.gangs(), place);
+                    return Optional.of(
+                            level != Level.CLUSTER && spansDomains(found.victims(), level)
+                                    ? thinned(found, gangs(victims.lastFirst(), victims.size()))
+                                    : found);
                 }
             }
         }
         return Optional.empty();
+    }
+
+    /// A victim with workers in several domains also makes room in those that were not counted, and
+    /// one of them may need fewer victims.
+    private boolean spansDomains(List<RunningGang> victims, Level level) {
+        return victims.size() > 1
+                && victims.stream()
+                                .flatMap(victim -> victim.held().stream())
+                                .mapToInt(worker -> free.domains().numberOf(level, worker.nodeId()))
+                                .distinct()
+                                .count()
+                        > 1;
     }
 
     /// {@return everybody who may be stopped, in the order in which they are tried: first those of
@@ -257,22 +273,29 @@ final class EvictionSearch {
                 place = fewer;
             }
         }
-        List<RunningGang> victims = gangs(rivals, enough);
         List<Rival> lastFirst = new ArrayList<>(rivals.subList(0, enough));
         lastFirst.sort(Rival.FIRST.reversed());
-        for (Rival each : lastFirst) {
+        return Optional.of(
+                thinned(new Result.Found(gangs(rivals, enough), place), gangs(lastFirst, enough)));
+    }
+
+    /// {@return the result without each victim, tried in this order, that the gang does not need}
+    private Result.Found thinned(Result.Found found, List<RunningGang> inOrder) {
+        List<RunningGang> victims = found.victims();
+        List<Allocation> place = found.place();
+        for (RunningGang each : inOrder) {
             if (steps > mostSteps) {
                 break;
             }
             List<RunningGang> others = new ArrayList<>(victims);
-            others.remove(each.gang());
+            others.remove(each);
             List<Allocation> without = place(others);
             if (!without.isEmpty()) {
                 victims = others;
                 place = without;
             }
         }
-        return Optional.of(new Result.Found(victims, place));
+        return new Result.Found(victims, place);
     }
 
     private static List<RunningGang> gangs(List<Rival> rivals, int first) {

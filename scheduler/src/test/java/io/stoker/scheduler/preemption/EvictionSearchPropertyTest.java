@@ -62,7 +62,9 @@ class EvictionSearchPropertyTest {
     void findsSomebodyToStopWhereverThatHelps(Wish wish) {
         int found = 0;
         int stopped = 0;
-        for (int trial = 0; trial < TRIALS; trial++) {
+        // A victim that spans racks is rarely the one that matters.
+        int trials = wish == Wish.RACK ? 2_000 : TRIALS;
+        for (int trial = 0; trial < trials; trial++) {
             crowd(wish);
             PendingJob wanted = Clusters.job(1_000, wanted(wish).withPriority(draws.below(4)));
             String where = "trial %d: %s".formatted(trial, wanted.spec());
