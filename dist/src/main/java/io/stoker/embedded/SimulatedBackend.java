@@ -16,6 +16,7 @@ import io.stoker.model.NodeSpec;
 import io.stoker.model.PolicySpec;
 import io.stoker.model.Workload;
 import io.stoker.scheduler.CycleReport;
+import io.stoker.server.http.StoredText;
 import io.stoker.simulator.edge.experiment.Experiment;
 import io.stoker.simulator.edge.experiment.ExperimentException;
 import io.stoker.simulator.edge.experiment.Experiments;
@@ -174,7 +175,8 @@ final class SimulatedBackend implements Backend, Observer {
         return switch (cluster.ask(command)) {
             case Outcome.Done done -> done.subject();
             case Outcome.Refused refused ->
-                    throw new IllegalArgumentException(refused.rejection().message());
+                    throw new IllegalArgumentException(
+                            StoredText.plain(refused.rejection().message()));
             case Outcome other ->
                     throw new IllegalStateException("the simulation answered " + other);
         };
@@ -201,7 +203,7 @@ final class SimulatedBackend implements Backend, Observer {
                 job.attemptCount(),
                 time.held() / MILLI_MILLIS_PER_GPU_HOUR,
                 (time.held() - time.useful()) / MILLI_MILLIS_PER_GPU_HOUR,
-                job.message(),
+                StoredText.plain(job.message()),
                 true);
     }
 

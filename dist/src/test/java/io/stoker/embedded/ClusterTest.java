@@ -59,7 +59,7 @@ class ClusterTest {
                     {model: alexnet}                | expected one of small-cnn
                     {model: ../cluster}             | expected one of small-cnn
                     {model: gpt-2, gpus: 12}        | a multiple of a node's 8
-                    {model: gpt-2, gpus: 1024}      | at most 4 such workers
+                    {model: gpt-2, gpus: 1024}      | requested, but at most 4 such workers
                     {model: gpt-2, gpu: 1}          | did you mean gpus
                     {run: train}                    | runs no program
                     {run: train, dataset: c4}       | a model beside it

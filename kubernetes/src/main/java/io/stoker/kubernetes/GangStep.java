@@ -10,6 +10,7 @@ import io.stoker.model.JobState;
 import io.stoker.model.NodeSelector;
 import io.stoker.model.PendingReason;
 import io.stoker.model.Rejection;
+import io.stoker.server.http.StoredText;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.LongFunction;
@@ -107,7 +108,7 @@ final class GangStep {
         // Tried first, because a job that is too large would stay on record each time.
         LongFunction<Command> submit = at -> new Command.SubmitJob(at, spec, Optional.empty());
         Optional<Rejection> refusal = Decider.decide(state, submit.apply(cache.now)).rejection();
-        gang.problem = refusal.map(Rejection::message).orElse("");
+        gang.problem = refusal.map(Rejection::message).map(StoredText::plain).orElse("");
         gang.refusedVersion = refusal.isPresent() ? version : -1;
         if (refusal.isEmpty()) {
             cache.propose(gang, submit, () -> cache.dirtyGangs.add(gang));
@@ -132,7 +133,10 @@ final class GangStep {
                                 gang,
                                 why.code(),
                                 "job %d waits (%s): %s"
-                                        .formatted(gang.jobId, why.code(), why.message()));
+                                        .formatted(
+                                                gang.jobId,
+                                                why.code(),
+                                                StoredText.plain(why.message())));
                     }
                     if (gang.jobId == 0
                             && gang.refusedVersion >= 0
