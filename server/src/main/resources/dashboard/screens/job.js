@@ -60,7 +60,7 @@ class JobScreen extends Part {
           ${this.summary(job)}
           ${status.progress ? html`<section class="panel"><header><h2>Progress</h2></header><div class="body">
             <job-curves .jobId=${job.metadata.id} .progress=${status.progress}></job-curves></div></section>` : ''}
-          ${status.attempts?.length ? html`<section class="panel"><header><h2>Attempts</h2><span class="grow"></span><span>${plural(status.requeues, 'requeue')}</span></header>
+          ${status.attempts?.length ? html`<section class="panel"><header><h2>Attempts</h2><span class="grow"></span><span>${status.requeues ? plural(status.requeues, 'requeue') : ''}</span></header>
             <div class="body">${timeline(job)}</div><div class="table-wrap">${attemptsTable(status.attempts)}</div></section>` : ''}
           ${status.workers?.length ? html`<section class="panel"><header><h2>Workers</h2><span class="grow"></span><span>${status.workers.length}</span></header>
             <div class="body flush"><div class="table-wrap capped">${workersTable(status.workers)}</div></div></section>` : ''}
@@ -118,7 +118,7 @@ class JobScreen extends Part {
     if (!all) return html`<p class="faint note">GPU time is counted when an attempt ends.</p>`;
     return html`<figure class="gpu-time"><div class="split" role="img" aria-label="GPU time by use">${parts.map(([name, tone]) => html`
       <i data-tone=${tone} .style=${`--w:${(seconds[name] * 100) / all}%`}></i>`)}</div>
-      <figcaption>${parts.map(([name, tone]) => html`<span class="state" data-tone=${tone} data-shape="square"><i></i>${name} ${trim(seconds[name])} GPU-s</span>`)}</figcaption></figure>`;
+      <figcaption>${parts.filter(([name]) => seconds[name] >= 0.05).map(([name, tone]) => html`<span class="state" data-tone=${tone} data-shape="square"><i></i>${name} ${trim(seconds[name])} GPU-s</span>`)}</figcaption></figure>`;
   }
 
   whyPanel(job) {

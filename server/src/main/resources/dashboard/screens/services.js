@@ -32,8 +32,17 @@ function stateMark(state) {
   return html`<span class="state" data-tone=${tone} data-shape=${shape}><i></i>${state.toLowerCase()}</span>`;
 }
 
+/** @type {Record<string, string>} */
+const UNITS = { rate: 'requests/s', concurrency: 'open requests', queue: 'waiting requests' };
+
+/** @param {string} metric @param {number} value */
+function load(metric, value) {
+  const amount = trim(value, 2);
+  return `${amount} ${amount === '1' ? UNITS[metric].replace('requests', 'request') : UNITS[metric]}`;
+}
+
 /** @param {Scaling} rules */
-const scaling = ({ min, max, metric, target }) => (min === max ? `fixed at ${min}` : `${min} to ${max} at ${metric} ${trim(target, 2)}`);
+const scaling = ({ min, max, metric, target }) => (min === max ? `fixed at ${min}` : `${min} to ${max}, one per ${load(metric, target)}`);
 
 /** @param {Service} service */
 const path = (service) => `/api/v1/services/${encodeURIComponent(service.metadata.name)}`;
@@ -79,7 +88,7 @@ class ServicesScreen extends Part {
           <div><dt>Path</dt><dd class="mono">/s/${metadata.name}/</dd></div><div><dt>Models</dt><dd>${spec.route.models.join(', ')}</dd></div>
           <div><dt>Balance</dt><dd>${spec.route.balance}</dd></div><div><dt>User</dt><dd>${spec.job.user}</dd></div>
           <div><dt>Cold start</dt><dd>${duration(status.startSeconds)}</dd></div>
-          ${status.autoscaling ? html`<div><dt>Load</dt><dd>${spec.replicas.metric} ${status.autoscaling.load}${spec.job.realm === 'simulated' ? ' (simulated)' : ''}</dd></div>
+          ${status.autoscaling ? html`<div><dt>Load</dt><dd>${load(spec.replicas.metric, status.autoscaling.load)}${spec.job.realm === 'simulated' ? ' (simulated)' : ''}</dd></div>
             <div class="whole"><dt>Forecast</dt><dd>${status.autoscaling.forecast ? 'on' : 'off'}: ${status.autoscaling.forecastReason}</dd></div>` : nothing}
           ${status.message ? html`<div class="whole"><dt>Message</dt><dd>${status.message}</dd></div>` : nothing}</dl></div>
         ${mayChange(spec.job) ? html`<form class="pager" @submit=${(/** @type {SubmitEvent} */ event) => this.scale(event, service)}>

@@ -281,6 +281,7 @@ class DashboardBrowserIT {
 
         page.waitForSelector(".lanes .fault-bar.injected");
         page.waitForSelector("tr[data-fault]:has-text('injected')");
+        assertThat(page.textContent("event-list")).contains("on node").doesNotContain("witnesses");
         assertThat(complaints).isEmpty();
     }
 

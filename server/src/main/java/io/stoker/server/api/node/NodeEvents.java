@@ -61,7 +61,9 @@ final class NodeEvents {
         EventText text =
                 stops
                         ? of("the agent of node %s stops; its workers keep running", node)
-                        : of("node %s has the witnesses %s", node, witnesses);
+                        : of(
+                                "witnesses of node %s: %s",
+                                node, witnesses.isEmpty() ? "none" : String.join(", ", witnesses));
         return text.with("plannedStop", stops).with("witnesses", lease.witnesses());
     }
 
