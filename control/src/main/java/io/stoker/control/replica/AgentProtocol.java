@@ -207,7 +207,9 @@ public final class AgentProtocol {
                 at -> new Command.StartTimeline(at, (at << 20 ^ unique) | 1, 0),
                 (outcome, failure) -> {
                     if (outcome == null || outcome instanceof Outcome.Refused) {
-                        agent.refuse("not_registered", "no timeline could start: " + failure, "");
+                        // Without a failure, another node's registration started it first.
+                        String why = failure == null ? "" : ": " + failure;
+                        agent.refuse("not_registered", "the cluster is still starting" + why, "");
                     } else {
                         then.run();
                     }
