@@ -210,6 +210,8 @@ def sign_in_with_tls() -> None:
     cluster.start_controller("tls", ports[0], ports[1], ports[2], "--tls=on", f"--sign-in-socket={path}")
     until("the controller with TLS is up", lambda: "is up" in (TOP / "tls.out").read_text())
     assert "No " in output("ada", "jobs", STOKER_SIGN_IN_SOCKET=path)
+    assert "default" in output("ada", "queue", "list", STOKER_SIGN_IN_SOCKET=path)
+    refused("operator", "ada", "queue", "update", "default", "--weight=2", STOKER_SIGN_IN_SOCKET=path)
     refused("no personal account", "root", "jobs", STOKER_SIGN_IN_SOCKET=path, STOKER_SERVER="", HOME="/nonexistent")
 
 
