@@ -213,8 +213,13 @@ final class EvictionSearch {
                 List<Allocation> place = place(victims.gangs());
                 if (!place.isEmpty()) {
                     var found = new Result.Found(victims.gangs(), place);
+                    // Thinning must not use up the steps of a search that has found a place.
+                    long cost = victims.size() * (1L + gang.workers() + victims.size());
+                    boolean affordable = !isOverBudget(offers) && cost <= mostSteps - steps;
                     return Optional.of(
-                            level != Level.CLUSTER && spansDomains(found.victims(), level)
+                            affordable
+                                            && level != Level.CLUSTER
+                                            && spansDomains(found.victims(), level)
                                     ? thinned(found, gangs(victims.lastFirst(), victims.size()))
                                     : found);
                 }
