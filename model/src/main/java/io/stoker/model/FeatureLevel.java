@@ -43,8 +43,12 @@ public final class FeatureLevel {
     /// keeps its identity while it is suspended. Timelines.
     public static final int RULES = 8;
 
+    /// Queues have members and rules for the jobs that they accept. Users can be disabled, own
+    /// secrets, and have a share of what all use. A job can change its time limit and queue.
+    public static final int TEAMS = 9;
+
     /// The newest level that this version understands.
-    public static final int NEWEST = RULES;
+    public static final int NEWEST = TEAMS;
 
     private FeatureLevel() {}
 
