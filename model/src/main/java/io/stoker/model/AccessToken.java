@@ -27,6 +27,9 @@ public record AccessToken(
     /// Most queues of one token.
     public static final int MOST_QUEUES = 100;
 
+    /// What the note of a browser's session begins with.
+    public static final String SESSION_NOTE = "dashboard session";
+
     public AccessToken {
         requireHex("id", id, 8);
         requireHex("hash", hash, 64);
@@ -60,5 +63,13 @@ public record AccessToken(
     /// {@return whether it opens nothing any more at this time, epoch ms}
     public boolean expired(long at) {
         return expiresAt != 0 && at >= expiresAt;
+    }
+
+    /// {@return whether it is a valid token of a cluster administrator, and no session}
+    public boolean administersCluster(long at) {
+        return role == AccessRole.ADMIN
+                && queues.isEmpty()
+                && !expired(at)
+                && !note.startsWith(SESSION_NOTE);
     }
 }

@@ -2,6 +2,8 @@ package io.stoker.model;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
 
 /// A wish, as one value in the journal.
 ///
@@ -20,6 +22,8 @@ public sealed interface Command
                 Command.AccessCommand,
                 Command.ClusterCommand,
                 IssuerUserCommand,
+                UserCommand,
+                SecretCommand,
                 PriceCommand,
                 RightSizeCommand,
                 RecoveryCommand,
@@ -80,6 +84,29 @@ public sealed interface Command
 
     /// Changes a job's priority.
     record SetPriority(long at, long jobId, int priority, String by) implements JobCommand {}
+
+    /// Changes the given fields of a job, all or none.
+    ///
+    /// @param limitMillis 0 for no time limit
+    record UpdateJob(
+            long at,
+            long jobId,
+            OptionalLong limitMillis,
+            OptionalInt priority,
+            Optional<String> queue,
+            String by)
+            implements JobCommand {
+        public UpdateJob {
+            if (limitMillis.orElse(0) < 0
+                    || limitMillis.orElse(0) > QueueAdmission.MAX_TIME_MILLIS) {
+                throw new IllegalArgumentException(
+                        "time: expected at most 3650d, found "
+                                + TimeRules.limitText(limitMillis.getAsLong()));
+            }
+            priority.ifPresent(JobSpec::requirePriority);
+            queue.ifPresent(name -> JobSpec.requireText("queue", name, 128));
+        }
+    }
 
     /// Replaces the selector of a waiting job, which keeps its number, age and hold.
     ///

@@ -20,6 +20,8 @@ public sealed interface Event
                 Event.AccessEvent,
                 Event.ClusterEvent,
                 IssuerUserEvent,
+                UserEvent,
+                SecretEvent,
                 DecommissionEvent,
                 PoolEvent,
                 PriceEvent,
@@ -152,6 +154,13 @@ public sealed interface Event
 
     /// A job's priority changed.
     record PriorityChanged(long jobId, int priority, String by) implements JobEvent {}
+
+    /// A waiting or running job has another time limit; 0 for none.
+    record TimeLimitChanged(long jobId, long limitMillis, String by) implements JobEvent {}
+
+    /// A waiting job is in another queue, and has that queue's defaults.
+    record QueueOfJobChanged(long jobId, String queue, QueueAdmission defaults, String by)
+            implements JobEvent {}
 
     /// A waiting job, or one of its roles, may use other nodes.
     record NodeSelectorChanged(long jobId, String role, String selector, String by)

@@ -69,6 +69,13 @@ public final class FeatureLevel {
         return switch (command) {
             case Command.SubmitJob _, Command.SubmitWorkflow _, Command.PutSchedule _ -> FIRST;
             case Command.SetNodeSelector _, Command.StartTimeline _, Command.StepClock _ -> RULES;
+            case Command.UpdateJob _,
+                    UserCommand.SetUserGroups _,
+                    UserCommand.SetUserDisabled _,
+                    SecretCommand.PutSecret _,
+                    SecretCommand.DeleteSecret _ ->
+                    TEAMS;
+            case Command.PutQueue c when !c.queue().admission().isOpen() -> TEAMS;
             case Command.PutQueue c -> c.queue().limits().any() ? SIXTH : FIRST;
 
             case Command.RegisterNode c when !c.spec().named().isEmpty() -> RULES;

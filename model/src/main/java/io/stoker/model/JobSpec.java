@@ -129,10 +129,7 @@ public record JobSpec(
             throw new IllegalArgumentException(
                     "workers: expected 1 to %d, found %d".formatted(MAX_WORKERS, workers));
         }
-        if (priority < -1_000_000 || priority > 1_000_000) {
-            throw new IllegalArgumentException(
-                    "priority: expected -1000000 to 1000000, found " + priority);
-        }
+        requirePriority(priority);
         environment = Texts.from(environment);
         labels = Texts.from(labels);
         externalId = externalId.map(id -> requireText("task_id", id, 128));
@@ -404,5 +401,12 @@ public record JobSpec(
             }
         }
         return value;
+    }
+
+    static void requirePriority(int priority) {
+        if (priority < -1_000_000 || priority > 1_000_000) {
+            throw new IllegalArgumentException(
+                    "priority: expected -1000000 to 1000000, found " + priority);
+        }
     }
 }

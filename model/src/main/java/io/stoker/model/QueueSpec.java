@@ -26,6 +26,7 @@ import io.stoker.model.cost.QueueLimits;
 /// @param order the order of its own jobs among themselves, empty for the cluster's
 /// @param place the placement of its jobs, empty for the cluster's
 /// @param limits its budget in dollars and its limits on memory, network and storage
+/// @param admission which jobs it accepts
 public record QueueSpec(
         String name,
         boolean paused,
@@ -41,7 +42,8 @@ public record QueueSpec(
         long budgetWindowMillis,
         String order,
         String place,
-        QueueLimits limits) {
+        QueueLimits limits,
+        QueueAdmission admission) {
 
     /// No limit on what is borrowed or lent.
     public static final long UNLIMITED = -1;
@@ -85,6 +87,42 @@ public record QueueSpec(
         }
     }
 
+    /// A queue that accepts every job.
+    public QueueSpec(
+            String name,
+            boolean paused,
+            int weight,
+            long quotaGpuMilli,
+            long borrowGpuMilli,
+            long lendGpuMilli,
+            long maxGpuMilli,
+            int maxJobsRunning,
+            long maxGpuMilliPerUser,
+            int maxJobsPerUser,
+            long budgetGpuMillis,
+            long budgetWindowMillis,
+            String order,
+            String place,
+            QueueLimits limits) {
+        this(
+                name,
+                paused,
+                weight,
+                quotaGpuMilli,
+                borrowGpuMilli,
+                lendGpuMilli,
+                maxGpuMilli,
+                maxJobsRunning,
+                maxGpuMilliPerUser,
+                maxJobsPerUser,
+                budgetGpuMillis,
+                budgetWindowMillis,
+                order,
+                place,
+                limits,
+                QueueAdmission.OPEN);
+    }
+
     /// A queue without [QueueLimits].
     public QueueSpec(
             String name,
@@ -124,7 +162,7 @@ public record QueueSpec(
         this(name, paused, 1, 0, UNLIMITED, UNLIMITED, 0, 0, 0, 0, 0, 0, "", "");
     }
 
-    private static void require(String field, long value, long least, long most) {
+    static void require(String field, long value, long least, long most) {
         if (value < least || value > most) {
             throw new IllegalArgumentException(
                     "queue.%s: expected %d to %d, found %d".formatted(field, least, most, value));
@@ -208,7 +246,8 @@ public record QueueSpec(
                         budgetWindowMillis,
                         order,
                         place,
-                        limits.any() ? ", limits=" + limits : "");
+                        (limits.any() ? ", limits=" + limits : "")
+                                + (admission.isOpen() ? "" : ", admission=" + admission));
     }
 
     /// Collects the parts of a [QueueSpec]. Mutable, for one thread.
@@ -228,6 +267,7 @@ public record QueueSpec(
         private String order;
         private String place;
         private QueueLimits limits;
+        private QueueAdmission admission;
 
         private Builder(QueueSpec from) {
             name = from.name;
@@ -245,6 +285,7 @@ public record QueueSpec(
             order = from.order;
             place = from.place;
             limits = from.limits;
+            admission = from.admission;
         }
 
         public Builder name(String value) {
@@ -317,6 +358,11 @@ public record QueueSpec(
             return this;
         }
 
+        public Builder admission(QueueAdmission value) {
+            admission = value;
+            return this;
+        }
+
         public Builder limits(QueueLimits value) {
             limits = value;
             return this;
@@ -341,7 +387,8 @@ public record QueueSpec(
                     budgetWindowMillis,
                     order,
                     place,
-                    limits);
+                    limits,
+                    admission);
         }
     }
 }

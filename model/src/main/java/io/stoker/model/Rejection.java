@@ -519,4 +519,25 @@ public sealed interface Rejection {
                     .formatted(workers, fitting, selector);
         }
     }
+
+    /// The queue does not accept this job, or its user is disabled.
+    record NotAdmitted(String message) implements Rejection {
+        public String code() {
+            return "not_admitted";
+        }
+    }
+
+    /// One user has reached their share of something that all use.
+    record ShareExceeded(String message) implements Rejection {
+        public String code() {
+            return "share_exceeded";
+        }
+    }
+
+    /// A job or user cannot be changed in this way.
+    record UpdateRefused(String message) implements Rejection {
+        public String code() {
+            return "update_refused";
+        }
+    }
 }

@@ -1,6 +1,8 @@
 package io.stoker.model;
 
 import io.stoker.model.cost.WaitFor;
+import java.time.Duration;
+import java.util.Locale;
 
 /// When a job may run and how long.
 ///
@@ -64,6 +66,20 @@ public record TimeRules(
 
     public TimeRules withWaitFor(WaitFor value) {
         return new TimeRules(limitMillis, deadlineAt, beginAt, expectedMillis, admission, value);
+    }
+
+    /// {@return these rules with another limit, which also caps the expected run time}
+    public TimeRules withLimitMillis(long value) {
+        long expected = value == 0 ? expectedMillis : Math.min(expectedMillis, value);
+        return new TimeRules(value, deadlineAt, beginAt, expected, admission, waitFor);
+    }
+
+    /// {@return a limit as a job file writes it, such as `1h30m`} Stored refusals contain this
+    /// text.
+    public static String limitText(long millis) {
+        return millis == 0
+                ? "unlimited"
+                : Duration.ofMillis(millis).toString().substring(2).toLowerCase(Locale.ROOT);
     }
 
     public TimeRules withBeginAt(long value) {

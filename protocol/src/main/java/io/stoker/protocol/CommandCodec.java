@@ -13,7 +13,9 @@ import io.stoker.model.PriceCommand;
 import io.stoker.model.RecoveryCommand.RecoverJob;
 import io.stoker.model.RightSizeCommand;
 import io.stoker.model.RunningWorker;
+import io.stoker.model.SecretCommand;
 import io.stoker.model.ServiceCommand;
+import io.stoker.model.UserCommand;
 import io.stoker.protocol.cost.CostCodec;
 import io.stoker.protocol.proto.BatchRecord;
 import io.stoker.protocol.proto.CommandRecord;
@@ -171,13 +173,10 @@ public final class CommandCodec {
                                     .setJobId(c.jobId())
                                     .setBy(c.by())
                                     .setReason(c.reason()));
-            case Command.SetNodeSelector c ->
-                    record.setSetNodeSelector(
-                            CommandRecord.SetNodeSelector.newBuilder()
-                                    .setJobId(c.jobId())
-                                    .setRole(c.role())
-                                    .setSelector(c.selector())
-                                    .setBy(c.by()));
+            case Command.SetNodeSelector c -> record.setSetNodeSelector(JobUpdateCodec.encode(c));
+            case Command.UpdateJob c -> record.setUpdateJob(JobUpdateCodec.encode(c));
+            case UserCommand c -> record.setUser(UserCodec.encode(c));
+            case SecretCommand c -> record.setUser(UserCodec.encode(c));
             case Command.SetPriority c ->
                     record.setSetPriority(
                             CommandRecord.SetPriority.newBuilder()
@@ -403,15 +402,10 @@ public final class CommandCodec {
                 case LINK_ISSUER_USER, UNLINK_ISSUER_USER -> IssuerUserCodec.decode(record);
                 case DECOMMISSION_NODE, CANCEL_DECOMMISSION -> DecommissionCodec.decode(record);
                 case RECOVER_JOB -> PlanCodec.decode(record.getAt(), record.getRecoverJob());
-                case SET_NODE_SELECTOR -> {
-                    var body = record.getSetNodeSelector();
-                    yield new Command.SetNodeSelector(
-                            record.getAt(),
-                            body.getJobId(),
-                            body.getRole(),
-                            body.getSelector(),
-                            body.getBy());
-                }
+                case SET_NODE_SELECTOR ->
+                        JobUpdateCodec.decode(record.getAt(), record.getSetNodeSelector());
+                case UPDATE_JOB -> JobUpdateCodec.decode(record.getAt(), record.getUpdateJob());
+                case USER -> UserCodec.decode(record.getAt(), record.getUser());
                 case RIGHT_SIZE_JOB, RIGHT_SIZE_SERVICE -> RightSizeCodec.decode(record);
                 case POOL -> PoolCodec.decode(record.getAt(), record.getPool());
                 case SERVICE -> ServiceCodec.decode(record.getAt(), record.getService());

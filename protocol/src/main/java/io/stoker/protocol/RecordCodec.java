@@ -85,6 +85,9 @@ final class RecordCodec {
                         .setMaxMemoryMib(queue.limits().maxMemoryMib())
                         .setMaxNetworkMbps(queue.limits().maxNetworkMbps())
                         .setMaxStorageMib(queue.limits().maxStorageMib());
+        if (!queue.admission().isOpen()) {
+            record.setAdmission(UserCodec.encode(queue.admission()));
+        }
         if (queue.borrowGpuMilli() != QueueSpec.UNLIMITED) {
             record.setBorrowGpuMilli(queue.borrowGpuMilli());
         }
@@ -115,7 +118,8 @@ final class RecordCodec {
                         record.getDollarWindowMillis(),
                         record.getMaxMemoryMib(),
                         record.getMaxNetworkMbps(),
-                        record.getMaxStorageMib()));
+                        record.getMaxStorageMib()),
+                UserCodec.decode(record.getAdmission()));
     }
 
     static UsageRecord encode(UsageImage usage) {

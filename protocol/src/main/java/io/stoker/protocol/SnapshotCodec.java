@@ -32,6 +32,8 @@ import io.stoker.model.StateImage.KeyImage;
 import io.stoker.model.SuspendedNode;
 import io.stoker.model.Timeline;
 import io.stoker.model.UsageImage;
+import io.stoker.model.User;
+import io.stoker.model.UserSecret;
 import io.stoker.model.cost.Rate;
 import io.stoker.model.health.NodeFaults;
 import io.stoker.protocol.cost.CostCodec;
@@ -123,6 +125,8 @@ public final class SnapshotCodec {
 
     private static PieceRecord.Builder piece(Resource resource) {
         return switch (resource) {
+            case User user -> PieceRecord.newBuilder().setUser(UserCodec.encode(user));
+            case UserSecret secret -> PieceRecord.newBuilder().setSecret(UserCodec.encode(secret));
             case IssuerUser user ->
                     PieceRecord.newBuilder().setIssuerUser(IssuerUserCodec.encode(user));
             case Decommission one ->
@@ -395,6 +399,8 @@ public final class SnapshotCodec {
                 case KEY -> keys.add(ImageCodec.decode(piece.getKey()));
                 case USAGE -> usage.add(RecordCodec.decode(piece.getUsage()));
                 case POWER_BUDGET -> powerBudgets.add(PowerCodec.decode(piece.getPowerBudget()));
+                case USER -> resources.add(UserCodec.decode(piece.getUser()));
+                case SECRET -> resources.add(UserCodec.decode(piece.getSecret()));
                 case ISSUER_USER -> resources.add(IssuerUserCodec.decode(piece.getIssuerUser()));
                 case DECOMMISSION ->
                         resources.add(DecommissionCodec.decode(piece.getDecommission()));

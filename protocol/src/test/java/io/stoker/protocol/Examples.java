@@ -27,6 +27,7 @@ import io.stoker.model.Plan;
 import io.stoker.model.PolicySpec;
 import io.stoker.model.PowerBudget;
 import io.stoker.model.PriceCommand;
+import io.stoker.model.QueueAdmission;
 import io.stoker.model.QueueSpec;
 import io.stoker.model.Realm;
 import io.stoker.model.ReservationSpec;
@@ -35,9 +36,12 @@ import io.stoker.model.RetryRules;
 import io.stoker.model.RunningWorker;
 import io.stoker.model.SaveReason;
 import io.stoker.model.ScheduleSpec;
+import io.stoker.model.SecretCommand;
 import io.stoker.model.SigningKey;
 import io.stoker.model.StopRules;
 import io.stoker.model.TimeRules;
+import io.stoker.model.UserCommand;
+import io.stoker.model.UserSecret;
 import io.stoker.model.WorkerExit;
 import io.stoker.model.WorkerRequest;
 import io.stoker.model.Workflow;
@@ -48,6 +52,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -78,6 +84,24 @@ final class Examples {
         all.put("HoldJob", new Command.HoldJob(AT, 17, "ada"));
         all.put("ReleaseJob", new Command.ReleaseJob(AT, 17, "ada"));
         all.put("RequeueJob", new Command.RequeueJob(AT, 17, "ada", "slow disk"));
+        all.put(
+                "UpdateJob",
+                new Command.UpdateJob(
+                        AT, 17, OptionalLong.of(0), OptionalInt.of(-5), Optional.of("nlp"), "ada"));
+        all.put("SetUserGroups", new UserCommand.SetUserGroups(AT, "ada", true, List.of("nlp")));
+        all.put("SetUserDisabled", new UserCommand.SetUserDisabled(AT, "ada", false, "root"));
+        all.put(
+                "PutSecret",
+                new SecretCommand.PutSecret(AT, new UserSecret("ada", "hub", "c2VhbGVk", AT)));
+        all.put("DeleteSecret", new SecretCommand.DeleteSecret(AT, "ada", "hub", "root"));
+        var admission =
+                new QueueAdmission(List.of("ada", "@nlp"), OptionalInt.of(0), 1, 2, 3, 4, 5);
+        all.put(
+                "PutQueue.admission",
+                new Command.PutQueue(
+                        AT,
+                        new QueueSpec("nlp", false).toBuilder().admission(admission).build(),
+                        "root"));
         all.put("SetNodeSelector", new Command.SetNodeSelector(AT, 17, "a", "nvme", "ada"));
         all.put("SetPriority", new Command.SetPriority(AT, 17, -300, "ada"));
         all.put(

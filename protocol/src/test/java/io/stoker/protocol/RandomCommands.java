@@ -12,9 +12,14 @@ import io.stoker.model.Plan;
 import io.stoker.model.PriceCommand;
 import io.stoker.model.Resize;
 import io.stoker.model.SaveReason;
+import io.stoker.model.SecretCommand;
+import io.stoker.model.UserCommand;
+import io.stoker.model.UserSecret;
 import io.stoker.model.Workflow;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
 
 /// Random commands of every kind, edges included, from a seed.
 final class RandomCommands extends RandomCluster {
@@ -29,7 +34,27 @@ final class RandomCommands extends RandomCluster {
 
     private Command command() {
         long at = number();
-        return switch (draws.below(60)) {
+        return switch (draws.below(65)) {
+            case 60 ->
+                    new Command.UpdateJob(
+                            at,
+                            number(),
+                            draws.happens(0.5)
+                                    ? OptionalLong.of(draws.below(3))
+                                    : OptionalLong.empty(),
+                            draws.happens(0.5)
+                                    ? OptionalInt.of(draws.below(3) - 1)
+                                    : OptionalInt.empty(),
+                            maybe(() -> "nlp"),
+                            text(0, 9));
+            case 61 ->
+                    new UserCommand.SetUserGroups(
+                            at, "ada", draws.happens(0.5), list(3, () -> text(1, 9)));
+            case 62 -> new UserCommand.SetUserDisabled(at, "ada", draws.happens(0.5), "root");
+            case 63 ->
+                    new SecretCommand.PutSecret(
+                            at, new UserSecret("ada", "hub", text(0, 30), number()));
+            case 64 -> new SecretCommand.DeleteSecret(at, text(1, 9), text(0, 9), text(0, 9));
             case 58 -> new Command.StepClock(at, at + draws.below(1_000_000));
             case 57 ->
                     new Command.SetNodeSelector(at, number(), text(0, 9), text(0, 30), text(0, 9));

@@ -8,6 +8,8 @@ import io.stoker.model.Event;
 import io.stoker.model.Rejection;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
 
 /// Decides who gets and who loses access. Whether who asks may ask for that was settled before, by
 /// who took the request.
@@ -37,6 +39,19 @@ final class AccessDecisions {
             return refused(
                     "the cluster has the maximum of %d tokens; revoke some that are not needed"
                             .formatted(state.tokens().size()));
+        }
+        Stream<String> owners =
+                state.tokens().values().stream()
+                        .filter(one -> !one.expired(c.at()))
+                        .map(AccessToken::user);
+        Optional<Rejection> refusal =
+                UserShare.refuses(state, token.user(), owners, Limits.MOST_TOKENS, "tokens");
+        if (refusal.isPresent()) {
+            return Decision.refused(refusal.get());
+        }
+        if (state.users().isDisabled(token.user())) {
+            return refused(
+                    "user: %s is disabled; run `stoker user enable` first".formatted(token.user()));
         }
         events.add(new Event.TokenCreated(token, c.by()));
         return Decision.done(events, 0);

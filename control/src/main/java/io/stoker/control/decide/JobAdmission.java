@@ -5,6 +5,7 @@ import io.stoker.model.CarriedJobs;
 import io.stoker.model.Command;
 import io.stoker.model.JobSpec;
 import io.stoker.model.Rejection;
+import io.stoker.model.ServiceCommand;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -15,11 +16,22 @@ public final class JobAdmission {
         Optional<Rejection> refuses(ClusterState state, JobSpec job);
     }
 
+    /// Whether this user may have such a job in this queue. Also asked of a schedule when it is
+    /// stored, and of a job that changes its queue.
+    private static final List<Check> QUEUE_CHECKS =
+            List.of(
+                    JobAdmission::unknownQueue,
+                    QueueChecks::disabledUser,
+                    QueueChecks::notMember,
+                    QueueChecks::priorityTooHigh,
+                    QueueChecks::timeTooLong);
+
     /// The first refusal is the answer, also in a replay: gate a new check on a feature level.
     private static final List<Check> CHECKS =
             List.of(
                     JobAdmission::duplicateTaskId,
-                    JobAdmission::unknownQueue,
+                    JobAdmission::queueRefuses,
+                    QueueChecks::tooManyWaiting,
                     ReservationDecisions::refuses,
                     AllowedNodes::tooFew,
                     DependencyDecisions::unknown);
@@ -34,7 +46,21 @@ public final class JobAdmission {
 
     /// For a single job, which is recorded as rejected when it is only too large.
     static Optional<Rejection> refusesAtAnySize(ClusterState state, JobSpec job) {
-        for (Check check : CHECKS) {
+        return firstRefusal(CHECKS, state, job);
+    }
+
+    static Optional<Rejection> queueRefuses(ClusterState state, JobSpec job) {
+        return firstRefusal(QUEUE_CHECKS, state, job);
+    }
+
+    /// {@return the job as it is checked and submitted: with its queue's defaults}
+    static JobSpec withDefaults(ClusterState state, JobSpec job) {
+        return QueueChecks.rules(state, job).withDefaults(job);
+    }
+
+    private static Optional<Rejection> firstRefusal(
+            List<Check> checks, ClusterState state, JobSpec job) {
+        for (Check check : checks) {
             Optional<Rejection> refusal = check.refuses(state, job);
             if (refusal.isPresent()) {
                 return refusal;
@@ -49,10 +75,11 @@ public final class JobAdmission {
         for (JobSpec job : CarriedJobs.of(command)) {
             // The cluster may have changed by the time that a schedule is due.
             if (command instanceof Command.PutSchedule) {
-                refuses(state, job)
+                refuses(state, withDefaults(state, job))
                         .map(why -> "a run would be refused now: " + why.message())
                         .ifPresent(warnings::add);
             }
+            warnings.addAll(QueueChecks.warnings(state, job, command instanceof ServiceCommand));
             AllowedNodes.unsupported(state, job).ifPresent(warnings::add);
             AllowedNodes.ignoredInPods(state, job).ifPresent(warnings::add);
         }
@@ -65,7 +92,7 @@ public final class JobAdmission {
                 .map(taken -> new Rejection.DuplicateTaskId(job.externalId().orElseThrow(), taken));
     }
 
-    static Optional<Rejection> unknownQueue(ClusterState state, JobSpec job) {
+    private static Optional<Rejection> unknownQueue(ClusterState state, JobSpec job) {
         return state.queues().containsKey(job.queue())
                 ? Optional.empty()
                 : Optional.of(new Rejection.UnknownQueue(job.queue()));

@@ -26,7 +26,7 @@ final class JobDecisions {
         if (replayed.isPresent()) {
             return replayed.get();
         }
-        JobSpec spec = ForeignUses.confined(state, c.spec());
+        JobSpec spec = ForeignUses.confined(state, JobAdmission.withDefaults(state, c.spec()));
         Optional<Rejection> refusal = JobAdmission.refusesAtAnySize(state, spec);
         return refusal.isPresent()
                 ? Decision.refused(refusal.get())
@@ -164,6 +164,11 @@ final class JobDecisions {
         }
         if (job.state().terminal()) {
             return wrongState(job, "it has ended");
+        }
+        Optional<Rejection> refusal =
+                QueueChecks.priorityTooHigh(state, job.spec().withPriority(c.priority()));
+        if (refusal.isPresent()) {
+            return Decision.refused(refusal.get());
         }
         if (job.tasks() != null) {
             return ArrayDecisions.setPriority(state, job, c);

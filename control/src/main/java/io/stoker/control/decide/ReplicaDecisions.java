@@ -32,7 +32,7 @@ final class ReplicaDecisions {
                     new Rejection.ServiceRefused(
                             "a service has no array, dependencies, task_id, deadline, begin or held; leave them out"));
         }
-        return JobAdmission.refuses(state, job);
+        return JobAdmission.refuses(state, JobAdmission.withDefaults(state, job));
     }
 
     static Decision update(ClusterState state, Service service, ServiceCommand.UpdateReplicas c) {
@@ -43,7 +43,9 @@ final class ReplicaDecisions {
         var events = new ArrayList<Event>();
         c.stops().forEach(stop -> stop(state, stop, events));
         ServiceStatus status = c.status();
-        JobSpec job = target.get().template().replica(service.name(), status.target());
+        JobSpec job =
+                JobAdmission.withDefaults(
+                        state, target.get().template().replica(service.name(), status.target()));
         Optional<Rejection> refusal =
                 c.additions().count() == 0 ? Optional.empty() : refuses(state, job);
         if (refusal.isPresent()) {
@@ -60,7 +62,8 @@ final class ReplicaDecisions {
         if (c.additions().count() > 0) {
             var replicas = new ArrayList<>(status.replicas());
             var ids = new ArrayList<Long>();
-            for (int i = 0; i < c.additions().count(); i++) {
+            long count = Math.min(c.additions().count(), QueueChecks.waitingRoom(state, job));
+            for (int i = 0; i < count; i++) {
                 ids.add(state.nextJobId() + i);
                 events.add(JobDecisions.submitted(state, ids.getLast(), job, c.at()));
                 replicas.add(ServiceStatus.Replica.pending(ids.getLast(), status.target(), c.at()));

@@ -4,12 +4,14 @@ import io.stoker.control.bounds.Limits;
 import io.stoker.control.state.ClusterState;
 import io.stoker.model.Command;
 import io.stoker.model.Event;
+import io.stoker.model.JobSpec;
 import io.stoker.model.Rejection;
 import io.stoker.model.ScheduleImage;
 import io.stoker.model.ScheduleSpec;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /// Decisions about schedules. The state keeps each schedule's next due time, and a run moves it on:
 /// so one due time makes one job, however many leaders propose it.
@@ -23,14 +25,28 @@ public final class ScheduleDecisions {
         if (replayed.isPresent()) {
             return replayed.get();
         }
-        // The other checks only warn here, and decide at each run.
-        Optional<Rejection> refusal = JobAdmission.unknownQueue(state, c.schedule().job());
+        // The other checks only warn here, and decide at each run. Pausing always works.
+        JobSpec job = c.schedule().job();
+        boolean pauses =
+                state.schedule(c.schedule().name())
+                        .filter(old -> old.spec().withPaused(true).equals(c.schedule()))
+                        .isPresent();
+        Optional<Rejection> refusal =
+                pauses
+                        ? Optional.empty()
+                        : JobAdmission.queueRefuses(state, JobAdmission.withDefaults(state, job));
         if (refusal.isPresent()) {
             return Decision.refused(refusal.get());
         }
         boolean replaces = state.schedules().containsKey(c.schedule().name());
         if (!replaces && state.schedules().size() >= Limits.MOST_SCHEDULES) {
             return Decision.refused(new Rejection.TooManySchedules(Limits.MOST_SCHEDULES));
+        }
+        Stream<String> owners =
+                state.schedules().values().stream().map(one -> one.spec().job().user());
+        refusal = UserShare.refuses(state, job.user(), owners, Limits.MOST_SCHEDULES, "schedules");
+        if (!replaces && refusal.isPresent()) {
+            return Decision.refused(refusal.get());
         }
         var events = new ArrayList<Event>(2);
         events.add(new Event.ScheduleChanged(c.schedule(), c.nextAt(), c.by()));

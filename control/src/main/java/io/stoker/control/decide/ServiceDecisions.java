@@ -15,6 +15,7 @@ import io.stoker.model.WorkerSize;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /// Decisions about what users and autoscalers ask of services.
 final class ServiceDecisions {
@@ -59,7 +60,8 @@ final class ServiceDecisions {
         ServiceSpec spec = c.spec();
         Optional<Rejection> refusal =
                 ReplicaDecisions.refuses(state, spec.template().job())
-                        .or(() -> conflict(state, spec));
+                        .or(() -> conflict(state, spec))
+                        .or(() -> beyondShare(state, spec));
         if (refusal.isPresent()) {
             return Decision.refused(refusal.get());
         }
@@ -84,6 +86,19 @@ final class ServiceDecisions {
         events.add(new ServiceEvent.ServiceChanged(after, summary, c.by()));
         Keys.remember(state, c.at(), c.idempotencyKey(), 0, events);
         return Decision.done(events, before == null ? 0 : 1);
+    }
+
+    private static Optional<Rejection> beyondShare(ClusterState state, ServiceSpec spec) {
+        Stream<String> owners =
+                state.services().values().stream().map(one -> one.spec().template().job().user());
+        return state.services().containsKey(spec.name())
+                ? Optional.empty()
+                : UserShare.refuses(
+                        state,
+                        spec.template().job().user(),
+                        owners,
+                        Service.MAX_SERVICES,
+                        "services");
     }
 
     /// A model name reaches one service only, or one tenant could take another's requests.

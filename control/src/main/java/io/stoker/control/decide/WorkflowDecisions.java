@@ -12,6 +12,7 @@ import io.stoker.model.JobSpec;
 import io.stoker.model.Rejection;
 import io.stoker.model.Workflow;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
 
@@ -29,9 +30,17 @@ final class WorkflowDecisions {
         List<Workflow.Step> steps = c.workflow().steps();
         List<Long> numbers = c.workflow().numbers(state.nextJobId());
         var events = new ArrayList<Event>(steps.size() + 1);
+        var added = new LinkedHashMap<List<String>, Long>();
         for (int i = 0; i < steps.size(); i++) {
-            JobSpec job = steps.get(i).job();
-            Optional<Rejection> refusal = JobAdmission.refuses(state, job);
+            JobSpec job = JobAdmission.withDefaults(state, steps.get(i).job());
+            long tasks =
+                    added.merge(
+                            List.of(job.queue(), job.user()),
+                            (long) QueueChecks.taskCount(job),
+                            Long::sum);
+            Optional<Rejection> refusal =
+                    JobAdmission.refuses(state, job)
+                            .or(() -> QueueChecks.tooManyWaiting(state, job, tasks));
             long now = Math.max(c.at(), state.lastAt());
             refusal = refusal.or(() -> PromiseDecisions.refusesInWorkflow(now, job));
             for (Workflow.Need need : steps.get(i).needs()) {
@@ -45,7 +54,9 @@ final class WorkflowDecisions {
                             state,
                             numbers.get(i),
                             PriceDecisions.withBestStart(
-                                    state, waiting(steps.get(i), numbers), c.at()),
+                                    state,
+                                    waiting(new Workflow.Step(job, steps.get(i).needs()), numbers),
+                                    c.at()),
                             c.at()));
         }
         Keys.remember(state, c.at(), c.idempotencyKey(), numbers.getFirst(), events);

@@ -12,6 +12,7 @@ import io.stoker.model.Event;
 import io.stoker.model.ReservationImage;
 import io.stoker.model.SaveReason;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.PriorityQueue;
 import java.util.Set;
 
@@ -62,15 +63,18 @@ public final class CheckpointLoop implements Loop {
 
     @Override
     public void subscribe(Subscriptions on) {
-        on.event(
-                Event.JobStarted.class,
-                rearming((_, e, state, _) -> {
-                    Job job = state.jobs().get(e.jobId());
-                    Attempt live = job == null ? null : job.liveAttempt();
-                    if (job != null && live != null) {
-                        awaitLimit(job, live, state);
-                    }
-                }));
+        for (Class<? extends Event.JobEvent> type :
+                List.of(Event.JobStarted.class, Event.TimeLimitChanged.class)) {
+            on.event(
+                    type,
+                    rearming((_, e, state, _) -> {
+                        Job job = state.jobs().get(e.jobId());
+                        Attempt live = job == null ? null : job.liveAttempt();
+                        if (job != null && live != null && live.startedAt() != 0) {
+                            awaitLimit(job, live, state);
+                        }
+                    }));
+        }
         on.event(
                 Event.AttemptEnded.class,
                 rearming((_, e, state, _) -> {
@@ -123,12 +127,18 @@ public final class CheckpointLoop implements Loop {
     }
 
     private void awaitLimit(Job job, Attempt attempt, ClusterState state) {
-        long limit = job.spec().time().limitMillis();
-        long lead = job.spec().stop().leadMillis();
-        if (limit > 0 && lead > 0 && job.savesOnRequest(state.featureLevel())) {
-            long at = attempt.startedAt() + Math.max(0, limit - lead);
+        long at = saveAt(job, attempt);
+        if (at != Long.MAX_VALUE && job.savesOnRequest(state.featureLevel())) {
             dues.add(new Due(at, Kind.LIMIT, job.id(), attempt.epoch()));
         }
+    }
+
+    private static long saveAt(Job job, Attempt attempt) {
+        long limit = job.spec().time().limitMillis();
+        long lead = job.spec().stop().leadMillis();
+        return limit > 0 && lead > 0
+                ? attempt.startedAt() + Math.max(0, limit - lead)
+                : Long.MAX_VALUE;
     }
 
     private void awaitMaintenance(ReservationImage reservation) {
@@ -155,7 +165,10 @@ public final class CheckpointLoop implements Loop {
     private static void beforeLimit(long now, Due due, ClusterState state, Actions actions) {
         Job job = state.jobs().get(due.id());
         Attempt live = job == null ? null : job.liveAttempt();
-        if (job != null && live != null && live.epoch() == due.epoch()) {
+        if (job != null
+                && live != null
+                && live.epoch() == due.epoch()
+                && saveAt(job, live) <= now) {
             long endsAt = live.startedAt() + job.spec().time().limitMillis();
             actions.propose(
                     new Command.AskCheckpoint(now, job.id(), SaveReason.TIME_LIMIT, endsAt, ""));

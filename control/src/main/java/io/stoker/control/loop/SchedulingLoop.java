@@ -285,6 +285,8 @@ public final class SchedulingLoop implements Loop {
                     Event.JobReleased _,
                     Event.JobResumed _,
                     Event.PriorityChanged _,
+                    Event.TimeLimitChanged _,
+                    Event.QueueOfJobChanged _,
                     Event.NodeSelectorChanged _,
                     Event.JobScaled _,
                     Event.JobRightSized _,

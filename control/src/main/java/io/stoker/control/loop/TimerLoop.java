@@ -8,6 +8,7 @@ import io.stoker.model.Command;
 import io.stoker.model.DependencyRules;
 import io.stoker.model.Event;
 import io.stoker.model.WorkerState;
+import java.util.List;
 import java.util.PriorityQueue;
 
 /// Keeps the times of jobs: ends of pauses (backoff, begin, delay after another start), time limits
@@ -122,15 +123,18 @@ public final class TimerLoop implements Loop {
         on.event(
                 Event.DependenciesChanged.class,
                 rearming((_, e, _, _) -> addDelays(e.jobId(), e.dependencies())));
-        on.event(
-                Event.JobStarted.class,
-                rearming((_, e, state, _) -> {
-                    Job job = state.jobs().get(e.jobId());
-                    Attempt live = job == null ? null : job.liveAttempt();
-                    if (job != null && live != null) {
-                        addLimit(job, live);
-                    }
-                }));
+        for (Class<? extends Event.JobEvent> type :
+                List.of(Event.JobStarted.class, Event.TimeLimitChanged.class)) {
+            on.event(
+                    type,
+                    rearming((_, e, state, _) -> {
+                        Job job = state.jobs().get(e.jobId());
+                        Attempt live = job == null ? null : job.liveAttempt();
+                        if (job != null && live != null && live.startedAt() != 0) {
+                            addLimit(job, live);
+                        }
+                    }));
+        }
     }
 
     /// Asks for a wake-up when the handler has added a time.

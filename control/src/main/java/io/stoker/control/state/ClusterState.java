@@ -97,6 +97,9 @@ public final class ClusterState {
     final LeaseTable.Foreign foreign = new LeaseTable.Foreign();
     final SuspendedNodes suspended = new SuspendedNodes();
     final Timelines timelines = new Timelines();
+    final UserTable users = new UserTable();
+    final SecretTable secrets = new SecretTable();
+    final WaitingCounts waiting = new WaitingCounts();
 
     /// Not part of the state: forks and simulations have none.
     transient @Nullable Accountant accountant;
@@ -117,7 +120,9 @@ public final class ClusterState {
                     rates,
                     foreign,
                     suspended,
-                    timelines);
+                    timelines,
+                    users,
+                    secrets);
 
     Optional<SigningKey> signingKey = Optional.empty();
     int featureLevel = FeatureLevel.FIRST;
@@ -346,25 +351,7 @@ public final class ClusterState {
     }
 
     NodeImage imageOf(Node node) {
-        var held = new ArrayList<Integer>(node.spec.gpus().size());
-        for (int gpu = 0; gpu < node.spec.gpus().size(); gpu++) {
-            held.add(free.heldMilli(node.id, gpu));
-        }
-        return new NodeImage(
-                node.id,
-                node.spec,
-                node.state,
-                node.stateSince,
-                node.stateReason,
-                node.drained,
-                node.drainReason,
-                node.incarnation,
-                node.faultyGpus,
-                held,
-                free.heldCpuMilli(node.id),
-                free.heldMemoryMib(node.id),
-                free.heldNetworkMbps(node.id),
-                free.heldScratchMib(node.id));
+        return node.image(free);
     }
 
     /// Notes a fault as it is now.
@@ -534,6 +521,18 @@ public final class ClusterState {
 
     public IssuerUserTable issuerUsers() {
         return issuerUsers;
+    }
+
+    public UserTable users() {
+        return users;
+    }
+
+    public SecretTable secrets() {
+        return secrets;
+    }
+
+    public WaitingCounts waiting() {
+        return waiting;
     }
 
     public ServiceTable services() {

@@ -13,8 +13,10 @@ import io.stoker.model.NodeSelector;
 import io.stoker.model.NodeState;
 import io.stoker.model.PoolEvent;
 import io.stoker.model.PriceEvent;
+import io.stoker.model.SecretEvent;
 import io.stoker.model.ServiceEvent;
 import io.stoker.model.StateImage.KeyImage;
+import io.stoker.model.UserEvent;
 import io.stoker.model.WorkerState;
 import io.stoker.scheduler.reservation.Claims;
 import java.util.Optional;
@@ -103,6 +105,15 @@ public final class Evolver {
                 respecify(state, job, job.spec.withPriority(e.priority()));
             }
             case Event.NodeSelectorChanged e -> selectorChanged(state, e);
+            case Event.TimeLimitChanged e -> {
+                Job job = job(state, e.jobId());
+                respecify(
+                        state,
+                        job,
+                        job.spec.withTime(job.spec.time().withLimitMillis(e.limitMillis())));
+                state.free.stir(); // Backfilling has planned around the old end.
+            }
+            case Event.QueueOfJobChanged e -> queueChanged(state, job(state, e.jobId()), e);
             case Event.JobRightSized e -> {
                 Job job = job(state, e.jobId());
                 respecify(state, job, e.size().applyTo(job.spec));
@@ -202,11 +213,13 @@ public final class Evolver {
             case Event.QueueChanged e -> {
                 state.queues.put(e.queue().name(), e.queue());
                 state.scheduling.define(e.queue());
+                state.waiting.queuesChanged(state);
                 state.placementsChanged();
             }
             case Event.QueueDeleted e -> {
                 state.queues.remove(e.name());
                 state.scheduling.forget(e.name());
+                state.waiting.queuesChanged(state);
                 state.placementsChanged();
             }
             case Event.PolicyChanged e -> {
@@ -214,6 +227,8 @@ public final class Evolver {
                 state.scheduling.setPolicy(e.policy());
                 state.placementsChanged();
             }
+            case UserEvent e -> state.users.evolve(state, e.user());
+            case SecretEvent e -> state.secrets.evolve(state, e);
             case IssuerUserEvent e -> state.issuerUsers.evolve(state, e);
             case DecommissionEvent e -> state.decommissions.evolve(state, e);
             case PriceEvent.RateSet e -> state.rates.evolve(state, e);
@@ -241,6 +256,7 @@ public final class Evolver {
             ArrayEvolver.submitted(state, job);
         }
         state.scheduling.windows().selections().count(job.spec, 1);
+        state.waiting.count(job, 1);
         e.spec().externalId().ifPresent(id -> state.externalIds.put(id, job.id));
         state.waits.refresh(job);
         state.waits.add(state, job);
@@ -263,6 +279,7 @@ public final class Evolver {
         }
         state.free.settle(job.spec.topology(), e.workers());
         job.addAttempt(attempt);
+        state.waiting.count(job, -1);
         job.state = JobState.SCHEDULED;
         ArrayEvolver.placed(job);
         state.nextEpoch = e.epoch() + 1;
@@ -302,7 +319,9 @@ public final class Evolver {
     private static void requeued(ClusterState state, long at, Event.JobRequeued e) {
         Job job = job(state, e.jobId());
         Invariant.require(!job.state.terminal(), "I3: job %d is terminal", job.id, 0);
+        state.waiting.count(job, -1);
         job.state = JobState.PENDING;
+        state.waiting.count(job, 1);
         job.queuedAt = at;
         if (job.beginsWindow(e)) {
             job.retriesSince = at;
@@ -324,6 +343,7 @@ public final class Evolver {
         Invariant.require(
                 e.state().terminal(), "I3: job %d finished in no terminal state", job.id, 0);
         CheckpointEvolver.countStored(state, job, -1);
+        state.waiting.count(job, -1);
         job.state = e.state();
         job.finishedAt = at;
         job.cause = e.cause();
@@ -484,6 +504,14 @@ public final class Evolver {
         selections.count(job.spec, 1);
         PromisesEvolver.waitsAgain(state, job);
         reindex(state, job);
+    }
+
+    private static void queueChanged(ClusterState state, Job job, Event.QueueOfJobChanged e) {
+        state.waiting.count(job, -1);
+        CheckpointEvolver.countStored(state, job, -1);
+        respecify(state, job, e.defaults().withDefaults(job.spec.withQueue(e.queue())));
+        CheckpointEvolver.countStored(state, job, 1);
+        state.waiting.count(job, 1);
     }
 
     /// The job wants something else from now on, whether it waits or runs.

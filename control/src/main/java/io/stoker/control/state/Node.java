@@ -3,6 +3,8 @@ package io.stoker.control.state;
 import io.stoker.model.NodeImage;
 import io.stoker.model.NodeSpec;
 import io.stoker.model.NodeState;
+import io.stoker.scheduler.capacity.FreeIndex;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
@@ -98,5 +100,27 @@ public final class Node {
 
     public String incarnation() {
         return incarnation;
+    }
+
+    NodeImage image(FreeIndex free) {
+        var held = new ArrayList<Integer>(spec.gpus().size());
+        for (int gpu = 0; gpu < spec.gpus().size(); gpu++) {
+            held.add(free.heldMilli(id, gpu));
+        }
+        return new NodeImage(
+                id,
+                spec,
+                state,
+                stateSince,
+                stateReason,
+                drained,
+                drainReason,
+                incarnation,
+                faultyGpus,
+                held,
+                free.heldCpuMilli(id),
+                free.heldMemoryMib(id),
+                free.heldNetworkMbps(id),
+                free.heldScratchMib(id));
     }
 }

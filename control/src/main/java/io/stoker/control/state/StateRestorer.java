@@ -78,6 +78,7 @@ public final class StateRestorer {
         state.foreign.values().forEach(use -> state.free.withhold(use.held(), 1));
         state.pending.learnFrom(ServiceHistory.of(image.jobs()));
         image.jobs().stream().filter(kept).forEach(job -> addJob(state, job));
+        state.waiting.queuesChanged(state);
         state.scheduling.restoreUsage(image.usage());
         for (long id : image.finished()) {
             if (state.jobs.get(id) instanceof Job job) {

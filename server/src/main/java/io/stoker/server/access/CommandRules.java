@@ -15,7 +15,9 @@ import io.stoker.model.RecoveryCommand.RecoverJob;
 import io.stoker.model.RightSizeCommand;
 import io.stoker.model.ScheduleImage;
 import io.stoker.model.ScheduleSpec;
+import io.stoker.model.SecretCommand;
 import io.stoker.model.ServiceCommand;
+import io.stoker.model.UserCommand;
 import io.stoker.server.view.Views;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -49,6 +51,12 @@ final class CommandRules {
             case Command.RequeueJob c -> job(who, c.jobId());
             case Command.SetNodeSelector c -> job(who, c.jobId());
             case Command.SetPriority c -> job(who, c.jobId());
+            case Command.UpdateJob c -> update(who, c);
+            case SecretCommand c -> secret(who, c);
+            case UserCommand.SetUserDisabled _ -> {
+                require(who, AccessRole.ADMIN, "disable and enable users");
+                wholeCluster(who);
+            }
             case Command.ScaleJob c -> job(who, c.jobId());
             case Command.SetDependencies c -> job(who, c.jobId());
             case Command.AskCheckpoint c -> job(who, c.jobId());
@@ -100,6 +108,7 @@ final class CommandRules {
                     wholeCluster(who);
             case IssuerUserCommand.LinkIssuerUser _,
                     Command.StepClock _,
+                    UserCommand.SetUserGroups _,
                     ServiceCommand.SetDesiredReplicas _,
                     RightSizeCommand _,
                     RecoverJob _,
@@ -161,11 +170,7 @@ final class CommandRules {
 
     private void submit(Identity who, JobSpec spec) {
         require(who, AccessRole.SUBMITTER, "submit jobs");
-        if (!who.uses(spec.queue())) {
-            throw new NotAllowedException(
-                    "queue: %s may use %s, found %s"
-                            .formatted(name(who), String.join(", ", who.queues()), spec.queue()));
-        }
+        requireQueue(who, spec.queue());
         boolean own = spec.user().equals(NOBODY) || spec.user().equals(who.user());
         if (!own && !who.unlimited()) {
             throw new NotAllowedException(
@@ -207,6 +212,34 @@ final class CommandRules {
                             .formatted(id, job.spec().user(), name(who)));
         }
         return job;
+    }
+
+    private static void requireQueue(Identity who, String queue) {
+        if (!who.uses(queue)) {
+            throw new NotAllowedException(
+                    "queue: %s may use %s, found %s"
+                            .formatted(name(who), String.join(", ", who.queues()), queue));
+        }
+    }
+
+    private void update(Identity who, Command.UpdateJob c) {
+        long before = job(who, c.jobId()).spec().time().limitMillis();
+        c.queue().ifPresent(queue -> requireQueue(who, queue));
+        long after = c.limitMillis().orElse(before);
+        if (before > 0 && (after == 0 || after > before)) {
+            require(who, AccessRole.OPERATOR, "raise a time limit");
+        }
+    }
+
+    /// A cluster administrator may delete the secrets of a user who has left.
+    private static void secret(Identity who, SecretCommand c) {
+        require(who, AccessRole.SUBMITTER, "change secrets");
+        boolean own = c.owner().equals(who.user()) && who.jobId() == 0;
+        if (!own && !(who.unlimited() && c instanceof SecretCommand.DeleteSecret)) {
+            throw new NotAllowedException(
+                    "only %s may change this secret, and not from inside a job"
+                            .formatted(c.owner()));
+        }
     }
 
     private void release(Identity who, long id) {
@@ -356,7 +389,7 @@ final class CommandRules {
                     "token %s reaches beyond %s".formatted(id, String.join(", ", who.queues())));
         }
         // Who is an administrator by his identity provider needs no token to come back.
-        if (!who.tokenId().isEmpty() && opensAll(token, at) && isLast(token, at)) {
+        if (!who.tokenId().isEmpty() && token.administersCluster(at) && isLast(token, at)) {
             throw new NotAllowedException(
                     "token %s is the last one of an administrator; make another first, or use `stoker token rotate`"
                             .formatted(id));
@@ -365,14 +398,7 @@ final class CommandRules {
 
     private boolean isLast(AccessToken token, long at) {
         return views.access().tokens().values().stream()
-                .noneMatch(other -> !other.id().equals(token.id()) && opensAll(other, at));
-    }
-
-    private static boolean opensAll(AccessToken token, long at) {
-        return token.role() == AccessRole.ADMIN
-                && token.queues().isEmpty()
-                && !token.expired(at)
-                && !Sessions.is(token);
+                .noneMatch(other -> !other.id().equals(token.id()) && other.administersCluster(at));
     }
 
     private static void require(Identity who, AccessRole role, String deed) {

@@ -22,9 +22,11 @@ import io.stoker.model.PriceEvent;
 import io.stoker.model.QueueSpec;
 import io.stoker.model.Resource;
 import io.stoker.model.ScheduleImage;
+import io.stoker.model.SecretEvent;
 import io.stoker.model.Service;
 import io.stoker.model.ServiceEvent;
 import io.stoker.model.Subject;
+import io.stoker.model.UserEvent;
 import io.stoker.scheduler.CycleReport;
 import io.stoker.scheduler.running.QueueUse;
 import io.stoker.server.history.HistoryReader;
@@ -118,7 +120,8 @@ final class GuardedViews implements Views {
                 long job = EventJobs.of(event);
                 yield job < 0 ? inOwnQueue(who, event) : sees(job);
             }
-            case Event.AccessEvent _, IssuerUserEvent _ -> who.unlimited();
+            case Event.AccessEvent _, IssuerUserEvent _, UserEvent _, SecretEvent _ ->
+                    who.unlimited();
             case Event.NodeEvent _,
                     Event.FaultEvent _,
                     Event.ReservationEvent _,

@@ -8,7 +8,7 @@ import java.util.Optional;
 /// name the token that signed them in: they end with it.
 public final class Sessions {
 
-    private static final String NOTE = "dashboard session";
+    private static final String NOTE = AccessToken.SESSION_NOTE;
     private static final String OF = NOTE + " of ";
 
     private Sessions() {}

@@ -10,8 +10,10 @@ import io.stoker.server.access.SignInCodes;
 import io.stoker.server.access.Tokens;
 import io.stoker.server.api.access.AuditRoutes;
 import io.stoker.server.api.access.OidcUserRoutes;
+import io.stoker.server.api.access.SecretRoutes;
 import io.stoker.server.api.access.SessionRoutes;
 import io.stoker.server.api.access.TokenRoutes;
+import io.stoker.server.api.access.UserRoutes;
 import io.stoker.server.api.cluster.ClusterRoutes;
 import io.stoker.server.api.cluster.ClusterShape;
 import io.stoker.server.api.cluster.ControllerRoutes;
@@ -200,6 +202,8 @@ public final class HttpFaces implements AutoCloseable {
                         generator,
                         new TokenRoutes(asking, tokens),
                         new OidcUserRoutes(asking),
+                        new UserRoutes(asking),
+                        new SecretRoutes(asking),
                         new SessionRoutes(asking, caller, tokens, codes, config.secureCookies()),
                         new AuditRoutes(audit),
                         new SlurmRoutes(guarded),

@@ -148,6 +148,19 @@ public enum ProblemCode {
             422,
             "A task shares the dependencies of its array",
             "Change the dependencies of the array."),
+    NOT_ADMITTED(
+            403,
+            "The queue does not accept the job",
+            "Stay within the queue's rules, or choose another queue."),
+    SHARE_EXCEEDED(
+            409,
+            "The user's share is used up",
+            "Remove something of your own; other users are not affected."),
+    UPDATE_REFUSED(
+            409,
+            "The change is not possible",
+            "Nothing was changed; `detail` says what is possible."),
+    UNKNOWN_USER(404, "No such user", "`stoker users` lists the users."),
     TOKEN_REFUSED(
             422, "Such a token cannot be made", "`stoker token create --help` shows the limits."),
     DEADLINE_IMPOSSIBLE(
@@ -271,6 +284,9 @@ public enum ProblemCode {
             case Rejection.DependencyCycle no -> DEPENDENCY_CYCLE;
             case Rejection.DeadlineImpossible no -> DEADLINE_IMPOSSIBLE;
             case Rejection.DeadlineInfeasible no -> DEADLINE_INFEASIBLE;
+            case Rejection.NotAdmitted no -> NOT_ADMITTED;
+            case Rejection.ShareExceeded no -> SHARE_EXCEEDED;
+            case Rejection.UpdateRefused no -> UPDATE_REFUSED;
             case Rejection.NothingToDo no -> NOTHING_TO_DO;
             case Rejection.NotSameIndices no -> NOT_BY_INDEX;
             case Rejection.TooManySchedules no -> TOO_MANY_SCHEDULES;

@@ -16,10 +16,13 @@ import io.stoker.model.PoolStatus;
 import io.stoker.model.PriceEvent;
 import io.stoker.model.QueueSpec;
 import io.stoker.model.Realm;
+import io.stoker.model.SecretEvent;
 import io.stoker.model.Service;
 import io.stoker.model.ServiceEvent;
 import io.stoker.model.ServiceSpec;
 import io.stoker.model.ServiceStatus;
+import io.stoker.model.User;
+import io.stoker.model.UserEvent;
 import io.stoker.model.cost.Rate;
 import io.stoker.server.http.TestCluster;
 import io.stoker.server.view.Views;
@@ -80,6 +83,8 @@ class EventVisibilityTest {
                                     ServiceStatus.NEW),
                             "bo"),
                     new IssuerUserEvent.IssuerUserUnlinked("bo", "root"),
+                    new UserEvent.UserEnabled(User.named("bo"), "root"),
+                    new SecretEvent.SecretDeleted("bo", "hub", "bo"),
                     new Event.TokenRevoked("id", "bo", "root"));
 
     @Test

@@ -11,6 +11,7 @@ import io.stoker.model.Event;
 import io.stoker.model.JobState;
 import io.stoker.model.Promise;
 import io.stoker.model.SaveReason;
+import io.stoker.model.TimeRules;
 import io.stoker.model.WorkerExit;
 import io.stoker.model.recovery.Recovery;
 import io.stoker.server.api.resource.EventText;
@@ -52,6 +53,14 @@ final class JobEvents {
             case Event.PriorityChanged e ->
                     of("%s has priority %d, set by %s", job, e.priority(), e.by())
                             .with("priority", e.priority())
+                            .by(e.by());
+            case Event.TimeLimitChanged e ->
+                    EventText.of(
+                                    "%s has the time limit %s, set by %s",
+                                    job, TimeRules.limitText(e.limitMillis()), e.by())
+                            .by(e.by());
+            case Event.QueueOfJobChanged e ->
+                    EventText.of("%s was moved to queue %s by %s", job, e.queue(), e.by())
                             .by(e.by());
             case Event.NodeSelectorChanged e -> selectorChanged(job, e);
             case Event.JobRightSized e ->

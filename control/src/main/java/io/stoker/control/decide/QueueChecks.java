@@ -1,0 +1,127 @@
+package io.stoker.control.decide;
+
+import io.stoker.control.state.ClusterState;
+import io.stoker.model.ArrayRules;
+import io.stoker.model.JobSpec;
+import io.stoker.model.PriorityClass;
+import io.stoker.model.QueueAdmission;
+import io.stoker.model.QueueSpec;
+import io.stoker.model.Rejection;
+import io.stoker.model.TimeRules;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.LongStream;
+
+/// The entries of [JobAdmission] for users and [QueueAdmission]. Skipped schedule runs store these
+/// texts, so rewording one needs a feature level.
+final class QueueChecks {
+
+    private QueueChecks() {}
+
+    static QueueAdmission rules(ClusterState state, JobSpec job) {
+        return QueueAdmission.of(job.queue(), state.queues()::get);
+    }
+
+    static Optional<Rejection> disabledUser(ClusterState state, JobSpec job) {
+        return state.users().isDisabled(job.user())
+                ? refusal(
+                        "user: %s is disabled; an administrator can run `stoker user enable`",
+                        job.user())
+                : Optional.empty();
+    }
+
+    static Optional<Rejection> notMember(ClusterState state, JobSpec job) {
+        QueueAdmission rules = rules(state, job);
+        return rules.members().isEmpty() || rules.hasMember(job.user(), state.users()::named)
+                ? Optional.empty()
+                : refusal(
+                        "queue: %s is not a member of %s; choose another queue, or ask an operator for membership",
+                        job.user(), job.queue());
+    }
+
+    static Optional<Rejection> priorityTooHigh(ClusterState state, JobSpec job) {
+        int maximum = rules(state, job).maxPriority().orElse(Integer.MAX_VALUE);
+        return job.priority() <= maximum
+                ? Optional.empty()
+                : refusal(
+                        "priority: expected at most %s in queue %s, found %s; lower it",
+                        priorityText(maximum), job.queue(), priorityText(job.priority()));
+    }
+
+    private static String priorityText(int priority) {
+        PriorityClass named = PriorityClass.of(priority);
+        return named.priority() == priority
+                ? named.word() + " (" + priority + ")"
+                : Integer.toString(priority);
+    }
+
+    static Optional<Rejection> timeTooLong(ClusterState state, JobSpec job) {
+        long maximum = rules(state, job).maxTimeMillis();
+        long limit = job.time().limitMillis();
+        return maximum == 0 || limit > 0 && limit <= maximum
+                ? Optional.empty()
+                : refusal(
+                        "time.limit: expected at most %s, the maximum time of queue %s, found %s; shorten it, or choose another queue",
+                        TimeRules.limitText(maximum), job.queue(), TimeRules.limitText(limit));
+    }
+
+    /// {@return how many more jobs of this queue and user may wait}
+    static long waitingRoom(ClusterState state, JobSpec job) {
+        int maximum = rules(state, job).maxWaitingPerUser();
+        return maximum == 0 ? Long.MAX_VALUE : maximum - state.waiting().beside(job);
+    }
+
+    static int taskCount(JobSpec job) {
+        return job.array().map(ArrayRules::count).orElse(1);
+    }
+
+    static Optional<Rejection> tooManyWaiting(ClusterState state, JobSpec job) {
+        return tooManyWaiting(state, job, taskCount(job));
+    }
+
+    static Optional<Rejection> tooManyWaiting(ClusterState state, JobSpec job, long added) {
+        return added <= waitingRoom(state, job)
+                ? Optional.empty()
+                : Optional.of(
+                        new Rejection.ShareExceeded(
+                                "queue: expected at most %d waiting jobs of %s in %s, found %d and %d new; wait until some start, or cancel some"
+                                        .formatted(
+                                                rules(state, job).maxWaitingPerUser(),
+                                                job.user(),
+                                                job.queue(),
+                                                state.waiting().beside(job),
+                                                added)));
+    }
+
+    /// {@return what the queue does to an accepted job that its submitter may not expect}
+    static List<String> warnings(ClusterState state, JobSpec job, boolean service) {
+        var warnings = new ArrayList<String>();
+        QueueAdmission rules = rules(state, job);
+        int priority = rules.withDefaults(job).priority();
+        if (priority != job.priority()) {
+            warnings.add(
+                    "priority: lowered to %s, the maximum of queue %s"
+                            .formatted(priorityText(priority), job.queue()));
+        }
+        if (service && rules.maxTimeMillis() > 0 && job.time().limitMillis() == 0) {
+            warnings.add(
+                    "each replica is stopped and replaced after %s, the maximum time of queue %s"
+                            .formatted(TimeRules.limitText(rules.maxTimeMillis()), job.queue()));
+        }
+        long gpuMilli =
+                job.elastic().active() ? job.gpuMilliOf(job.leastWorkers()) : job.totalGpuMilli();
+        if (state.queues().get(job.queue()) instanceof QueueSpec queue
+                && LongStream.of(queue.maxGpuMilli(), queue.maxGpuMilliPerUser())
+                        .anyMatch(limit -> limit > 0 && gpuMilli > limit)) {
+            warnings.add(
+                    "the job needs more GPUs than queue %s allows, and waits until an operator raises that limit"
+                            .formatted(job.queue()));
+        }
+        return warnings;
+    }
+
+    private static Optional<Rejection> refusal(String format, Object... values) {
+        return Optional.of(new Rejection.NotAdmitted(format.formatted(values)));
+    }
+}

@@ -1,0 +1,51 @@
+package io.stoker.control.state;
+
+import io.stoker.model.JobSpec;
+import io.stoker.model.JobState;
+import java.util.Map;
+import java.util.TreeMap;
+
+/// How many jobs each user has waiting in each queue. Counted only while a queue limits that.
+public final class WaitingCounts {
+
+    private final Map<String, Long> counts = new TreeMap<>();
+    private boolean needed;
+
+    /// {@return the waiting jobs that have this job's queue and user}
+    public long beside(JobSpec job) {
+        return counts.getOrDefault(key(job), 0L);
+    }
+
+    /// {@return 1 for a waiting job; for an array, its waiting tasks that have no record}
+    public static int of(Job job) {
+        if (job.tasks != null) {
+            return job.tasks.count();
+        }
+        return job.state == JobState.PENDING ? 1 : 0;
+    }
+
+    void queuesChanged(ClusterState state) {
+        boolean before = needed;
+        needed =
+                state.queues.values().stream()
+                        .anyMatch(queue -> queue.admission().maxWaitingPerUser() > 0);
+        if (needed != before) {
+            counts.clear();
+            state.jobs.forEach(job -> count(job, 1));
+        }
+    }
+
+    /// @param sign -1 before a job changes, 1 after
+    void count(Job job, int sign) {
+        if (needed) {
+            String key = key(job.spec);
+            if (counts.merge(key, (long) sign * of(job), Long::sum) == 0) {
+                counts.remove(key);
+            }
+        }
+    }
+
+    private static String key(JobSpec job) {
+        return job.queue() + "\n" + job.user();
+    }
+}

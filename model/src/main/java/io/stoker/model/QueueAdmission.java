@@ -1,0 +1,148 @@
+package io.stoker.model;
+
+import java.util.List;
+import java.util.OptionalInt;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/// Which jobs a queue accepts, and what it fills in. An empty or zero field is not set.
+///
+/// @param members user names, and group names after `@`
+/// @param memoryMibPerGpu for a worker that asks for no memory
+/// @param cpuMilliPerGpu for a worker that asks for no cores
+/// @param maxWaitingPerUser each task of an array counts
+public record QueueAdmission(
+        List<String> members,
+        OptionalInt maxPriority,
+        long defaultTimeMillis,
+        long maxTimeMillis,
+        long memoryMibPerGpu,
+        int cpuMilliPerGpu,
+        int maxWaitingPerUser) {
+
+    /// Accepts every job as it is.
+    public static final QueueAdmission OPEN =
+            new QueueAdmission(List.of(), OptionalInt.empty(), 0, 0, 0, 0, 0);
+
+    public static final int MAX_MEMBERS = 1_000;
+
+    /// Ten years.
+    public static final long MAX_TIME_MILLIS = 3_650L * 86_400_000;
+
+    public static final long MAX_MEMORY_MIB_PER_GPU = 1L << 30;
+    public static final int MAX_CPU_MILLI_PER_GPU = 10_000_000;
+
+    public QueueAdmission {
+        members = members.stream().distinct().toList();
+        QueueSpec.require("members", members.size(), 0, MAX_MEMBERS);
+        members.forEach(member -> JobSpec.requireText("members", member, 128));
+        QueueSpec.require("maxPriority", maxPriority.orElse(0), -1_000_000, 1_000_000);
+        QueueSpec.require("defaultTime", defaultTimeMillis, 0, MAX_TIME_MILLIS);
+        QueueSpec.require("maxTime", maxTimeMillis, 0, MAX_TIME_MILLIS);
+        QueueSpec.require("memoryMibPerGpu", memoryMibPerGpu, 0, MAX_MEMORY_MIB_PER_GPU);
+        QueueSpec.require("cpuMilliPerGpu", cpuMilliPerGpu, 0, MAX_CPU_MILLI_PER_GPU);
+        QueueSpec.require("maxWaitingPerUser", maxWaitingPerUser, 0, QueueSpec.MAX_JOBS);
+        if (maxTimeMillis > 0 && defaultTimeMillis > maxTimeMillis) {
+            throw new IllegalArgumentException(
+                    "defaultTime: expected at most the maximum time of %s, found %s; lower the default or raise the maximum"
+                            .formatted(
+                                    TimeRules.limitText(maxTimeMillis),
+                                    TimeRules.limitText(defaultTimeMillis)));
+        }
+    }
+
+    /// {@return what holds in a queue} A field that it does not set comes from the nearest queue
+    /// above, whose quota its jobs use.
+    public static QueueAdmission of(String queue, Function<String, @Nullable QueueSpec> queues) {
+        QueueAdmission own =
+                queues.apply(queue) instanceof QueueSpec spec ? spec.admission() : OPEN;
+        int slash = queue.lastIndexOf('/');
+        return slash < 0 ? own : own.below(of(queue.substring(0, slash), queues));
+    }
+
+    private QueueAdmission below(QueueAdmission above) {
+        if (above.isOpen()) {
+            return this;
+        }
+        long maxTime = either(maxTimeMillis, above.maxTimeMillis);
+        long defaultTime = either(defaultTimeMillis, above.defaultTimeMillis);
+        return new QueueAdmission(
+                members.isEmpty() ? above.members : members,
+                maxPriority.isEmpty() ? above.maxPriority : maxPriority,
+                maxTime > 0 ? Math.min(defaultTime, maxTime) : defaultTime,
+                maxTime,
+                either(memoryMibPerGpu, above.memoryMibPerGpu),
+                (int) either(cpuMilliPerGpu, above.cpuMilliPerGpu),
+                (int) either(maxWaitingPerUser, above.maxWaitingPerUser));
+    }
+
+    private static long either(long first, long second) {
+        return first > 0 ? first : second;
+    }
+
+    public boolean isOpen() {
+        return this == OPEN || equals(OPEN);
+    }
+
+    /// {@return the groups among the members, without `@`}
+    public List<String> groups() {
+        return members.stream()
+                .filter(one -> one.startsWith("@"))
+                .map(one -> one.substring(1))
+                .toList();
+    }
+
+    /// {@return whether the members include a user, one of their groups, or the host of this guest}
+    public boolean hasMember(String name, Function<String, User> users) {
+        return lists(users.apply(name)) || lists(users.apply(User.hostOf(name)));
+    }
+
+    private boolean lists(User user) {
+        // An issuer may give a user a name that looks like a group.
+        return !user.name().startsWith("@") && members.contains(user.name())
+                || user.groups().stream().anyMatch(group -> members.contains("@" + group));
+    }
+
+    /// {@return the job with what it leaves open filled in} The default priority is lowered to the
+    /// maximum. A replica is meant to run on, so only the maximum time applies to it.
+    public JobSpec withDefaults(JobSpec job) {
+        if (isOpen()) {
+            return job;
+        }
+        JobSpecBuilder filled = job.toBuilder();
+        if (job.time().limitMillis() == 0) {
+            boolean replica = job.labels().containsKey(ReplicaTemplate.SERVICE);
+            filled.time(
+                    job.time()
+                            .withLimitMillis(
+                                    replica
+                                            ? maxTimeMillis
+                                            : either(defaultTimeMillis, maxTimeMillis)));
+        }
+        if (job.priority() == JobSpec.NORMAL_PRIORITY) {
+            filled.priority(Math.min(job.priority(), maxPriority.orElse(job.priority())));
+        }
+        return filled.worker(withDefaults(job.worker()))
+                .roles(
+                        job.roles().stream()
+                                .map(role ->
+                                        new Role(
+                                                role.name(),
+                                                role.workers(),
+                                                withDefaults(role.worker())))
+                                .toList())
+                .build();
+    }
+
+    private WorkerRequest withDefaults(WorkerRequest worker) {
+        long gpuMilli = worker.gpus().totalMilli();
+        return worker.withHost(
+                (int)
+                        either(
+                                worker.cpuMilli(),
+                                Math.ceilDiv(cpuMilliPerGpu * gpuMilli, GpuRequest.WHOLE_MILLI)),
+                either(
+                        worker.memoryMib(),
+                        Math.ceilDiv(memoryMibPerGpu * gpuMilli, GpuRequest.WHOLE_MILLI)));
+    }
+}

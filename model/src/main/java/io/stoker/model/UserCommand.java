@@ -1,0 +1,26 @@
+package io.stoker.model;
+
+import java.util.List;
+
+/// Commands about [User]s.
+public sealed interface UserCommand extends Command {
+
+    String name();
+
+    /// Replaces a user's OpenID Connect groups or Unix groups.
+    record SetUserGroups(long at, String name, boolean ofIssuer, List<String> groups)
+            implements UserCommand {
+        public SetUserGroups {
+            JobSpec.requireText("user", name, 64);
+            groups = List.copyOf(groups);
+        }
+    }
+
+    record SetUserDisabled(long at, String name, boolean disabled, String by)
+            implements UserCommand {
+        public SetUserDisabled {
+            JobSpec.requireText("user", name, 64);
+            JobSpec.requireText("by", by, 128);
+        }
+    }
+}
