@@ -11,6 +11,7 @@ import io.stoker.agent.process.ProcessWorkers;
 import io.stoker.agent.process.SilenceWatch;
 import io.stoker.agent.process.UseMeter;
 import io.stoker.agent.sandbox.ApiToken;
+import io.stoker.model.Cause;
 import io.stoker.model.FaultKind;
 import io.stoker.model.FeatureLevel;
 import io.stoker.model.JobSpec;
@@ -276,6 +277,14 @@ final class Wire {
             case STOP_STRAYS -> Optional.of(strays(message.getStopStrays()));
             case STOP -> Optional.of(stop(message.getStop()));
             case ASK_TO_SAVE -> Optional.of(saving(message.getAskToSave()));
+            case SET_STOP_TIME -> {
+                var m = message.getSetStopTime();
+                yield Optional.of(
+                        new AgentInput.StopTimeChanged(
+                                new WorkerKey(m.getJobId(), m.getEpoch(), m.getRank()),
+                                m.getLeftMillis(),
+                                m.getDeadline() ? Cause.DEADLINE : Cause.TIMEOUT));
+            }
             case TELL_GANG -> Optional.of(gangChanged(message.getTellGang()));
             case READ_LOG,
                     READ_LINES,

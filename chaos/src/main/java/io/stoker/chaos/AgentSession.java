@@ -208,6 +208,11 @@ final class AgentSession implements AgentProtocol.Agent {
                                     new WorkerKey(o.jobId(), o.epoch(), o.rank()),
                                     o.why(),
                                     Math.max(0, o.leftMillis()));
+                    case Order.SetStopTime o ->
+                            new AgentInput.StopTimeChanged(
+                                    new WorkerKey(o.jobId(), o.epoch(), o.rank()),
+                                    o.leftMillis(),
+                                    o.cause());
                     case Order.TellGang o ->
                             new AgentInput.GangChanged(
                                     new WorkerKey(o.jobId(), o.epoch(), o.rank()), o.gang());

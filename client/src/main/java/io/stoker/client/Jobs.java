@@ -10,6 +10,7 @@ import io.stoker.api.job.Job;
 import io.stoker.api.job.JobDryRun;
 import io.stoker.api.job.JobOutputs;
 import io.stoker.api.job.JobProfile;
+import io.stoker.api.job.JobUpdate;
 import io.stoker.api.job.LogLines;
 import io.stoker.api.job.NodeSelectorRequest;
 import io.stoker.api.job.ScaleRequest;
@@ -49,6 +50,10 @@ public final class Jobs extends Resources<Job> {
 
     public Reply<Job> requeue(String id, @Nullable String reason) {
         return action(id, "requeue", new ReasonRequest(reason));
+    }
+
+    public Reply<Job> update(String id, JobUpdate update) {
+        return action(id, "update", update);
     }
 
     public Reply<Job> hold(String id) {

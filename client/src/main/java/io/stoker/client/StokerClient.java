@@ -128,6 +128,10 @@ public record StokerClient(ServerClient connection) {
         return new Tokens(api("tokens"));
     }
 
+    public Users users() {
+        return new Users(api("users"));
+    }
+
     public Controllers controllers() {
         return new Controllers(api("controllers"));
     }

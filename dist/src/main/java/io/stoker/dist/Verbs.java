@@ -3,6 +3,7 @@ package io.stoker.dist;
 import io.stoker.cli.core.Verb;
 import io.stoker.cli.verb.access.DashboardVerb;
 import io.stoker.cli.verb.access.TokenVerb;
+import io.stoker.cli.verb.access.UserVerb;
 import io.stoker.cli.verb.attach.ExecVerb;
 import io.stoker.cli.verb.attach.PortForwardVerb;
 import io.stoker.cli.verb.cluster.ClustersVerb;
@@ -39,6 +40,7 @@ import io.stoker.cli.verb.job.ScaleVerb;
 import io.stoker.cli.verb.job.ScheduleVerb;
 import io.stoker.cli.verb.job.ServiceVerb;
 import io.stoker.cli.verb.job.SubmitVerb;
+import io.stoker.cli.verb.job.UpdateVerb;
 import io.stoker.cli.verb.job.WhyVerb;
 import io.stoker.cli.verb.tool.CompletionVerb;
 import io.stoker.cli.verb.tool.ConfigVerb;
@@ -106,6 +108,7 @@ public final class Verbs {
                 new JobAction(JobAction.Kind.HOLD),
                 new JobAction(JobAction.Kind.RELEASE),
                 new JobAction(JobAction.Kind.REQUEUE),
+                new UpdateVerb(),
                 new CheckpointVerb(),
                 new ScaleVerb(),
                 new DependVerb(),
@@ -127,6 +130,8 @@ public final class Verbs {
                 PoolVerb.verb(),
                 QueueVerb.listVerb("queues"),
                 QueueVerb.verb(),
+                UserVerb.listVerb("users"),
+                UserVerb.verb(),
                 ReservationVerb.verb(),
                 new PolicyVerb(),
                 new UsageVerb(),

@@ -112,6 +112,13 @@ public sealed interface Order {
     /// @param revoke whether the witness must refuse further extensions for now
     record QueryWitness(int nodeId, int subject, long askedAt, boolean revoke) implements Order {}
 
+    /// Tells a running worker's node when to stop it if no leader can be reached.
+    ///
+    /// @param leftMillis until its time limit or deadline; [Long#MAX_VALUE] for neither
+    /// @param cause which of the two comes first
+    record SetStopTime(int nodeId, long jobId, long epoch, int rank, long leftMillis, Cause cause)
+            implements Order {}
+
     /// Fetch a container image, if the node may and does not have it.
     record PullImage(int nodeId, String image) implements Order {}
 

@@ -1,5 +1,6 @@
 package io.stoker.model;
 
+import io.stoker.model.feature.JobFeature;
 import java.util.List;
 import java.util.OptionalInt;
 import java.util.function.Function;
@@ -35,20 +36,16 @@ public record QueueAdmission(
     public QueueAdmission {
         members = members.stream().distinct().toList();
         QueueSpec.require("members", members.size(), 0, MAX_MEMBERS);
-        members.forEach(member -> JobSpec.requireText("members", member, 128));
+        members.forEach(member ->
+                JobSpec.requireText(
+                        "members", member, member.startsWith("@") ? 128 : User.MAX_NAME));
         QueueSpec.require("maxPriority", maxPriority.orElse(0), -1_000_000, 1_000_000);
-        QueueSpec.require("defaultTime", defaultTimeMillis, 0, MAX_TIME_MILLIS);
+        QueueSpec.require(
+                "defaultTime", defaultTimeMillis, 0, either(maxTimeMillis, MAX_TIME_MILLIS));
         QueueSpec.require("maxTime", maxTimeMillis, 0, MAX_TIME_MILLIS);
         QueueSpec.require("memoryMibPerGpu", memoryMibPerGpu, 0, MAX_MEMORY_MIB_PER_GPU);
         QueueSpec.require("cpuMilliPerGpu", cpuMilliPerGpu, 0, MAX_CPU_MILLI_PER_GPU);
         QueueSpec.require("maxWaitingPerUser", maxWaitingPerUser, 0, QueueSpec.MAX_JOBS);
-        if (maxTimeMillis > 0 && defaultTimeMillis > maxTimeMillis) {
-            throw new IllegalArgumentException(
-                    "defaultTime: expected at most the maximum time of %s, found %s; lower the default or raise the maximum"
-                            .formatted(
-                                    TimeRules.limitText(maxTimeMillis),
-                                    TimeRules.limitText(defaultTimeMillis)));
-        }
     }
 
     /// {@return what holds in a queue} A field that it does not set comes from the nearest queue
@@ -121,6 +118,10 @@ public record QueueAdmission(
         }
         if (job.priority() == JobSpec.NORMAL_PRIORITY) {
             filled.priority(Math.min(job.priority(), maxPriority.orElse(job.priority())));
+        }
+        // A pod has the memory and cores that its own manifest asks for.
+        if (JobFeature.standsForPods(job)) {
+            return filled.build();
         }
         return filled.worker(withDefaults(job.worker()))
                 .roles(

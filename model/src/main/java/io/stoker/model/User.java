@@ -23,8 +23,10 @@ public record User(
     /// Maximum number of groups from each source.
     public static final int MAX_GROUPS = 256;
 
+    public static final int MAX_NAME = 64;
+
     public User {
-        JobSpec.requireText("user", name, 64);
+        JobSpec.requireText("user", name, MAX_NAME);
         unixGroups = List.copyOf(unixGroups);
         issuerGroups = List.copyOf(issuerGroups);
     }

@@ -149,6 +149,7 @@ public final class AgentCore {
                 }
             }
             case AgentInput.StopOrdered ordered -> workers.stop(now, ordered);
+            case AgentInput.StopTimeChanged changed -> workers.stopTimeChanged(now, changed);
             case AgentInput.GangChanged changed -> workers.gangChanged(changed);
             case AgentInput.WorkerUp up -> workers.up(now, up);
             case AgentInput.WorkerDown down -> workers.down(now, down.key(), down.exit());

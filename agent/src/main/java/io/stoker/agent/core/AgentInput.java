@@ -163,6 +163,9 @@ public sealed interface AgentInput {
     /// The controller tells a worker that its gang grew or shrank.
     record GangChanged(WorkerKey key, Order.Gang gang) implements AgentInput {}
 
+    /// See [Order.SetStopTime].
+    record StopTimeChanged(WorkerKey key, long leftMillis, Cause cause) implements AgentInput {}
+
     /// A worker runs.
     ///
     /// @param pid its process, 0 when it runs inside the agent

@@ -192,6 +192,24 @@ final class Workers {
         }
     }
 
+    void stopTimeChanged(long now, AgentInput.StopTimeChanged changed) {
+        if (workers.get(changed.key()) instanceof HeldWorker worker) {
+            WorkerLimits old = worker.limits;
+            worker.limitMillis = 0;
+            worker.limits =
+                    new WorkerLimits(
+                            plus(now, changed.leftMillis()),
+                            changed.cause(),
+                            old.graceMillis(),
+                            old.leadMillis(),
+                            old.extraMillis());
+            worker.askedBeforeLimit &= now >= worker.limits.saveAt();
+            if (worker.up && old.stopAt() != worker.limits.stopAt()) {
+                out.add(new AgentAction.RememberLimits(changed.key(), worker.limits));
+            }
+        }
+    }
+
     /// Begins to stop a worker, or makes a stop that has begun shorter; never makes it longer.
     private void ask(long now, WorkerKey key, Cause cause, long graceMillis) {
         HeldWorker worker = worker(key);

@@ -27,7 +27,51 @@ public record Queue(
             double dollarWindowSeconds,
             @Doc("0 for no limit, as for the next two") long maxMemoryMib,
             long maxNetworkMbps,
-            long maxStorageMib) {}
+            long maxStorageMib,
+            @Doc("set on this queue") @Nullable AdmissionRules admission) {
+
+        /// Without admission rules.
+        public Spec(
+                boolean paused,
+                int weight,
+                long quotaGpuMilli,
+                long borrowGpuMilli,
+                long lendGpuMilli,
+                long maxGpuMilli,
+                int maxJobsRunning,
+                long maxGpuMilliPerUser,
+                int maxJobsPerUser,
+                double budgetGpuSeconds,
+                double budgetWindowSeconds,
+                String order,
+                String place,
+                double budgetDollars,
+                double dollarWindowSeconds,
+                long maxMemoryMib,
+                long maxNetworkMbps,
+                long maxStorageMib) {
+            this(
+                    paused,
+                    weight,
+                    quotaGpuMilli,
+                    borrowGpuMilli,
+                    lendGpuMilli,
+                    maxGpuMilli,
+                    maxJobsRunning,
+                    maxGpuMilliPerUser,
+                    maxJobsPerUser,
+                    budgetGpuSeconds,
+                    budgetWindowSeconds,
+                    order,
+                    place,
+                    budgetDollars,
+                    dollarWindowSeconds,
+                    maxMemoryMib,
+                    maxNetworkMbps,
+                    maxStorageMib,
+                    null);
+        }
+    }
 
     public record Status(
             int pending,
@@ -48,5 +92,47 @@ public record Queue(
             long heldMemoryMib,
             long heldNetworkMbps,
             @Doc("scratch space that is held, and the newest checkpoints of unfinished jobs")
-                    long storageMib) {}
+                    long storageMib,
+            @Doc("in effect, with those of the queues above") @Nullable AdmissionRules admission) {
+
+        /// Without admission rules.
+        public Status(
+                int pending,
+                int scheduled,
+                int running,
+                int finished,
+                int held,
+                long heldGpuMilli,
+                long borrowedGpuMilli,
+                long pendingGpuMilli,
+                long recentGpuMilli,
+                double spentGpuSeconds,
+                @Nullable String budgetRefillsAt,
+                @Nullable Double oldestPendingSeconds,
+                @Nullable Double spentDollars,
+                @Nullable String dollarsRefillAt,
+                long heldMemoryMib,
+                long heldNetworkMbps,
+                long storageMib) {
+            this(
+                    pending,
+                    scheduled,
+                    running,
+                    finished,
+                    held,
+                    heldGpuMilli,
+                    borrowedGpuMilli,
+                    pendingGpuMilli,
+                    recentGpuMilli,
+                    spentGpuSeconds,
+                    budgetRefillsAt,
+                    oldestPendingSeconds,
+                    spentDollars,
+                    dollarsRefillAt,
+                    heldMemoryMib,
+                    heldNetworkMbps,
+                    storageMib,
+                    null);
+        }
+    }
 }

@@ -27,4 +27,50 @@ public record QueueChange(
         @Nullable Double dollarWindowSeconds,
         @Range(min = 0, max = 1_000_000_000_000L) @Nullable Long maxMemoryMib,
         @Range(min = 0, max = 1_000_000_000_000L) @Nullable Long maxNetworkMbps,
-        @Range(min = 0, max = 1_000_000_000_000L) @Nullable Long maxStorageMib) {}
+        @Range(min = 0, max = 1_000_000_000_000L) @Nullable Long maxStorageMib,
+        @Nullable AdmissionChange admission) {
+
+    /// Without admission rules.
+    public QueueChange(
+            @Nullable Boolean paused,
+            @Nullable Integer weight,
+            @Nullable Long quotaGpuMilli,
+            @Nullable Long borrowGpuMilli,
+            @Nullable Long lendGpuMilli,
+            @Nullable Long maxGpuMilli,
+            @Nullable Integer maxJobsRunning,
+            @Nullable Long maxGpuMilliPerUser,
+            @Nullable Integer maxJobsPerUser,
+            @Nullable Double budgetGpuSeconds,
+            @Nullable Double budgetWindowSeconds,
+            @Nullable String order,
+            @Nullable String place,
+            @Nullable Boolean belowUse,
+            @Nullable Double budgetDollars,
+            @Nullable Double dollarWindowSeconds,
+            @Nullable Long maxMemoryMib,
+            @Nullable Long maxNetworkMbps,
+            @Nullable Long maxStorageMib) {
+        this(
+                paused,
+                weight,
+                quotaGpuMilli,
+                borrowGpuMilli,
+                lendGpuMilli,
+                maxGpuMilli,
+                maxJobsRunning,
+                maxGpuMilliPerUser,
+                maxJobsPerUser,
+                budgetGpuSeconds,
+                budgetWindowSeconds,
+                order,
+                place,
+                belowUse,
+                budgetDollars,
+                dollarWindowSeconds,
+                maxMemoryMib,
+                maxNetworkMbps,
+                maxStorageMib,
+                null);
+    }
+}

@@ -20,6 +20,7 @@ public interface Check {
                 new ReplayCheck(state),
                 new PlanCheck(),
                 new PlacementCheck(),
+                new AdmissionCheck(),
                 new ProgressCheck(world),
                 new StarvationCheck(),
                 new PreemptionCheck(),
@@ -61,6 +62,8 @@ public interface Check {
                 || event instanceof Event.ReservationEvent
                 || event instanceof Event.PowerEvent
                 || event instanceof Event.PolicyChanged
+                || event instanceof Event.TimeLimitChanged
+                || event instanceof Event.QueueOfJobChanged
                 || event instanceof Event.NodeSelectorChanged;
     }
 }

@@ -24,6 +24,9 @@ final class StarvationCheck implements Check {
 
     @Override
     public void event(long now, Event event, ClusterState state) {
+        if (event instanceof Event.TimeLimitChanged changed) {
+            longestRunMillis = Math.max(longestRunMillis, changed.limitMillis());
+        }
         if (event instanceof Event.GangPlaced placed
                 && state.jobs().get(placed.jobId()) instanceof Job job) {
             longestRunMillis = Math.max(longestRunMillis, job.spec().time().limitMillis());

@@ -159,6 +159,10 @@ public enum PlantedBug {
             "the planner skips the limits that the commit checks",
             "plan-refused",
             givesNothing("scheduler.placement.StartSizes", "refuses", "refuses")),
+    MEMBERS_IGNORED(
+            "a queue accepts a user who is not its member",
+            "admission-ignored",
+            gives("control.decide.QueueChecks", "notMember", "hasMember", 1)),
     PROTECTION_TOO_WIDE(
             "a job keeps all nodes, even if it could not start on the empty cluster",
             "waits-beside-idle-gpus",

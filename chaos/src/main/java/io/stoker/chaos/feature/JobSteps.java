@@ -34,6 +34,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
@@ -66,6 +68,9 @@ final class JobSteps {
             case "requeue" -> client.send(at -> new Command.RequeueJob(at, id, BY, ""));
             case "priority" ->
                     client.send(at -> new Command.SetPriority(at, id, step.number(2), BY));
+            case "limit" ->
+                    update(id, OptionalLong.of(step.number(2) * Check.MINUTE), Optional.empty());
+            case "move" -> update(id, OptionalLong.empty(), Optional.of(step.word(2)));
             case "scale" -> client.send(at -> new Command.ScaleJob(at, id, step.number(2), BY));
             case "hold" ->
                     client.during(
@@ -98,6 +103,11 @@ final class JobSteps {
                                     at, name, step.number(2), step.number(2) + 2, BY));
             default -> throw step.invalid("a known step, such as submit or drain");
         }
+    }
+
+    private void update(long id, OptionalLong limitMillis, Optional<String> queue) {
+        client.send(
+                at -> new Command.UpdateJob(at, id, limitMillis, OptionalInt.empty(), queue, BY));
     }
 
     private long id(String name) {

@@ -34,6 +34,7 @@ import io.stoker.model.health.Finding;
 import io.stoker.simulator.shell.Scenario;
 import io.stoker.simulator.shell.SimulatedCluster;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 
 /// Steps that concern nodes, policies and settings. Argument 2 is usually how many seconds it
@@ -64,6 +65,7 @@ final class OperatorSteps {
             case "unreserve" ->
                     client.send(at -> new Command.DeleteReservation(at, step.word(1), BY));
             case "policy" -> policy(step);
+            case "restrict", "disable", "join-team", "secret" -> new TeamSteps(client).run(step);
             case "access" -> access(step);
             case "failover" -> {
                 cluster.failOver(
@@ -119,7 +121,16 @@ final class OperatorSteps {
                     client.during(
                             step.number(2),
                             at -> new Command.PutQueue(at, queue.withPaused(true), BY),
-                            at -> new Command.PutQueue(at, queue.withPaused(false), BY));
+                            at ->
+                                    new Command.PutQueue(
+                                            at,
+                                            Objects.requireNonNullElse(
+                                                            client.state()
+                                                                    .queues()
+                                                                    .get(queue.name()),
+                                                            queue)
+                                                    .withPaused(false),
+                                            BY));
                 }
             }
             case "recreate-pool" -> {

@@ -4,6 +4,7 @@ import io.stoker.model.FaultKind;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.stream.Stream;
 
 /// Draws a whole script: the experiment, then what users, operators and machines do.
 public final class ScriptDraw {
@@ -27,6 +28,7 @@ public final class ScriptDraw {
             script.operations();
         }
         script.risk();
+        script.teams();
         script.steps.stream()
                 .sorted(Comparator.comparingLong(Step::seconds))
                 .map(Step::line)
@@ -79,6 +81,41 @@ public final class ScriptDraw {
                 draw.busy && at < SPAN_SECONDS;
                 at += 1 + draw.below(760 / (draw.nodes * draw.gpus))) {
             steps.add(new Step(at, "submit s" + at + " " + JobDraw.small(draw)));
+        }
+    }
+
+    /// Drawn last and without a [Feature], so that it changes no other draw of a seed.
+    private void teams() {
+        if (!draw.chance(0.4)) {
+            return;
+        }
+        List<String> queues = Stream.concat(Stream.of("default"), draw.queues().stream()).toList();
+        for (Step step : List.copyOf(steps)) {
+            if (step.word(0).equals("submit") && draw.chance(draw.busy ? 0.05 : 0.4)) {
+                String job = step.word(1);
+                steps.add(
+                        new Step(
+                                step.seconds() + draw.oneOf(0, 1, 10, 200),
+                                draw.oneOf(
+                                        "limit " + job + " " + draw.oneOf(0, 2, 15, 90),
+                                        "move " + job + " " + draw.oneOf(queues))));
+            }
+        }
+        for (int round = 0; round < 2; round++) {
+            steps.add(
+                    new Step(
+                            1 + draw.below(900),
+                            "restrict %s 1500 %s %d %d %d"
+                                    .formatted(
+                                            draw.oneOf(queues),
+                                            draw.oneOf("u1,@team", "u1,u2,u3"),
+                                            draw.oneOf(100, 500, 900),
+                                            draw.oneOf(0, 20, 120),
+                                            draw.oneOf(0, 2, 8))));
+            steps.add(
+                    new Step(
+                            1 + draw.below(1_500),
+                            draw.oneOf("disable u1 300", "join-team u2 900", "secret u1 900")));
         }
     }
 

@@ -9,7 +9,6 @@ import io.stoker.model.Rejection;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /// Decides who gets and who loses access. Whether who asks may ask for that was settled before, by
 /// who took the request.
@@ -40,13 +39,17 @@ final class AccessDecisions {
                     "the cluster has the maximum of %d tokens; revoke some that are not needed"
                             .formatted(state.tokens().size()));
         }
-        Stream<String> owners =
-                state.tokens().values().stream()
-                        .filter(one -> !one.expired(c.at()))
-                        .map(AccessToken::user);
+
         Optional<Rejection> refusal =
-                UserShare.refuses(state, token.user(), owners, Limits.MOST_TOKENS, "tokens");
-        if (refusal.isPresent()) {
+                UserShare.refuses(
+                        state,
+                        token.user(),
+                        state.tokens().values(),
+                        AccessToken::user,
+                        Limits.MOST_TOKENS,
+                        "tokens");
+        // One that replaces an expired token takes no more room.
+        if (refusal.isPresent() && events.isEmpty()) {
             return Decision.refused(refusal.get());
         }
         if (state.users().isDisabled(token.user())) {

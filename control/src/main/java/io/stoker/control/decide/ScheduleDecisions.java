@@ -11,7 +11,6 @@ import io.stoker.model.ScheduleSpec;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /// Decisions about schedules. The state keeps each schedule's next due time, and a run moves it on:
 /// so one due time makes one job, however many leaders propose it.
@@ -42,9 +41,15 @@ public final class ScheduleDecisions {
         if (!replaces && state.schedules().size() >= Limits.MOST_SCHEDULES) {
             return Decision.refused(new Rejection.TooManySchedules(Limits.MOST_SCHEDULES));
         }
-        Stream<String> owners =
-                state.schedules().values().stream().map(one -> one.spec().job().user());
-        refusal = UserShare.refuses(state, job.user(), owners, Limits.MOST_SCHEDULES, "schedules");
+
+        refusal =
+                UserShare.refuses(
+                        state,
+                        job.user(),
+                        state.schedules().values(),
+                        one -> one.spec().job().user(),
+                        Limits.MOST_SCHEDULES,
+                        "schedules");
         if (!replaces && refusal.isPresent()) {
             return Decision.refused(refusal.get());
         }

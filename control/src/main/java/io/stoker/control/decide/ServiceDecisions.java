@@ -15,7 +15,6 @@ import io.stoker.model.WorkerSize;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /// Decisions about what users and autoscalers ask of services.
 final class ServiceDecisions {
@@ -89,14 +88,14 @@ final class ServiceDecisions {
     }
 
     private static Optional<Rejection> beyondShare(ClusterState state, ServiceSpec spec) {
-        Stream<String> owners =
-                state.services().values().stream().map(one -> one.spec().template().job().user());
+
         return state.services().containsKey(spec.name())
                 ? Optional.empty()
                 : UserShare.refuses(
                         state,
                         spec.template().job().user(),
-                        owners,
+                        state.services().values(),
+                        one -> one.spec().template().job().user(),
                         Service.MAX_SERVICES,
                         "services");
     }

@@ -12,6 +12,7 @@ import io.stoker.model.PendingReason;
 import io.stoker.model.Rejection;
 import io.stoker.model.ReplicaTemplate;
 import io.stoker.model.TimeRules;
+import io.stoker.model.feature.JobFeature;
 import io.stoker.scheduler.rule.Run;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -63,6 +64,11 @@ final class UpdateDecisions {
         }
         if (job.spec().labels().containsKey(ReplicaTemplate.SERVICE)) {
             return refusal("queue: job %d is a replica; change the queue of its service", job.id());
+        }
+        if (JobFeature.standsForPods(job.spec())) {
+            return refusal(
+                    "queue: job %d stands for Kubernetes pods; set their queue label instead",
+                    job.id());
         }
         if (job.holds()) {
             return refusal(

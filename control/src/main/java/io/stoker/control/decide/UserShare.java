@@ -4,10 +4,9 @@ import io.stoker.control.state.ClusterState;
 import io.stoker.model.FeatureLevel;
 import io.stoker.model.Rejection;
 import io.stoker.model.User;
-import java.util.Collections;
-import java.util.List;
+import java.util.Collection;
 import java.util.Optional;
-import java.util.stream.Stream;
+import java.util.function.Function;
 
 /// One user's share of services, schedules and tokens. It shrinks with what is left, so a single
 /// user can have four fifths of the maximum, and a user who has none is refused last.
@@ -18,17 +17,21 @@ final class UserShare {
     private UserShare() {}
 
     /// {@return why the user may not add one more} A guest counts as its host.
-    ///
-    /// @param owners the user of each one that exists
-    static Optional<Rejection> refuses(
-            ClusterState state, String user, Stream<String> owners, int maximum, String plural) {
-        if (state.featureLevel() < FeatureLevel.TEAMS) {
+
+    static <T> Optional<Rejection> refuses(
+            ClusterState state,
+            String user,
+            Collection<T> all,
+            Function<T, String> owner,
+            int maximum,
+            String plural) {
+        int share = TIMES_FREE * (maximum - all.size());
+        if (state.featureLevel() < FeatureLevel.TEAMS || all.size() < share) {
             return Optional.empty();
         }
         String host = User.hostOf(user);
-        List<String> hosts = owners.map(User::hostOf).toList();
-        int owned = Collections.frequency(hosts, host);
-        return owned < TIMES_FREE * (maximum - hosts.size())
+        long owned = all.stream().map(owner).map(User::hostOf).filter(host::equals).count();
+        return owned < share
                 ? Optional.empty()
                 : Optional.of(
                         new Rejection.ShareExceeded(

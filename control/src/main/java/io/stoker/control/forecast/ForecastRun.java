@@ -239,7 +239,7 @@ public final class ForecastRun {
                     proposals.add(
                             new Command.ReportWorkerStarted(
                                     now, start.jobId(), start.epoch(), start.allocation().rank()));
-            case Order.TellGang _, Order.AskToSave _ -> {}
+            case Order.TellGang _, Order.SetStopTime _, Order.AskToSave _ -> {}
             case Order.AssignWitnesses _, Order.QueryWitness _, Order.PullImage _ -> {}
             case Order.StopWorker stop -> exited(stop.jobId(), stop.epoch(), stop.rank());
         }

@@ -10,8 +10,10 @@ import io.stoker.model.Cause;
 import io.stoker.model.CheckpointReport.Outcome;
 import io.stoker.model.Checkpoints;
 import io.stoker.model.Event;
+import io.stoker.model.FeatureLevel;
 import io.stoker.model.Order;
 import io.stoker.model.RunningWorker;
+import io.stoker.model.TimeRules;
 import io.stoker.model.WorkerState;
 import io.stoker.model.feature.JobFeature;
 import java.util.ArrayDeque;
@@ -21,6 +23,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 /// Turns placements and ends into orders, and repeats those that nobody answered. Agents take an
 /// order twice without harm, because it carries its attempt's epoch.
@@ -40,6 +43,9 @@ public final class DispatchLoop implements Loop {
     /// feature level 3 register without stopping their [Strays] first.
     private final TreeMap<Integer, List<Order>> strayStops = new TreeMap<>();
 
+    /// Soft: jobs whose time limit changed while they were starting.
+    private final Set<Long> retimed = new TreeSet<>();
+
     private record Sent(Worker worker, WorkerState asked, long at) {
         boolean unanswered() {
             return worker.holding() && worker.state() == asked;
@@ -55,6 +61,7 @@ public final class DispatchLoop implements Loop {
     public void lead(long now, ClusterState state, Actions actions) {
         sent.clear();
         strayStops.clear();
+        retimed.clear();
         for (Node node : state.nodes()) {
             resend(now, node, state, actions);
         }
@@ -96,6 +103,16 @@ public final class DispatchLoop implements Loop {
                     }
                 });
         on.event(
+                Event.TimeLimitChanged.class,
+                (at, e, state, actions) -> limitChanged(at, e.jobId(), state, actions));
+        on.event(
+                Event.JobStarted.class,
+                (at, e, state, actions) -> {
+                    if (!retimed.isEmpty() && retimed.remove(e.jobId())) {
+                        limitChanged(at, e.jobId(), state, actions);
+                    }
+                });
+        on.event(
                 Event.CheckpointAsked.class,
                 (at, e, state, actions) -> {
                     Job job = state.jobs().get(e.jobId());
@@ -113,6 +130,33 @@ public final class DispatchLoop implements Loop {
                         answered(at, e, state, actions);
                     }
                 });
+    }
+
+    private void limitChanged(long now, long jobId, ClusterState state, Actions actions) {
+        if (state.jobs().get(jobId) instanceof Job job
+                && job.liveAttempt() instanceof Attempt live) {
+            if (live.startedAt() == 0) {
+                retimed.add(jobId);
+            }
+            for (Worker worker : live.workers()) {
+                sendStopTime(now, worker, actions);
+            }
+        }
+    }
+
+    private static void sendStopTime(long now, Worker worker, Actions actions) {
+        TimeRules time = worker.job().spec().time();
+        long ranMillis = worker.attempt().startedAt() == 0 ? 0 : now - worker.attempt().startedAt();
+        long toLimit = time.limitMillis() == 0 ? Long.MAX_VALUE : time.limitMillis() - ranMillis;
+        long toDeadline = time.deadlineAt() == 0 ? Long.MAX_VALUE : time.deadlineAt() - now;
+        actions.send(
+                new Order.SetStopTime(
+                        worker.allocation().nodeId(),
+                        worker.job().id(),
+                        worker.attempt().epoch(),
+                        worker.rank(),
+                        Math.min(toLimit, toDeadline),
+                        toLimit < toDeadline ? Cause.TIMEOUT : Cause.DEADLINE));
     }
 
     private static void askToSave(
@@ -208,6 +252,12 @@ public final class DispatchLoop implements Loop {
                 sent.removeIf(order -> order.worker().allocation().nodeId() == nodeId);
             }
             resend(now, node, state, actions);
+            // The node may have missed a change of a time limit.
+            if (state.featureLevel() >= FeatureLevel.TEAMS) {
+                node.holders().stream()
+                        .filter(one -> one.state() == WorkerState.RUNNING)
+                        .forEach(one -> sendStopTime(now, one, actions));
+            }
         }
     }
 

@@ -6,6 +6,7 @@ import io.stoker.model.AccessRole;
 import io.stoker.model.AccessToken;
 import io.stoker.model.Command;
 import io.stoker.model.SigningKey;
+import io.stoker.model.UserCommand;
 import io.stoker.server.access.TokenText;
 import io.stoker.server.shell.LiveShell;
 import java.io.IOException;
@@ -57,10 +58,16 @@ final class AdminToken {
     /// revoked, is over, or is another journal's, gets a new one. Only a controller that leads can
     /// do so; others leave things as they are.
     static void ensure(Path data, LiveShell shell) throws IOException {
+        String user = System.getProperty("user.name", "admin");
+        // The way back in after the tokens of all other administrators have expired.
+        if (shell.views().isDisabled(user)
+                && shell.views().administratorTokens(shell.now()).findAny().isEmpty()) {
+            ask(shell, at -> new UserCommand.SetUserDisabled(at, user, false, "controller start"));
+        }
         if (SecretFile.read(file(data)).filter(text -> known(text, shell)).isPresent()) {
             return;
         }
-        String user = System.getProperty("user.name", "admin");
+
         Optional<String> made = create(shell, user, AccessRole.ADMIN, "of " + data);
         if (made.isPresent()) {
             SecretFile.write(file(data), made.get());

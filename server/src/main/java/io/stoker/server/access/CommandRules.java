@@ -28,7 +28,7 @@ import java.util.regex.Pattern;
 final class CommandRules {
 
     /// The user of jobs whose submitter nobody named.
-    private static final String NOBODY = "unknown";
+    static final String NOBODY = "unknown";
 
     private final Views views;
 
@@ -397,8 +397,7 @@ final class CommandRules {
     }
 
     private boolean isLast(AccessToken token, long at) {
-        return views.access().tokens().values().stream()
-                .noneMatch(other -> !other.id().equals(token.id()) && other.administersCluster(at));
+        return views.administratorTokens(at).allMatch(other -> other.id().equals(token.id()));
     }
 
     private static void require(Identity who, AccessRole role, String deed) {

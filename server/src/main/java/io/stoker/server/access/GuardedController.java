@@ -27,11 +27,13 @@ public final class GuardedController implements Controller {
     private final Caller caller;
     private final Views views;
     private final CommandRules rules;
+    private final UserGroups groups;
 
     public GuardedController(Controller all, Caller caller) {
         this.all = all;
         this.caller = caller;
-        this.views = new GuardedViews(all.views(), caller);
+        this.groups = new UserGroups(all);
+        this.views = new GuardedViews(all.views(), caller, groups);
         this.rules = new CommandRules(all.views());
     }
 
@@ -60,10 +62,13 @@ public final class GuardedController implements Controller {
 
     private LongFunction<Command> allowed(LongFunction<Command> commandAt) {
         Identity who = caller.identity();
+        Command command = commandAt.apply(all.now());
         if (who.equals(Identity.ANYBODY)) {
+            groups.refreshFor(command);
             return commandAt;
         }
-        rules.check(who, commandAt.apply(all.now()));
+        rules.check(who, command);
+        groups.refreshFor(CommandRules.asked(who, command));
         return at -> CommandRules.asked(who, commandAt.apply(at));
     }
 

@@ -20,6 +20,13 @@ public final class GuardedScripts implements ScriptCommands {
 
     @Override
     public Reply answer(JobImage job, Question question) {
+        if (all.views().isDisabled(job.spec().user())) {
+            return new Reply.Answer(
+                    1,
+                    "",
+                    "%s: error: %s\n"
+                            .formatted(question.command(), Tokens.disabledText(job.spec().user())));
+        }
         Identity user = JobIdentities.user(job, all.views().access());
         return caller.as(user, () -> commands.answer(question));
     }

@@ -19,6 +19,7 @@ import io.stoker.model.PolicySpec;
 import io.stoker.model.PoolEvent;
 import io.stoker.model.PowerBudget;
 import io.stoker.model.PriceEvent;
+import io.stoker.model.QueueAdmission;
 import io.stoker.model.QueueSpec;
 import io.stoker.model.Resource;
 import io.stoker.model.ScheduleImage;
@@ -26,6 +27,7 @@ import io.stoker.model.SecretEvent;
 import io.stoker.model.Service;
 import io.stoker.model.ServiceEvent;
 import io.stoker.model.Subject;
+import io.stoker.model.User;
 import io.stoker.model.UserEvent;
 import io.stoker.scheduler.CycleReport;
 import io.stoker.scheduler.running.QueueUse;
@@ -56,8 +58,10 @@ final class GuardedViews implements Views {
 
     private final Views all;
     private final Caller caller;
+    private final UserGroups groups;
 
-    GuardedViews(Views all, Caller caller) {
+    GuardedViews(Views all, Caller caller, UserGroups groups) {
+        this.groups = groups;
         this.all = all;
         this.caller = caller;
     }
@@ -189,6 +193,26 @@ final class GuardedViews implements Views {
     @Override
     public Collection<QueueSpec> queues() {
         return all.queues().stream().filter(queue -> caller.identity().uses(queue.name())).toList();
+    }
+
+    @Override
+    public String defaultQueue(String user) {
+        // Only administrators submit for others, so nobody else can cause lookups of other names.
+        Identity who = caller.identity();
+        boolean own = !who.unlimited() || user.equals(CommandRules.NOBODY) && !who.user().isEmpty();
+        String owner = own ? who.user() : user;
+        groups.refresh(owner);
+        return Views.super.defaultQueue(owner);
+    }
+
+    @Override
+    public User user(String name) {
+        return all.user(name);
+    }
+
+    @Override
+    public QueueAdmission admission(String queue) {
+        return all.admission(queue);
     }
 
     @Override

@@ -58,9 +58,9 @@ final class IssuerTokens {
     private final Map<String, Seen> seen = new ConcurrentHashMap<>();
     private volatile Optional<DefaultJWTProcessor<SecurityContext>> processor = Optional.empty();
 
-    /// Chooses the user name of a verified person.
+    /// Chooses the user name of a verified person, and records their groups.
     interface Names {
-        String of(String claimed, String issuer, String subject);
+        String of(String claimed, String issuer, String subject, List<String> groups);
     }
 
     private record Seen(Identity identity, long until) {}
@@ -135,7 +135,7 @@ final class IssuerTokens {
                                         "%s is in no group that has access".formatted(user)));
         String subject = Optional.ofNullable(claims.getSubject()).orElse("");
         return new Identity(
-                names.of(user, config.issuer().toString(), subject),
+                names.of(user, config.issuer().toString(), subject, groups),
                 grant.role(),
                 grant.queues(),
                 "",

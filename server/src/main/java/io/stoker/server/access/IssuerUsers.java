@@ -18,6 +18,12 @@ record IssuerUsers(Controller controller) {
     private static final int SUFFIX_DIGITS = 10;
     private static final int MAX_NAME = 64;
 
+    String signIn(String claimed, String issuer, String subject, List<String> groups) {
+        String name = nameOf(claimed, issuer, subject);
+        new UserGroups(controller).store(name, true, groups);
+        return name;
+    }
+
     /// {@return the user name of the person in a verified token}
     ///
     /// @param subject empty when the token has none

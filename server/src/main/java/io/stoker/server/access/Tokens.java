@@ -39,7 +39,7 @@ public final class Tokens {
         this.issuer =
                 issuer.map(config ->
                         new IssuerTokens(
-                                config, controller::now, new IssuerUsers(controller)::nameOf));
+                                config, controller::now, new IssuerUsers(controller)::signIn));
         this.controller = controller;
     }
 
@@ -66,6 +66,23 @@ public final class Tokens {
 
     /// {@return who holds this token}
     public Answer identify(String text) {
+        Answer answer = verify(text);
+        return answer instanceof Known(Identity who) && isDisabled(who)
+                ? new Refused(Reason.UNKNOWN, disabledText(who.user()))
+                : answer;
+    }
+
+    static String disabledText(String user) {
+        return "user %s is disabled; ask an administrator".formatted(user);
+    }
+
+    private boolean isDisabled(Identity who) {
+        return !who.user().isEmpty()
+                && !LocalTokens.isController(who)
+                && controller.views().isDisabled(who.user());
+    }
+
+    private Answer verify(String text) {
         if (issuer.isPresent() && IssuerTokens.looksLike(text)) {
             return issuer.get().identify(text);
         }
@@ -159,7 +176,8 @@ public final class Tokens {
                 && (who.tokenId().isEmpty()
                         || Sessions.counting(who.tokenId(), controller.views().access())
                                 .isPresent())
-                && (who.jobId() == 0 || runs(who.jobId()));
+                && (who.jobId() == 0 || runs(who.jobId()))
+                && !isDisabled(who);
     }
 
     private boolean runs(long jobId) {

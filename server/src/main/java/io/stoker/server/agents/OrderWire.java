@@ -1,5 +1,6 @@
 package io.stoker.server.agents;
 
+import io.stoker.model.Cause;
 import io.stoker.model.Order;
 import io.stoker.protocol.CheckpointCodec;
 import io.stoker.protocol.WitnessContact;
@@ -36,6 +37,13 @@ final class OrderWire {
                             .setContact(o.contact())
                             .addAllCurrent(witnesses(o.current(), o.nodeId()))
                             .addAllProposed(witnesses(o.proposed(), o.nodeId()));
+            case Order.SetStopTime o ->
+                    out.getSetStopTimeBuilder()
+                            .setJobId(o.jobId())
+                            .setEpoch(o.epoch())
+                            .setRank(o.rank())
+                            .setLeftMillis(o.leftMillis())
+                            .setDeadline(o.cause() == Cause.DEADLINE);
             case Order.PullImage o -> out.setPullImage(o.image());
             case Order.QueryWitness o ->
                     out.getQueryWitnessBuilder()

@@ -8,6 +8,7 @@ import io.stoker.server.access.GuardedController;
 import io.stoker.server.access.Identity;
 import io.stoker.server.access.SignInCodes;
 import io.stoker.server.access.Tokens;
+import io.stoker.server.access.UserGroups;
 import io.stoker.server.api.access.AuditRoutes;
 import io.stoker.server.api.access.OidcUserRoutes;
 import io.stoker.server.api.access.SecretRoutes;
@@ -82,6 +83,7 @@ public final class HttpFaces implements AutoCloseable {
     private final Optional<AuditLog> audit;
     private final Stream stream;
     private final SeriesRoutes series;
+    private final Thread groupWatch;
     private final RouteTable table;
     private final HttpListener edge;
     private final AutoCloseable subscription;
@@ -154,6 +156,7 @@ public final class HttpFaces implements AutoCloseable {
         }
         stream.start();
         series.start();
+        this.groupWatch = Thread.startVirtualThread(new UserGroups(whole)::watchOwners);
     }
 
     /// {@return the API of every kind of resource, in the order of the documentation}
@@ -184,7 +187,7 @@ public final class HttpFaces implements AutoCloseable {
                         new ScheduleRoutes(asking),
                         new ServiceRoutes(asking),
                         new GatewayRoutes(gateways, whole.views()),
-                        new QueueRoutes(asking),
+                        new QueueRoutes(asking, config.access().issuer()),
                         new PolicyRoutes(asking),
                         new PowerRoutes(asking),
                         new PriceRoutes(asking),
@@ -202,7 +205,7 @@ public final class HttpFaces implements AutoCloseable {
                         generator,
                         new TokenRoutes(asking, tokens),
                         new OidcUserRoutes(asking),
-                        new UserRoutes(asking),
+                        new UserRoutes(asking, new UserGroups(whole)),
                         new SecretRoutes(asking),
                         new SessionRoutes(asking, caller, tokens, codes, config.secureCookies()),
                         new AuditRoutes(audit),
@@ -252,6 +255,7 @@ public final class HttpFaces implements AutoCloseable {
     public void close() {
         stream.close();
         series.close();
+        groupWatch.interrupt();
         end(subscription);
         gateways.close();
         edge.close();

@@ -98,8 +98,10 @@ public final class AdmittedCommand {
         return CarriedJobs.with(commandAt.apply(at), jobs);
     }
 
+    /// {@return the first job, with the defaults that its queue will give it}
     public JobSpec firstJob() {
-        return jobs.getFirst();
+        JobSpec job = jobs.getFirst();
+        return controller.views().admission(job.queue()).withDefaults(job);
     }
 
     public List<String> warnings() {

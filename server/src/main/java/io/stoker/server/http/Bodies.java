@@ -70,7 +70,12 @@ public final class Bodies {
     /// {@return what the reader of a job file needs to know of the cluster}
     public static JobFile.Defaults defaults(String user, long now, Views views) {
         return new JobFile.Defaults(
-                now, user, jobNamed(views), () -> gpuTypes(views), () -> gpus(views));
+                now,
+                user,
+                jobNamed(views),
+                () -> gpuTypes(views),
+                () -> gpus(views),
+                views::defaultQueue);
     }
 
     /// {@return the GPUs of the cluster's nodes, and of those that its pools can start}

@@ -101,6 +101,8 @@ final class JobMetrics implements Views.EventListener {
         switch (event) {
             case Event.JobSubmitted e -> submitted(at, e);
             case Event.TaskDiverged e -> diverged(e);
+            case Event.QueueOfJobChanged e when jobs.get(e.jobId()) instanceof JobTrack job ->
+                    job.queue = e.queue();
             case Event.DeadlineAtRisk e -> {
                 JobTrack job = jobs.get(e.jobId());
                 if (job != null) {

@@ -6,7 +6,7 @@ import java.util.Locale;
 /// One job as the metrics follow it. Guarded by [JobMetrics]' lock.
 final class JobTrack {
 
-    final String queue;
+    String queue;
     final String kind;
     final String priorityClass;
     final long deadlineAt;

@@ -250,7 +250,7 @@ final class BrainThread {
         Command command;
         try {
             command = m.commandAt().apply(now);
-            heap.require(now, command);
+            heap.require(now, command, core.state(), m.dryRun());
             if (m.dryRun()) {
                 reply.accept(core.dryRun(command), null);
                 return;

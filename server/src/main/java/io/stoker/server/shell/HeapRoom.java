@@ -1,9 +1,12 @@
 package io.stoker.server.shell;
 
+import io.stoker.control.state.ClusterState;
 import io.stoker.model.Command;
+import io.stoker.model.JobSpec;
 import io.stoker.server.port.Controller.OverloadedException;
 import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryPoolMXBean;
+import java.util.List;
 import java.util.function.LongSupplier;
 
 /// Whether the heap has room for more jobs. An accepted job is in the journal, so a controller that
@@ -20,6 +23,7 @@ final class HeapRoom {
     private long lookAt;
     private long collectAt;
     private boolean full;
+    private HeapShares shares;
 
     /// @param liveBytes what the last collection of all garbage left
     /// @param collect makes another one
@@ -27,6 +31,7 @@ final class HeapRoom {
         this.heapBytes = heapBytes;
         this.liveBytes = liveBytes;
         this.collect = collect;
+        this.shares = new HeapShares(heapBytes);
     }
 
     static HeapRoom ofThisProcess() {
@@ -42,19 +47,16 @@ final class HeapRoom {
     }
 
     /// @throws OverloadedException for a command that adds jobs while there is no room
-    void require(long now, Command command) {
-        boolean adds =
-                command instanceof Command.SubmitJob
-                        || command instanceof Command.SubmitWorkflow
-                        || command instanceof Command.PutSchedule;
-        if (adds && full(now)) {
+    void require(long now, Command command, ClusterState state, boolean dryRun) {
+        List<JobSpec> jobs = HeapShares.added(command, state);
+        if (!jobs.isEmpty() && full(now, state) && !shares.admit(jobs, dryRun)) {
             throw new OverloadedException(
-                    "jobs fill half of the controller's %d MiB of memory; wait until some have ended, or start it with a larger STOKER_HEAP"
-                            .formatted(heapBytes >> 20));
+                    "jobs fill half of the controller's %d MiB of memory, and %s has no share left; wait until some have ended, or start it with a larger STOKER_HEAP"
+                            .formatted(heapBytes >> 20, jobs.getFirst().user()));
         }
     }
 
-    private boolean full(long now) {
+    private boolean full(long now, ClusterState state) {
         if (now < lookAt) {
             return full;
         }
@@ -65,8 +67,14 @@ final class HeapRoom {
             // While nothing is taken there may be no collection that would show the room.
             collectAt = now + COLLECT_MILLIS;
             collect.run();
+            shares.count(state);
         }
+        boolean wasFull = full;
         full = liveBytes.getAsLong() > heapBytes / 2;
+        if (full && !wasFull) {
+            shares = new HeapShares(heapBytes);
+            shares.count(state);
+        }
         return full;
     }
 }

@@ -5,6 +5,7 @@ import io.stoker.model.HostList;
 import io.stoker.model.JobSpec;
 import io.stoker.model.NodeImage;
 import io.stoker.model.NodeSpec;
+import io.stoker.model.QueueAdmission;
 import io.stoker.model.QueueSpec;
 import io.stoker.model.Realm;
 import io.stoker.model.ReservationImage;
@@ -42,12 +43,16 @@ final class ClusterRecords {
     }
 
     static List<String> partition(QueueSpec queue, Views views) {
+        QueueAdmission rules = views.admission(queue.name());
         List<NodeImage> nodes =
                 views.nodes().stream().filter(node -> node.spec().realm() == Realm.REAL).toList();
         return List.of(
                 "PartitionName=" + queue.name(),
-                "Default=%s DefaultTime=NONE MaxTime=UNLIMITED MaxNodes=UNLIMITED"
-                        .formatted(queue.name().equals(JobSpec.DEFAULT_QUEUE) ? "YES" : "NO"),
+                "Default=%s DefaultTime=%s MaxTime=%s MaxNodes=UNLIMITED"
+                        .formatted(
+                                queue.name().equals(JobSpec.DEFAULT_QUEUE) ? "YES" : "NO",
+                                SlurmWords.spanOr(rules.defaultTimeMillis(), "NONE"),
+                                SlurmWords.spanOr(rules.maxTimeMillis(), "UNLIMITED")),
                 "Nodes=" + HostList.of(nodes.stream().map(node -> node.spec().name()).toList()),
                 "State=%s TotalCPUs=%d TotalNodes=%d"
                         .formatted(

@@ -4,6 +4,7 @@ import io.stoker.model.HostList;
 import io.stoker.model.JobSpec;
 import io.stoker.model.NodeImage;
 import io.stoker.model.NodeState;
+import io.stoker.model.QueueAdmission;
 import io.stoker.model.QueueSpec;
 import io.stoker.model.Realm;
 import io.stoker.server.slurm.NodeWords.Use;
@@ -43,8 +44,16 @@ record NodeLines(Views views) {
                                                     : "")),
                     new Field<>("R", "PartitionName", "PARTITION", Line::queue),
                     new Field<>("a", "Available", "AVAIL", _ -> "up"),
-                    new Field<>("l", "Time", "TIMELIMIT", _ -> "infinite"),
-                    new Field<>("L", "DefaultTime", "DEFAULTTIME", _ -> "n/a"),
+                    new Field<>(
+                            "l",
+                            "Time",
+                            "TIMELIMIT",
+                            line -> SlurmWords.spanOr(line.rules().maxTimeMillis(), "infinite")),
+                    new Field<>(
+                            "L",
+                            "DefaultTime",
+                            "DEFAULTTIME",
+                            line -> SlurmWords.spanOr(line.rules().defaultTimeMillis(), "n/a")),
                     new Field<>("D", "Nodes", "NODES", line -> "" + line.nodes().size()),
                     new Field<>(
                             "t",
@@ -131,7 +140,7 @@ record NodeLines(Views views) {
                     new Field<>("V", "Cluster", "CLUSTER", _ -> "stoker"));
 
     /// Nodes that one line is about.
-    private record Line(String queue, List<NodeImage> nodes) {
+    private record Line(String queue, QueueAdmission rules, List<NodeImage> nodes) {
 
         NodeImage first() {
             return nodes.getFirst();
@@ -202,11 +211,11 @@ record NodeLines(Views views) {
     }
 
     /// Nodes that look alike in all fields are one line.
-    private static List<Line> lines(
+    private List<Line> lines(
             String queue, List<NodeImage> nodes, LineFormat<Line> format, boolean byNode) {
         Map<String, List<NodeImage>> alike = new LinkedHashMap<>();
         for (NodeImage node : nodes) {
-            Line alone = new Line(queue, List.of(node));
+            Line alone = new Line(queue, views.admission(queue), List.of(node));
             StringBuilder key = new StringBuilder(byNode ? node.spec().name() : "");
             for (Field<Line> field : format.fields()) {
                 boolean sums = !field.letters().isEmpty() && TOGETHER.contains(field.letters());
@@ -214,7 +223,9 @@ record NodeLines(Views views) {
             }
             alike.computeIfAbsent(key.toString(), _ -> new ArrayList<>()).add(node);
         }
-        return alike.values().stream().map(some -> new Line(queue, some)).toList();
+        return alike.values().stream()
+                .map(some -> new Line(queue, views.admission(queue), some))
+                .toList();
     }
 
     private static int busy(Line line) {

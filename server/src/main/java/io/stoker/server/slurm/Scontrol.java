@@ -4,7 +4,6 @@ import io.stoker.model.Command;
 import io.stoker.model.DependencyRules;
 import io.stoker.model.HostList;
 import io.stoker.model.JobImage;
-import io.stoker.model.JobSpec;
 import io.stoker.model.QueueSpec;
 import io.stoker.server.port.JobSignals;
 import io.stoker.server.port.ScriptCommands.Question;
@@ -112,13 +111,14 @@ record Scontrol(Views views, long now, Question question, JobActions actions) {
                     "update: expected JobId=JOB; for nodes use `stoker drain` and `stoker undrain`");
         }
         List<Consumer<JobImage>> changes = new ArrayList<>();
+        var updates = new JobUpdates();
         StringBuilder notes = new StringBuilder();
         pairs.forEach((key, value) -> {
             if (ANNOTATIONS.contains(key)) {
                 notes.append(
                         "scontrol: note: %s is not changed: a job keeps the one it was submitted with\n"
                                 .formatted(key));
-            } else {
+            } else if (!updates.take(key, value)) {
                 changes.add(change(key, value));
             }
         });
@@ -126,7 +126,10 @@ record Scontrol(Views views, long now, Question question, JobActions actions) {
                 actions.each(
                         JobIds.split(List.of(ids)),
                         job -> {
-                            actions.requireOwn(job);
+                            if (updates.isEmpty() || !changes.isEmpty()) {
+                                actions.requireOwn(job);
+                            }
+                            updates.apply(job, actions);
                             changes.forEach(change -> change.accept(job));
                         });
         return new Answer(answer.code(), "", notes + answer.errors());
@@ -139,21 +142,12 @@ record Scontrol(Views views, long now, Question question, JobActions actions) {
             return job ->
                     actions.act(job, at -> new Command.SetDependencies(at, job.id(), rules, by));
         }
-        if (!key.equals("priority") && !key.equals("nice")) {
+        if (!key.equals("priority")) {
             throw new IllegalArgumentException(
-                    "update: expected Priority, Nice or Dependency, found %s; for anything else, submit the job again"
+                    "update: expected TimeLimit, Partition, Priority, Nice or Dependency, found %s; for anything else, submit the job again"
                             .formatted(key));
         }
-        if (!value.matches("-?\\d{1,6}")) {
-            throw new IllegalArgumentException(
-                    "%s: expected a whole number, found %s".formatted(key, value));
-        }
-        int number = Integer.parseInt(value);
-        if (key.equals("priority") && number == 0) {
-            return job -> act("hold", job);
-        }
-        int priority = key.equals("nice") ? JobSpec.NORMAL_PRIORITY - number : number;
-        return job -> actions.act(job, at -> new Command.SetPriority(at, job.id(), priority, by));
+        return job -> act("hold", job);
     }
 
     private DependencyRules dependencies(String text) {

@@ -352,4 +352,8 @@ final class SlurmWords {
     static String printable(String text) {
         return text.replaceAll("\\p{Cc}", "?");
     }
+
+    static String spanOr(long millis, String unset) {
+        return millis == 0 ? unset : span(millis);
+    }
 }

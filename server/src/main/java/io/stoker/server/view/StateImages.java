@@ -113,6 +113,7 @@ final class StateImages {
                 state.queueOf(e.jobId()).ifPresent(touchedQueues::add);
                 e.joining().forEach(worker -> touchedNodes.add(worker.nodeId()));
             }
+            case Event.QueueOfJobChanged _ -> touchedQueues.addAll(queues.keySet());
             case Event.CheckpointReported _, Event.JobFinished _ ->
                     state.queueOf(event.jobId()).ifPresent(touchedQueues::add);
             case Event.AllocationReleased e -> {

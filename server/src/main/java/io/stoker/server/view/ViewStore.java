@@ -15,12 +15,14 @@ import io.stoker.model.NodeImage;
 import io.stoker.model.PendingReason;
 import io.stoker.model.PolicySpec;
 import io.stoker.model.PowerBudget;
+import io.stoker.model.QueueAdmission;
 import io.stoker.model.QueueSpec;
 import io.stoker.model.Resource;
 import io.stoker.model.Service;
 import io.stoker.model.ServiceEvent;
 import io.stoker.model.StateImage;
 import io.stoker.model.Subject;
+import io.stoker.model.User;
 import io.stoker.scheduler.CycleReport;
 import io.stoker.scheduler.running.QueueUse;
 import io.stoker.server.history.HistoryReader;
@@ -360,6 +362,16 @@ public final class ViewStore implements Views {
     @Override
     public <T extends Resource> List<T> resources(String kind, Class<T> type) {
         return shown.ofKind(kind).values().stream().map(type::cast).toList();
+    }
+
+    @Override
+    public User user(String name) {
+        return shown.ofKind(User.KIND).get(name) instanceof User user ? user : User.named(name);
+    }
+
+    @Override
+    public QueueAdmission admission(String queue) {
+        return QueueAdmission.of(queue, shown.queues::get);
     }
 
     @Override

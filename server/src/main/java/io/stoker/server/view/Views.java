@@ -5,17 +5,20 @@ import io.stoker.control.forecast.StartEstimate;
 import io.stoker.control.health.HealthStatus;
 import io.stoker.control.scale.ScalingStatus;
 import io.stoker.control.size.Recommendation;
+import io.stoker.model.AccessToken;
 import io.stoker.model.ArrayTask;
 import io.stoker.model.Event;
 import io.stoker.model.FaultImage;
 import io.stoker.model.GeneratorSpec;
 import io.stoker.model.JobImage;
+import io.stoker.model.JobSpec;
 import io.stoker.model.JobState;
 import io.stoker.model.NodeImage;
 import io.stoker.model.PendingReason;
 import io.stoker.model.PolicySpec;
 import io.stoker.model.Pool;
 import io.stoker.model.PowerBudget;
+import io.stoker.model.QueueAdmission;
 import io.stoker.model.QueueSpec;
 import io.stoker.model.RateImage;
 import io.stoker.model.ReservationImage;
@@ -25,6 +28,7 @@ import io.stoker.model.Service;
 import io.stoker.model.ServiceStatus;
 import io.stoker.model.Subject;
 import io.stoker.model.SuspendedNode;
+import io.stoker.model.User;
 import io.stoker.model.cost.Prices;
 import io.stoker.scheduler.CycleReport;
 import io.stoker.scheduler.running.QueueUse;
@@ -165,6 +169,41 @@ public interface Views {
                         .map(SuspendedNode::node)
                         .filter(node -> node.id() == id)
                         .findFirst());
+    }
+
+    /// {@return any user, stored or not}
+    User user(String name);
+
+    default boolean isDisabled(String user) {
+        return User.isDisabled(user, this::user);
+    }
+
+    /// {@return the admission rules in effect in a queue}
+    QueueAdmission admission(String queue);
+
+    /// {@return the queues whose own members include a user} Those that name the user come first.
+    default List<String> queuesOf(String user) {
+        return queues().stream()
+                .filter(queue ->
+                        !queue.admission().members().isEmpty()
+                                && queue.admission().hasMember(user, this::user))
+                .sorted(
+                        Comparator.comparing((QueueSpec queue) ->
+                                        !queue.admission().members().contains(user))
+                                .thenComparing(queue -> queue.name().equals(JobSpec.DEFAULT_QUEUE)))
+                .map(QueueSpec::name)
+                .toList();
+    }
+
+    /// {@return the queue of a user's jobs that name none}
+    default String defaultQueue(String user) {
+        return queuesOf(user).stream().findFirst().orElse(JobSpec.DEFAULT_QUEUE);
+    }
+
+    /// {@return the tokens with which somebody can administer the cluster now}
+    default Stream<AccessToken> administratorTokens(long now) {
+        return access().tokens().values().stream()
+                .filter(token -> token.administersCluster(now) && !isDisabled(token.user()));
     }
 
     /// {@return all node pools, by name}

@@ -96,7 +96,11 @@ class EventVisibilityTest {
                 cluster.ask(at -> new Command.SubmitJob(at, job, Optional.empty()));
             }
             Caller caller = new Caller();
-            Views views = new GuardedViews(cluster.controller().views(), caller);
+            Views views =
+                    new GuardedViews(
+                            cluster.controller().views(),
+                            caller,
+                            new UserGroups(cluster.controller()));
 
             assertThat(SHOWN).allMatch(event -> caller.as(TENANT, () -> views.shows(event)));
             assertThat(HIDDEN)

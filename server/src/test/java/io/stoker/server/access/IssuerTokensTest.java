@@ -83,7 +83,7 @@ class IssuerTokensTest {
                                 IssuerConfig.grants(
                                         "ops=operator, vision=submitter:research/vision+batch")),
                         () -> NOW,
-                        (name, _, _) -> name);
+                        (name, _, _, _) -> name);
     }
 
     private void serve(String path, String text) {

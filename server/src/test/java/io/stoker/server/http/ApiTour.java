@@ -89,6 +89,12 @@ final class ApiTour {
                 POST /api/v1/jobs {'run':'x','held':true} => /metadata/id
                 POST /api/v1/jobs/18/node-selector {'nodeSelector':'!nvme'} => /spec/nodeSelector
                 POST /api/v1/jobs/7/node-selector {'nodeSelector':'rack=r1'}
+                PUT /api/v1/queues/team {'admission':{'members':['ada'],'maxPriority':'high','maxTimeSeconds':7200}}
+                POST /api/v1/jobs/18/update {'time':'1h','priority':'low'} => /spec/time
+                POST /api/v1/jobs/18/update {'queue':'team'}
+                POST /api/v1/users/ada/disable
+                POST /api/v1/users/ada/enable
+                GET /api/v1/users?q=ada
                 """);
     }
 

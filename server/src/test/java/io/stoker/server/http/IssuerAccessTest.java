@@ -16,6 +16,7 @@ import com.nimbusds.jwt.JWTClaimsSet;
 import com.nimbusds.jwt.SignedJWT;
 import com.sun.net.httpserver.HttpServer;
 import io.stoker.control.state.StateRestorer;
+import io.stoker.model.AccessRole;
 import io.stoker.model.Command;
 import io.stoker.model.FeatureLevel;
 import io.stoker.model.IssuerUser;
@@ -137,6 +138,16 @@ class IssuerAccessTest {
 
             cluster.ask(at -> new IssuerUserCommand.UnlinkIssuerUser(at, "ada", "root"));
             assertThat(user.apply("4", "ada")).isEqualTo("ada");
+
+            String admin = door.let("boss", AccessRole.ADMIN);
+            door.send(
+                    admin,
+                    "PUT",
+                    "/api/v1/queues/team",
+                    "{\"admission\":{\"members\":[\"@lab\"]}}");
+            assertThat(cluster.controller().views().queuesOf("ada")).containsExactly("team");
+            door.post(admin, "/api/v1/users/ada/disable", "");
+            assertThat(user.apply("4", "renamed")).as("disabled").isEmpty();
         } finally {
             issuer.stop(0);
         }

@@ -209,7 +209,7 @@ public final class TestCluster implements AutoCloseable {
                                         start.jobId(),
                                         start.epoch(),
                                         start.allocation().rank()));
-                case Order.TellGang _, Order.AskToSave _ -> {}
+                case Order.TellGang _, Order.SetStopTime _, Order.AskToSave _ -> {}
                 case Order.AssignWitnesses _, Order.QueryWitness _, Order.PullImage _ -> {}
                 case Order.StopWorker stop ->
                         shell.propose(at ->

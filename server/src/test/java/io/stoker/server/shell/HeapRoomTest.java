@@ -2,31 +2,73 @@ package io.stoker.server.shell;
 
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.stoker.control.decide.StateMachine;
+import io.stoker.control.state.ClusterState;
 import io.stoker.model.Command;
 import io.stoker.model.JobSpec;
+import io.stoker.model.ServiceCommand;
+import io.stoker.model.ServiceSpec;
+import io.stoker.model.Workload;
 import io.stoker.server.port.Controller;
+import java.util.List;
 import java.util.Optional;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 class HeapRoomTest {
 
-    private static final Command SUBMIT =
-            new Command.SubmitJob(0, JobSpec.named("x"), Optional.empty());
-
+    private final StateMachine machine = new StateMachine(new ClusterState());
     private long liveBytes = 500 << 20;
     private final HeapRoom room = new HeapRoom(1 << 30, () -> liveBytes, () -> liveBytes = 0);
 
+    private static JobSpec large(String user) {
+        return JobSpec.named("x")
+                .withUser(user)
+                .withWorkload(new Workload.Script("#".repeat(100_000), List.of()));
+    }
+
+    private void ask(long now, Command command) {
+        room.require(now, command, machine.state(), false);
+        machine.apply(machine.state().appliedIndex() + 1, command);
+    }
+
+    private void submit(long now, String user) {
+        ask(now, new Command.SubmitJob(now, large(user), Optional.empty()));
+    }
+
+    @BeforeEach
+    void oneUserFillsTheHeap() {
+        IntStream.range(0, 50).forEach(_ -> submit(1_000, "ada"));
+        liveBytes = 600 << 20;
+    }
+
     @Test
     void aFullHeapTakesNoJobsUntilACollectionShowsRoom() {
-        room.require(1_000, SUBMIT);
-        liveBytes = 600 << 20;
-
-        assertThatThrownBy(() -> room.require(2_000, SUBMIT))
+        assertThatThrownBy(() -> submit(2_000, "ada"))
                 .hasMessageContaining("1024 MiB")
                 .hasMessageContaining("STOKER_HEAP");
-        room.require(2_000, new Command.CancelJob(0, 1, "ada", ""));
-        assertThatThrownBy(() -> room.require(61_000, SUBMIT))
+        ask(2_000, new Command.CancelJob(0, 1, "ada", ""));
+        assertThatThrownBy(() -> submit(61_000, "ada"))
                 .isInstanceOf(Controller.OverloadedException.class);
-        room.require(62_000, SUBMIT);
+        submit(62_000, "ada");
+    }
+
+    @Test
+    void refusesOnlyUsersBeyondTheirShare() {
+        var service =
+                new ServiceCommand.PutService(
+                        0, ServiceSpec.of(large("ada:guest")), "ada", Optional.empty());
+        assertThatThrownBy(() -> ask(2_000, service)).hasMessageContaining("no share left");
+        IntStream.range(0, 41).forEach(_ -> submit(2_000, "bo"));
+        assertThatThrownBy(() -> submit(2_000, "bo")).hasMessageContaining("bo has no share");
+        submit(2_000, "cy");
+    }
+
+    @Test
+    void manyUsersCannotExceedTheReserve() {
+        assertThatThrownBy(() ->
+                        IntStream.range(0, 1_000).forEach(number -> submit(2_000, "u" + number)))
+                .hasMessageContaining("u664 ");
     }
 }

@@ -246,8 +246,8 @@ class SlurmCommandsTest {
     @Test
     void saysWhatItCannotDo() {
         cluster.ask(at -> new Command.RaiseFeatureLevel(at, FeatureLevel.NEWEST));
-        assertThat(ask("scontrol", Map.of(), "update", "JobId=1", "TimeLimit=9").errors())
-                .contains("expected Priority, Nice or Dependency, found timelimit");
+        assertThat(ask("scontrol", Map.of(), "update", "JobId=1", "NumNodes=2").errors())
+                .contains("Nice or Dependency, found numnodes");
         assertThat(ask("scontrol", Map.of(), "show", "licenses").errors())
                 .contains("invalid entity: licenses; here are jobs,");
         assertThat(ask("scontrol", Map.of()).errors()).contains("invalid keyword: ;");

@@ -265,6 +265,7 @@ public final class SimulatedFleet implements Fleet {
             case Order.AssignWitnesses _,
                     Order.QueryWitness _,
                     Order.PullImage _ -> {} // For real agents only.
+            case Order.SetStopTime _ -> {} // Only the leader enforces limits here.
             case Order.TellGang _ -> {} // Its workers share their work anyway.
             case Order.AskToSave ask -> workers.save(node, ask);
         }

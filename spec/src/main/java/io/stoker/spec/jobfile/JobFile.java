@@ -18,6 +18,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /// Reads job files.
@@ -60,7 +61,18 @@ public final class JobFile {
             String user,
             Function<String, OptionalLong> jobNamed,
             Supplier<Collection<String>> gpuTypes,
-            Supplier<Stream<GpuSpec>> gpus) {
+            Supplier<Stream<GpuSpec>> gpus,
+            UnaryOperator<String> queueOfUser) {
+
+        /// Defaults where no queue has members.
+        public Defaults(
+                long now,
+                String user,
+                Function<String, OptionalLong> jobNamed,
+                Supplier<Collection<String>> gpuTypes,
+                Supplier<Stream<GpuSpec>> gpus) {
+            this(now, user, jobNamed, gpuTypes, gpus, _ -> JobSpec.DEFAULT_QUEUE);
+        }
 
         /// Defaults where the cluster's GPUs are not known.
         public Defaults(long now, String user, Function<String, OptionalLong> jobNamed) {

@@ -34,7 +34,7 @@ public final class SlurmTimes {
     /// {@return seconds of `minutes`, `minutes:seconds`, `hours:minutes:seconds`, `days-hours`,
     /// `days-hours:minutes` or `days-hours:minutes:seconds`; 0 for no limit; empty for anything
     /// else}
-    static OptionalLong seconds(String text) {
+    public static OptionalLong seconds(String text) {
         if (text.matches("(?i)unlimited|infinite|-1")) {
             return OptionalLong.of(0);
         }

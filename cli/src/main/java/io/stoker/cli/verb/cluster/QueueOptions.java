@@ -46,6 +46,7 @@ final class QueueOptions {
     private QueueOptions() {}
 
     static void declare(CommandSpec spec) {
+        AdmissionOptions.declare(spec);
         Options.text(spec, "N", "Share relative to sibling queues, 1 to 1000000.", "--weight");
         for (Gpus each : GPUS) {
             Options.text(spec, "GPUS", each.description(), each.option());
@@ -120,10 +121,11 @@ final class QueueOptions {
                 dollars.map(Budget::windowSeconds).orElse(null),
                 amount(arguments, "--max-memory", "512Gi", Quantities::memoryMib),
                 amount(arguments, "--max-network", "400Gbps", Quantities::networkMbps),
-                amount(arguments, "--max-storage", "2Ti", Quantities::memoryMib));
+                amount(arguments, "--max-storage", "2Ti", Quantities::memoryMib),
+                AdmissionOptions.read(arguments));
     }
 
-    private static @Nullable Long amount(
+    static @Nullable Long amount(
             Arguments arguments,
             String option,
             String example,
@@ -151,7 +153,7 @@ final class QueueOptions {
         return arguments.text(option).map(text -> text.equals("cluster") ? "" : text).orElse(null);
     }
 
-    private static @Nullable Integer jobs(Arguments arguments, String option) {
+    static @Nullable Integer jobs(Arguments arguments, String option) {
         if ("none".equals(arguments.textOrNull(option))) {
             return 0;
         }

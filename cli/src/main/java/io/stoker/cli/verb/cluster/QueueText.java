@@ -33,6 +33,9 @@ final class QueueText {
                         .formatted(
                                 limits(spec.maxGpuMilli(), spec.maxJobsRunning()),
                                 limits(spec.maxGpuMilliPerUser(), spec.maxJobsPerUser())));
+        if (status.admission() != null) {
+            lines.addAll(AdmissionOptions.lines(status.admission()));
+        }
         if (spec.budgetGpuSeconds() > 0) {
             lines.add("  budget   " + budget(spec, status));
         }

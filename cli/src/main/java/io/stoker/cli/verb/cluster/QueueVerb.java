@@ -84,6 +84,7 @@ public final class QueueVerb {
             return name.equals("create")
                     ? List.of(
                             "stoker queue create research",
+                            "stoker queue create nlp --members ada,@nlp --max-priority normal --max-time 2d",
                             "stoker queue create research/vision --quota 16 --borrow 8 --lend 4")
                     : List.of(
                             "stoker queue set research --weight 3",

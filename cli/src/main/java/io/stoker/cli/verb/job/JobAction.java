@@ -2,16 +2,24 @@ package io.stoker.cli.verb.job;
 
 import io.stoker.api.job.Job;
 import io.stoker.cli.core.Arguments;
+import io.stoker.cli.core.CliFailure;
+import io.stoker.cli.core.ExitCode;
 import io.stoker.cli.core.Options;
 import io.stoker.cli.core.Session;
 import io.stoker.cli.core.Verb;
 import io.stoker.cli.verb.EachName;
 import io.stoker.cli.verb.Servers;
 import io.stoker.client.Jobs;
+import io.stoker.client.Query;
 import io.stoker.client.Reply;
+import io.stoker.client.wire.ClientException;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
 
 /// Verbs that change jobs: `cancel`, `hold`, `release`, `requeue`.
@@ -59,6 +67,7 @@ public record JobAction(Kind kind) implements Verb {
             examples.add("stoker " + name() + " 12 --reason \"wrong data set\"");
         }
         if (kind == Kind.CANCEL) {
+            examples.add("stoker cancel --user ada");
             examples.add("stoker jobs --state PENDING -o name | xargs stoker cancel");
         }
         return examples;
@@ -75,14 +84,26 @@ public record JobAction(Kind kind) implements Verb {
         if (kind.hasReason) {
             Options.text(spec, "TEXT", "Reason, recorded in the job's history.", "--reason");
         }
+        if (kind == Kind.CANCEL) {
+            Options.text(
+                    spec,
+                    "USER",
+                    "Cancel all unfinished jobs of this user, instead of JOB.",
+                    "-u",
+                    "--user");
+        }
         Options.outputAndServer(spec);
     }
 
     @Override
     public int run(Arguments arguments, Session session) {
+        boolean ofUser = kind == Kind.CANCEL && arguments.has("--user");
         List<String> ids =
-                arguments.names(
-                        "job", "expected the id of a job, such as `stoker " + name() + " 12`");
+                ofUser
+                        ? jobsOfUser(arguments, session)
+                        : arguments.names(
+                                "job",
+                                "expected the id of a job, such as `stoker " + name() + " 12`");
         Jobs jobs = Servers.client(arguments, session).jobs();
         return EachName.run(
                 "job",
@@ -91,7 +112,8 @@ public record JobAction(Kind kind) implements Verb {
                 id -> {
                     Reply<Job> job =
                             switch (kind) {
-                                case CANCEL -> jobs.cancel(id, arguments.textOrNull("--reason"));
+                                case CANCEL ->
+                                        cancel(jobs, id, arguments.textOrNull("--reason"), ofUser);
                                 case REQUEUE -> jobs.requeue(id, arguments.textOrNull("--reason"));
                                 case HOLD -> jobs.hold(id);
                                 case RELEASE -> jobs.release(id);
@@ -104,7 +126,55 @@ public record JobAction(Kind kind) implements Verb {
                                     session.out()
                                             .printf(
                                                     "job %s (%s) %s%n",
-                                                    id, job.value().metadata().name(), kind.done));
+                                                    id,
+                                                    job.value().metadata().name(),
+                                                    ofUser
+                                                            ? job.value()
+                                                                    .status()
+                                                                    .state()
+                                                                    .toLowerCase(Locale.ROOT)
+                                                            : kind.done));
                 });
+    }
+
+    /// @param listed whether it comes from a list, so that it may have ended since
+    private static Reply<Job> cancel(
+            Jobs jobs, String id, @Nullable String reason, boolean listed) {
+        try {
+            return jobs.cancel(id, reason);
+        } catch (ClientException refused) {
+            if (listed && CliFailure.of(refused).exitCode() == ExitCode.CONFLICT) {
+                return jobs.get(id);
+            }
+            throw refused;
+        }
+    }
+
+    /// Waiting jobs come first, or they would start on the GPUs of the others.
+    private static List<String> jobsOfUser(Arguments arguments, Session session) {
+        String user = arguments.text("--user").orElse("");
+        // An empty filter would match every user.
+        if (user.isBlank() || user.contains(",") || !arguments.positionals().isEmpty()) {
+            throw CliFailure.usage(
+                    "--user: expected one user's name and no job ids, found '%s'"
+                            .formatted(
+                                    Stream.concat(Stream.of(user), arguments.positionals().stream())
+                                            .collect(Collectors.joining(" "))));
+        }
+        Jobs jobs = Servers.client(arguments, session).jobs();
+        Query own = Query.NONE.with("user", user).with("withoutTasks", "true");
+        var ids = new LinkedHashSet<String>();
+        for (String state : List.of("PENDING", "active")) {
+            jobs.pages(
+                    own.with("state", state),
+                    Integer.MAX_VALUE,
+                    page ->
+                            page.values()
+                                    .forEach(job -> ids.add(String.valueOf(job.metadata().id()))));
+        }
+        if (ids.isEmpty()) {
+            session.say("%s has no unfinished jobs".formatted(user));
+        }
+        return List.copyOf(ids);
     }
 }

@@ -10,9 +10,12 @@ import io.stoker.cli.core.Options;
 import io.stoker.cli.core.OutputFormat;
 import io.stoker.cli.core.Session;
 import io.stoker.cli.output.Listing;
+import io.stoker.cli.verb.Servers;
 import io.stoker.dist.doctor.Check;
 import io.stoker.dist.doctor.HostChecks;
+import io.stoker.dist.doctor.SharingCheck;
 import io.stoker.spec.json.Json;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -34,7 +37,7 @@ public final class DoctorVerb extends NamedVerb {
 
     @Override
     public void declare(CommandSpec spec) {
-        Options.output(spec);
+        Options.outputAndServer(spec);
         SettingsLoader.declare(
                 spec,
                 Setting.HTTP,
@@ -47,7 +50,10 @@ public final class DoctorVerb extends NamedVerb {
 
     @Override
     public int run(Arguments arguments, Session session) {
-        List<Check> checks = new HostChecks(SettingsLoader.load(arguments, session), session).all();
+        List<Check> checks =
+                new ArrayList<>(
+                        new HostChecks(SettingsLoader.load(arguments, session), session).all());
+        SharingCheck.of(() -> Servers.client(arguments, session)).ifPresent(checks::add);
         OutputFormat format = Listing.format(arguments);
         if (format == OutputFormat.TABLE) {
             checks.forEach(check -> print(check, session));

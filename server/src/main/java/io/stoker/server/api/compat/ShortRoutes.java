@@ -42,6 +42,7 @@ import io.stoker.server.http.Route;
 import io.stoker.server.http.StoredText;
 import io.stoker.server.port.Controller;
 import io.stoker.server.view.Views;
+import io.stoker.spec.document.Fields;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -113,12 +114,17 @@ public final class ShortRoutes implements ResourceApi {
 
     private Reply submit(Request request) {
         JobSpec spec =
-                Bodies.fields(request, fields -> ShortBodies.submission(fields, controller.now()));
+                Bodies.fields(
+                        request,
+                        fields -> queued(fields, ShortBodies.submission(fields, controller.now())));
         return submitted(request, spec, false);
     }
 
     private Reply submitTask(Request request) {
-        JobSpec spec = Bodies.fields(request, fields -> ShortBodies.task(fields, controller.now()));
+        JobSpec spec =
+                Bodies.fields(
+                        request,
+                        fields -> queued(fields, ShortBodies.task(fields, controller.now())));
         return submitted(request, spec, true);
     }
 
@@ -280,5 +286,11 @@ public final class ShortRoutes implements ResourceApi {
             running += job.state() == JobState.RUNNING ? 1 : 0;
         }
         return Reply.json(new Planned("planned", pending, running));
+    }
+
+    private JobSpec queued(Fields fields, JobSpec job) {
+        return fields.has("queue")
+                ? job
+                : job.withQueue(controller.views().defaultQueue(job.user()));
     }
 }

@@ -11,6 +11,7 @@ import io.stoker.model.Realm;
 import io.stoker.model.RouteRules;
 import io.stoker.model.Service;
 import io.stoker.model.ServiceEvent;
+import io.stoker.model.UserEvent;
 import io.stoker.server.access.Identity;
 import io.stoker.server.access.Sessions;
 import io.stoker.server.access.Tokens;
@@ -62,7 +63,8 @@ public final class GatewayHub implements AutoCloseable {
 
     private void heard(Views.Recorded recorded) {
         if (recorded.event() instanceof ServiceEvent
-                || recorded.event() instanceof Event.AccessEvent) {
+                || recorded.event() instanceof Event.AccessEvent
+                || recorded.event() instanceof UserEvent) {
 
             CompletableFuture<Void> waiters = nextChange;
             nextChange = new CompletableFuture<>();
@@ -112,7 +114,8 @@ public final class GatewayHub implements AutoCloseable {
                         .toList();
         List<String> tokenIds =
                 views.access().tokens().values().stream()
-                        .filter(token -> !Sessions.isNote(token.note()))
+                        .filter(token ->
+                                !Sessions.isNote(token.note()) && !views.isDisabled(token.user()))
                         .map(AccessToken::id)
                         .sorted()
                         .toList();

@@ -11,6 +11,7 @@ import io.stoker.api.job.Job;
 import io.stoker.api.job.JobDryRun;
 import io.stoker.api.job.JobProfile;
 import io.stoker.api.job.JobSubmission;
+import io.stoker.api.job.JobUpdate;
 import io.stoker.api.job.NodeSelectorRequest;
 import io.stoker.api.job.PriorityRequest;
 import io.stoker.api.job.ScaleRequest;
@@ -224,6 +225,14 @@ public final class JobRoutes implements ResourceApi {
                         .takes(PriorityRequest.class)
                         .replies(Job.class),
                 Route.post(
+                                "/api/v1/jobs/{id}/update",
+                                TAG,
+                                "Changes a job's time limit, priority or queue",
+                                this::update)
+                        .needs(AccessRole.SUBMITTER)
+                        .takes(JobUpdate.class)
+                        .replies(Job.class),
+                Route.post(
                                 "/api/v1/jobs/{id}/node-selector",
                                 TAG,
                                 "Changes the nodes that a waiting job or one of its roles may use",
@@ -316,8 +325,8 @@ public final class JobRoutes implements ResourceApi {
                     : schedules.put(request, file.schedule().get());
         }
         AdmittedCommand admitted = admit(request, file.spec());
-        JobSpec spec = admitted.firstJob();
         if (request.query().flag("dryRun")) {
+            JobSpec spec = admitted.firstJob();
             asking.dryRun(admitted::at);
             return Reply.json(
                     new JobDryRun(
@@ -454,6 +463,14 @@ public final class JobRoutes implements ResourceApi {
                             return JobFile.priority(fields, "priority");
                         });
         return act(id, at -> new Command.SetPriority(at, id, priority, Callers.by(request)));
+    }
+
+    private Reply update(Request request) {
+        JobImage job = job(request);
+        LongFunction<Command> command =
+                Bodies.fields(request, fields -> UpdateBody.read(fields, job, Callers.by(request)));
+        asking.requireFeatureLevel(FeatureLevel.TEAMS, "updates of jobs");
+        return act(job.id(), command);
     }
 
     private Reply nodeSelector(Request request) {

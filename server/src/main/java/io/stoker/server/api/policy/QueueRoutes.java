@@ -15,6 +15,7 @@ import io.stoker.model.QueueSpec;
 import io.stoker.model.Rejection;
 import io.stoker.model.cost.QueueLimits;
 import io.stoker.scheduler.running.QueueUse;
+import io.stoker.server.access.IssuerConfig;
 import io.stoker.server.api.job.JobShape;
 import io.stoker.server.api.resource.EventFamily;
 import io.stoker.server.api.resource.EventText;
@@ -47,11 +48,13 @@ public final class QueueRoutes implements ResourceApi {
     private final Asking asking;
     private final Controller controller;
     private final Views views;
+    private final AdmissionFields admission;
 
-    public QueueRoutes(Asking asking) {
+    public QueueRoutes(Asking asking, Optional<IssuerConfig> issuer) {
         this.asking = asking;
         this.controller = asking.controller();
         this.views = controller.views();
+        this.admission = new AdmissionFields(views, issuer);
     }
 
     @Override
@@ -149,7 +152,7 @@ public final class QueueRoutes implements ResourceApi {
                 Bodies.fields(
                         request,
                         fields -> {
-                            QueueSpec wanted = changed(known, fields);
+                            QueueSpec wanted = admission.changed(changed(known, fields), fields);
                             requireAboveUse(fields, known, wanted);
                             return wanted;
                         }));
@@ -254,6 +257,9 @@ public final class QueueRoutes implements ResourceApi {
     }
 
     private Reply change(Request request, QueueSpec queue) {
+        if (!queue.admission().isOpen()) {
+            asking.requireFeatureLevel(FeatureLevel.TEAMS, "admission rules of queues");
+        }
         if (queue.limits().any()) {
             asking.requireFeatureLevel(
                     FeatureLevel.SIXTH,
@@ -286,7 +292,8 @@ public final class QueueRoutes implements ResourceApi {
                         queue.limits().budgetWindowMillis() / 1000.0,
                         queue.limits().maxMemoryMib(),
                         queue.limits().maxNetworkMbps(),
-                        queue.limits().maxStorageMib()),
+                        queue.limits().maxStorageMib(),
+                        AdmissionFields.shown(queue.admission())),
                 status(queue, loads));
     }
 
@@ -315,7 +322,8 @@ public final class QueueRoutes implements ResourceApi {
                 Json.time(queue.limits().hasBudget() ? queue.limits().windowEnd(now) : 0),
                 use.map(QueueUse::memoryMib).orElse(0L),
                 use.map(QueueUse::networkMbps).orElse(0L),
-                use.map(QueueUse::storageMib).orElse(0L));
+                use.map(QueueUse::storageMib).orElse(0L),
+                AdmissionFields.shown(views.admission(queue.name())));
     }
 
     /// {@return what a queue and those below it hold beyond their quotas}

@@ -2,6 +2,7 @@ package io.stoker.server.api.policy;
 
 import io.stoker.model.Event;
 import io.stoker.model.QueueSpec;
+import io.stoker.model.TimeRules;
 import io.stoker.model.cost.QueueLimits;
 import io.stoker.server.api.resource.EventText;
 import java.util.ArrayList;
@@ -31,6 +32,29 @@ final class QueueWords {
                     new Part("memory", queue -> amount(queue.limits().maxMemoryMib(), "MiB")),
                     new Part("network", queue -> amount(queue.limits().maxNetworkMbps(), "Mbit/s")),
                     new Part("storage", queue -> amount(queue.limits().maxStorageMib(), "MiB")),
+                    new Part("members", queue -> queue.admission().members().toString()),
+                    new Part(
+                            "max priority",
+                            queue ->
+                                    queue.admission().maxPriority().stream()
+                                            .mapToObj(Integer::toString)
+                                            .findAny()
+                                            .orElse("any")),
+                    new Part(
+                            "default time",
+                            queue -> TimeRules.limitText(queue.admission().defaultTimeMillis())),
+                    new Part(
+                            "max time",
+                            queue -> TimeRules.limitText(queue.admission().maxTimeMillis())),
+                    new Part(
+                            "memory per GPU",
+                            queue -> queue.admission().memoryMibPerGpu() + " MiB"),
+                    new Part(
+                            "cores per GPU",
+                            queue -> Double.toString(queue.admission().cpuMilliPerGpu() / 1_000.0)),
+                    new Part(
+                            "max waiting per user",
+                            queue -> limitOfJobs(queue.admission().maxWaitingPerUser())),
                     new Part("order", queue -> own(queue.order())),
                     new Part("place", queue -> own(queue.place())));
 

@@ -39,6 +39,7 @@ class RequestKeysTest {
                 "POST",
                 "/api/v1/pools",
                 "{\"name\":\"1\",\"max\":0,\"resume\":\"x\",\"suspend\":\"x\"}");
+        server.send("POST", "/api/v1/jobs", "{\"run\":\"x\",\"held\":true}");
         for (Route route : server.routes()) {
             route.body()
                     .ifPresent(type -> {

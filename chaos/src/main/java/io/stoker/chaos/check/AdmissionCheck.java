@@ -1,0 +1,79 @@
+package io.stoker.chaos.check;
+
+import io.stoker.chaos.Violation;
+import io.stoker.control.state.ClusterState;
+import io.stoker.control.state.Job;
+import io.stoker.control.state.WaitingCounts;
+import io.stoker.model.Event;
+import io.stoker.model.JobSpec;
+import io.stoker.model.QueueAdmission;
+import io.stoker.model.User;
+
+/// No job enters a queue against its rules, and no change takes a job beyond them.
+final class AdmissionCheck implements Check {
+
+    @Override
+    public void event(long now, Event event, ClusterState state) {
+        if (!(event instanceof Event.JobEvent e
+                && state.jobs().get(e.jobId()) instanceof Job job)) {
+            return;
+        }
+        JobSpec spec = job.spec();
+        QueueAdmission rules = QueueAdmission.of(spec.queue(), state.queues()::get);
+        boolean enters =
+                event instanceof Event.JobSubmitted || event instanceof Event.QueueOfJobChanged;
+        if (enters || event instanceof Event.PriorityChanged) {
+            require(
+                    spec.priority() <= rules.maxPriority().orElse(Integer.MAX_VALUE),
+                    "priority",
+                    job);
+        }
+        if ((enters || event instanceof Event.TimeLimitChanged) && rules.maxTimeMillis() > 0) {
+            require(
+                    spec.time().limitMillis() > 0
+                            && spec.time().limitMillis() <= rules.maxTimeMillis(),
+                    "time",
+                    job);
+        }
+        if (enters) {
+            User user = state.users().named(spec.user());
+            require(!user.disabled(), "disabled user", job);
+            require(
+                    rules.members().isEmpty()
+                            || rules.members().stream()
+                                    .anyMatch(one ->
+                                            one.equals(user.name())
+                                                    || user.groups().contains(one.substring(1))),
+                    "members",
+                    job);
+            if (rules.maxWaitingPerUser() > 0) {
+                long waiting = waiting(spec, state);
+                require(
+                        waiting <= rules.maxWaitingPerUser()
+                                && waiting == state.waiting().beside(spec),
+                        "waiting jobs",
+                        job);
+            }
+        }
+    }
+
+    private static long waiting(JobSpec spec, ClusterState state) {
+        long[] count = {0};
+        state.jobs()
+                .forEach(job -> {
+                    if (job.spec().queue().equals(spec.queue())
+                            && job.spec().user().equals(spec.user())) {
+                        count[0] += WaitingCounts.of(job);
+                    }
+                });
+        return count[0];
+    }
+
+    private static void require(boolean holds, String rule, Job job) {
+        if (!holds) {
+            throw new Violation(
+                    "admission-ignored: %s, by job %d (%s)"
+                            .formatted(rule, job.id(), job.spec().name()));
+        }
+    }
+}

@@ -1,0 +1,64 @@
+package io.stoker.chaos.feature;
+
+import static io.stoker.chaos.feature.Client.BY;
+
+import io.stoker.chaos.check.Check;
+import io.stoker.chaos.script.Step;
+import io.stoker.model.Command;
+import io.stoker.model.QueueAdmission;
+import io.stoker.model.QueueSpec;
+import io.stoker.model.SecretCommand;
+import io.stoker.model.UserCommand;
+import io.stoker.model.UserSecret;
+import java.util.List;
+import java.util.OptionalInt;
+
+/// Steps that concern users and the rules by which queues admit them.
+record TeamSteps(Client client) {
+
+    void run(Step step) {
+        String name = step.word(1);
+        switch (step.word(0)) {
+            case "restrict" -> restrict(step);
+            case "disable" ->
+                    client.during(
+                            step.number(2),
+                            at -> new UserCommand.SetUserDisabled(at, name, true, BY),
+                            at -> new UserCommand.SetUserDisabled(at, name, false, BY));
+            case "join-team" ->
+                    client.during(
+                            step.number(2),
+                            at -> new UserCommand.SetUserGroups(at, name, false, List.of("team")),
+                            at -> new UserCommand.SetUserGroups(at, name, false, List.of()));
+            default ->
+                    client.during(
+                            step.number(2),
+                            at ->
+                                    new SecretCommand.PutSecret(
+                                            at, new UserSecret(name, "key", "sealed", at)),
+                            at -> new SecretCommand.DeleteSecret(at, name, "key", BY));
+        }
+    }
+
+    /// `restrict QUEUE SECONDS MEMBERS MAX_PRIORITY MAX_MINUTES MAX_WAITING`
+    private void restrict(Step step) {
+        var rules =
+                new QueueAdmission(
+                        List.of(step.word(3).split(",")),
+                        OptionalInt.of(step.number(4)),
+                        0,
+                        step.number(5) * Check.MINUTE,
+                        1_024,
+                        500,
+                        step.number(6));
+        set(step.word(1), rules);
+        client.after(step.number(2), () -> set(step.word(1), QueueAdmission.OPEN));
+    }
+
+    private void set(String name, QueueAdmission rules) {
+        if (client.state().queues().get(name) instanceof QueueSpec queue) {
+            client.send(
+                    at -> new Command.PutQueue(at, queue.toBuilder().admission(rules).build(), BY));
+        }
+    }
+}

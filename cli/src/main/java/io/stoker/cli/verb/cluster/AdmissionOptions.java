@@ -1,0 +1,114 @@
+package io.stoker.cli.verb.cluster;
+
+import io.stoker.api.policy.AdmissionChange;
+import io.stoker.api.policy.AdmissionRules;
+import io.stoker.cli.core.Arguments;
+import io.stoker.cli.core.CliFailure;
+import io.stoker.cli.core.Options;
+import io.stoker.cli.output.Cells;
+import io.stoker.cli.output.Plural;
+import io.stoker.client.RecordJson;
+import io.stoker.model.TimeRules;
+import io.stoker.spec.document.Quantities;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Model.CommandSpec;
+
+/// A queue's admission rules, as options and as text.
+final class AdmissionOptions {
+
+    private AdmissionOptions() {}
+
+    static void declare(CommandSpec spec) {
+        Options.text(
+                spec,
+                "LIST",
+                "Who may submit, such as ada,@vision (a Unix or OIDC group); or any.",
+                "--members");
+        Options.text(spec, "PRIORITY", "Highest priority of its jobs; or none.", "--max-priority");
+        Options.text(
+                spec, "DURATION", "Time limit of jobs that set none; or none.", "--default-time");
+        Options.text(spec, "DURATION", "Maximum time limit; or none.", "--max-time");
+        Options.text(
+                spec, "SIZE", "Memory per GPU of jobs that set none; or none.", "--memory-per-gpu");
+        Options.text(
+                spec, "CORES", "Cores per GPU of jobs that set none; or none.", "--cpus-per-gpu");
+        Options.text(
+                spec, "N", "Maximum waiting jobs per user; or none.", "--max-waiting-per-user");
+    }
+
+    /// {@return null when no option is given}
+    static @Nullable AdmissionChange read(Arguments arguments) {
+        var change =
+                new AdmissionChange(
+                        arguments.text("--members").map(AdmissionOptions::members).orElse(null),
+                        arguments.textOrNull("--max-priority"),
+                        seconds(arguments, "--default-time"),
+                        seconds(arguments, "--max-time"),
+                        QueueOptions.amount(
+                                arguments, "--memory-per-gpu", "64Gi", Quantities::memoryMib),
+                        QueueOptions.amount(arguments, "--cpus-per-gpu", "8", Quantities::cpuMilli),
+                        QueueOptions.jobs(arguments, "--max-waiting-per-user"));
+        return RecordJson.write(change).fields().isEmpty() ? null : change;
+    }
+
+    private static List<String> members(String text) {
+        List<String> members =
+                Stream.of(text.split(","))
+                        .map(String::strip)
+                        .filter(name -> !name.isEmpty())
+                        .toList();
+        // Either could mean nobody or everybody.
+        if (members.isEmpty() || text.equals("none")) {
+            throw CliFailure.usage(
+                    "--members: expected names such as ada,@vision, or any to open the queue; found '%s'"
+                            .formatted(text));
+        }
+        return text.equals("any") ? List.of() : members;
+    }
+
+    private static @Nullable Double seconds(Arguments arguments, String option) {
+        Long millis = QueueOptions.amount(arguments, option, "8h", Quantities::durationMillis);
+        return millis == null ? null : millis / 1_000.0;
+    }
+
+    static List<String> lines(AdmissionRules rules) {
+        return Stream.of(
+                        line("members", String.join(", ", rules.members())),
+                        line(
+                                "maximum",
+                                rules.maxPriority() == null
+                                        ? ""
+                                        : "priority " + rules.maxPriority(),
+                                time(rules.maxTimeSeconds()),
+                                rules.maxWaitingPerUser() == 0
+                                        ? ""
+                                        : Plural.of(rules.maxWaitingPerUser(), "waiting job")
+                                                + " per user"),
+                        line(
+                                "defaults",
+                                time(rules.defaultTimeSeconds()),
+                                rules.memoryMibPerGpu() == 0
+                                        ? ""
+                                        : rules.memoryMibPerGpu() + " MiB per GPU",
+                                rules.cpuMilliPerGpu() == 0
+                                        ? ""
+                                        : Plural.of(Cells.milli(rules.cpuMilliPerGpu()), "core")
+                                                + " per GPU"))
+                .flatMap(Optional::stream)
+                .toList();
+    }
+
+    private static String time(double seconds) {
+        return seconds == 0 ? "" : "time " + TimeRules.limitText(Math.round(1_000 * seconds));
+    }
+
+    private static Optional<String> line(String title, String... parts) {
+        return Stream.of(parts)
+                .filter(part -> !part.isEmpty())
+                .reduce((left, right) -> left + ", " + right)
+                .map(text -> "  %-8s %s".formatted(title, text));
+    }
+}

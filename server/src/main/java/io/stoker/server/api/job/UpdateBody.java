@@ -1,0 +1,52 @@
+package io.stoker.server.api.job;
+
+import io.stoker.model.Command;
+import io.stoker.model.JobImage;
+import io.stoker.model.QueueAdmission;
+import io.stoker.spec.document.Fields;
+import io.stoker.spec.document.Quantities;
+import io.stoker.spec.jobfile.JobFile;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
+import java.util.function.LongFunction;
+import java.util.stream.Stream;
+
+/// Reads a request to change a job's time limit, priority or queue.
+final class UpdateBody {
+
+    private UpdateBody() {}
+
+    static LongFunction<Command> read(Fields fields, JobImage job, String by) {
+        OptionalLong limit =
+                fields.quantity(
+                        "time",
+                        "a duration of up to 3650d such as 8h, +30m for a job that has a limit, or none",
+                        text -> limitMillis(text, job.spec().time().limitMillis()));
+        OptionalInt priority =
+                fields.has("priority")
+                        ? OptionalInt.of(JobFile.priority(fields, "priority"))
+                        : OptionalInt.empty();
+        Optional<String> queue =
+                fields.text("queue")
+                        .map(name ->
+                                fields.made(
+                                        "queue", name, () -> job.spec().withQueue(name).queue()));
+        if (Stream.of("time", "priority", "queue").noneMatch(fields::has)) {
+            fields.missing("time", "expected time, priority or queue");
+        }
+        return at -> new Command.UpdateJob(at, job.id(), limit, priority, queue, by);
+    }
+
+    private static OptionalLong limitMillis(String text, long before) {
+        if (text.equals("none")) {
+            return OptionalLong.of(0);
+        }
+        boolean adds = text.startsWith("+");
+        return Quantities.durationMillis(text.substring(adds ? 1 : 0)).stream()
+                .filter(millis -> millis > 0 && (!adds || before > 0))
+                .map(millis -> adds ? before + millis : millis)
+                .filter(millis -> millis <= QueueAdmission.MAX_TIME_MILLIS)
+                .findAny();
+    }
+}
