@@ -1,6 +1,5 @@
 package io.stoker.model;
 
-import io.stoker.model.feature.JobFeature;
 import java.util.List;
 import java.util.OptionalInt;
 import java.util.function.Function;
@@ -100,15 +99,19 @@ public record QueueAdmission(
                 || user.groups().stream().anyMatch(group -> members.contains("@" + group));
     }
 
-    /// {@return the job with what it leaves open filled in} The default priority is lowered to the
-    /// maximum. A replica is meant to run on, so only the maximum time applies to it.
+    public int capped(int priority) {
+        return Math.min(priority, maxPriority.orElse(priority));
+    }
+
+    /// {@return the job with what it leaves open filled in} A service must keep running, so its
+    /// replicas get no default time, and follow a maximum priority that was lowered later.
     public JobSpec withDefaults(JobSpec job) {
         if (isOpen()) {
             return job;
         }
         JobSpecBuilder filled = job.toBuilder();
+        boolean replica = job.labels().containsKey(ReplicaTemplate.SERVICE);
         if (job.time().limitMillis() == 0) {
-            boolean replica = job.labels().containsKey(ReplicaTemplate.SERVICE);
             filled.time(
                     job.time()
                             .withLimitMillis(
@@ -116,11 +119,11 @@ public record QueueAdmission(
                                             ? maxTimeMillis
                                             : either(defaultTimeMillis, maxTimeMillis)));
         }
-        if (job.priority() == JobSpec.NORMAL_PRIORITY) {
-            filled.priority(Math.min(job.priority(), maxPriority.orElse(job.priority())));
+        if (replica) {
+            filled.priority(capped(job.priority()));
         }
         // A pod has the memory and cores that its own manifest asks for.
-        if (JobFeature.standsForPods(job)) {
+        if (job.workload().standsForPods()) {
             return filled.build();
         }
         return filled.worker(withDefaults(job.worker()))

@@ -79,4 +79,11 @@ public sealed interface Workload {
     static Builtin sleep(long millis) {
         return told("sleep", "duration_ms", Long.toString(millis));
     }
+
+    /// The executor of jobs that stand for Kubernetes pods.
+    String PODS_EXECUTOR = "pods";
+
+    default boolean standsForPods() {
+        return this instanceof Builtin work && work.executor().equals(PODS_EXECUTOR);
+    }
 }

@@ -98,12 +98,7 @@ final class QueueChecks {
     static List<String> warnings(ClusterState state, JobSpec job, boolean service) {
         var warnings = new ArrayList<String>();
         QueueAdmission rules = rules(state, job);
-        int priority = rules.withDefaults(job).priority();
-        if (priority != job.priority()) {
-            warnings.add(
-                    "priority: lowered to %s, the maximum of queue %s"
-                            .formatted(priorityText(priority), job.queue()));
-        }
+
         if (service && rules.maxTimeMillis() > 0 && job.time().limitMillis() == 0) {
             warnings.add(
                     "each replica is stopped and replaced after %s, the maximum time of queue %s"

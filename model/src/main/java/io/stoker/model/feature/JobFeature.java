@@ -84,7 +84,7 @@ public enum JobFeature {
     LENIENT_SRUN("", variable("STOKER_SRUN_LENIENT"));
 
     /// The executor of jobs that stand for Kubernetes pods which others made.
-    public static final String PODS_EXECUTOR = "pods";
+    public static final String PODS_EXECUTOR = Workload.PODS_EXECUTOR;
 
     /// The agent's program that runs a job with `map`.
     public static final String MAP_PROGRAM = "stoker-map";
@@ -137,8 +137,7 @@ public enum JobFeature {
 
     /// {@return whether a job stands for Kubernetes pods which others made}
     public static boolean standsForPods(JobSpec job) {
-        return job.workload() instanceof Workload.Builtin work
-                && work.executor().equals(PODS_EXECUTOR);
+        return job.workload().standsForPods();
     }
 
     static int capabilities(JobSpec job) {

@@ -75,7 +75,8 @@ public final class Bodies {
                 jobNamed(views),
                 () -> gpuTypes(views),
                 () -> gpus(views),
-                views::defaultQueue);
+                views::defaultQueue,
+                views::admission);
     }
 
     /// {@return the GPUs of the cluster's nodes, and of those that its pools can start}

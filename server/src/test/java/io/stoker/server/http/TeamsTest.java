@@ -100,8 +100,9 @@ class TeamsTest {
     void aQueueBelowInheritsWhatItDoesNotSet() {
         rules("vision%2Fspare", "'maxPriority':100");
         assertThat(post(bob, "jobs", "{'run':'x','queue':'vision/spare'}").status()).isEqualTo(403);
-        assertThat(post(ada, "jobs", "{'run':'x','queue':'vision/spare'}").body())
-                .contains("lowered to low (100)");
+        assertThat(post(ada, "jobs", "{'run':'x','queue':'vision/spare','priority':500}").status())
+                .isEqualTo(403);
+        submit(ada, ",'queue':'vision/spare'");
         assertThat(job(1).priority()).isEqualTo(100);
         assertThat(job(1).time().limitMillis()).isEqualTo(3_600_000);
     }

@@ -55,7 +55,7 @@ final class JobDecoder {
         Fields fields = spec.orElse(top);
         JobSpec job = JobSpec.named("job").withUser(defaults.user());
         job = envelope(top, spec.isPresent(), job);
-        job = identity(fields, defaults, job);
+        job = defaults.queued(fields, identity(fields, job));
         ResourceFields resources =
                 new ResourceFields(defaults.gpuTypes(), new ClusterGpus(defaults.gpus()));
         job = job.withWorker(resources.read(fields));
@@ -133,7 +133,7 @@ final class JobDecoder {
         return more.isEmpty() ? job : job.withLabels(labels);
     }
 
-    private static JobSpec identity(Fields fields, JobFile.Defaults defaults, JobSpec start) {
+    private static JobSpec identity(Fields fields, JobSpec start) {
         JobSpec job =
                 InteractiveKeys.read(
                         fields,
@@ -151,9 +151,6 @@ final class JobDecoder {
         if (user.isPresent()) {
             JobSpec before = job;
             job = fields.made("user", job, () -> before.withUser(user.get()));
-        }
-        if (queue.isEmpty()) {
-            job = job.withQueue(defaults.queueOfUser().apply(job.user()));
         }
         Optional<String> taskId = fields.text("task_id");
         if (taskId.isPresent()) {

@@ -4,6 +4,7 @@ import io.stoker.model.DependencyRules;
 import io.stoker.model.GpuSpec;
 import io.stoker.model.JobSpec;
 import io.stoker.model.NodeSelector;
+import io.stoker.model.QueueAdmission;
 import io.stoker.model.ScheduleSpec;
 import io.stoker.spec.document.Fields;
 import io.stoker.spec.document.FileProblem;
@@ -62,7 +63,8 @@ public final class JobFile {
             Function<String, OptionalLong> jobNamed,
             Supplier<Collection<String>> gpuTypes,
             Supplier<Stream<GpuSpec>> gpus,
-            UnaryOperator<String> queueOfUser) {
+            UnaryOperator<String> queueOfUser,
+            Function<String, QueueAdmission> admission) {
 
         /// Defaults where no queue has members.
         public Defaults(
@@ -71,7 +73,14 @@ public final class JobFile {
                 Function<String, OptionalLong> jobNamed,
                 Supplier<Collection<String>> gpuTypes,
                 Supplier<Stream<GpuSpec>> gpus) {
-            this(now, user, jobNamed, gpuTypes, gpus, _ -> JobSpec.DEFAULT_QUEUE);
+            this(
+                    now,
+                    user,
+                    jobNamed,
+                    gpuTypes,
+                    gpus,
+                    _ -> JobSpec.DEFAULT_QUEUE,
+                    _ -> QueueAdmission.OPEN);
         }
 
         /// Defaults where the cluster's GPUs are not known.
@@ -82,6 +91,16 @@ public final class JobFile {
         /// Defaults where no job is known by a task_id.
         public Defaults(long now, String user) {
             this(now, user, _ -> OptionalLong.empty());
+        }
+
+        /// {@return the job with its user's queue, and at most that queue's highest priority, where
+        /// the file names none}
+        public JobSpec queued(Fields fields, JobSpec job) {
+            JobSpec queued =
+                    fields.has("queue") ? job : job.withQueue(queueOfUser.apply(job.user()));
+            return fields.has("priority")
+                    ? queued
+                    : queued.withPriority(admission.apply(queued.queue()).capped(job.priority()));
         }
     }
 

@@ -96,7 +96,9 @@ public final class ServiceFile {
             fields.wrong("workload", "expected `run` with a program that listens on $PORT");
         }
         JobSpec job =
-                fields.has("priority") ? read : read.withPriority(PriorityClass.HIGH.priority());
+                fields.has("priority")
+                        ? read
+                        : defaults.queued(fields, read.withPriority(PriorityClass.HIGH.priority()));
         var template = new ReplicaTemplate(job, readiness, liveness, drainMillis);
         return fields.made(
                 "name",

@@ -289,8 +289,7 @@ public final class ShortRoutes implements ResourceApi {
     }
 
     private JobSpec queued(Fields fields, JobSpec job) {
-        return fields.has("queue")
-                ? job
-                : job.withQueue(controller.views().defaultQueue(job.user()));
+        return Bodies.defaults(job.user(), controller.now(), controller.views())
+                .queued(fields, job);
     }
 }
