@@ -12,6 +12,7 @@ import io.stoker.model.edge.Frames;
 import io.stoker.protocol.files.ArchiveReader;
 import io.stoker.protocol.files.ArchiveWriter;
 import io.stoker.protocol.files.FileRights;
+import io.stoker.protocol.files.FolderEntry;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -88,6 +89,25 @@ public record WorkerOutputs(Directories directories, Enclosure enclosure) {
         throw new IOException(
                 "there is no '%s' in its outputs (%s) or its own working folder; a job keeps results by writing them to $STOKER_OUTPUT_DIR"
                         .formatted(asked.path(), outputs));
+    }
+
+    /// {@return the entries of a folder in the job's outputs, as words}
+    public String[] list(WorkerKey key, String argument) throws IOException {
+        Asked asked = Asked.of(argument);
+        if (!Files.exists(folder(argument))) {
+            return new String[0];
+        }
+        FileRights rights =
+                new UserRights(user(WorkerDirectory.of(directories.workers(), key), asked.user()));
+        try {
+            return new ArchiveWriter(
+                            OutputStream.nullOutputStream(), rights, (_, _) -> true, _ -> {})
+                    .list(folder(argument), asked.path(), FolderEntry.MAX_LISTED + 1).stream()
+                            .map(FolderEntry::word)
+                            .toArray(String[]::new);
+        } catch (IOException failed) {
+            throw new IOException(ArchiveReader.describe(failed), failed);
+        }
     }
 
     /// Outputs may be kept for longer than the worker's directory.

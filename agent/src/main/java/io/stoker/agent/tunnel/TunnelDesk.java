@@ -64,6 +64,10 @@ public final class TunnelDesk implements AutoCloseable {
                 case "exec" -> new ExecSession(workers, key, frames, used).run();
                 case "stdin" -> input(key, frames, used);
                 case "files" -> workers.outputs().send(key, request.getArgument(), frames);
+                case "list-outputs" ->
+                        frames.write(
+                                Frames.Type.EXIT,
+                                workers.outputs().list(key, request.getArgument()));
                 case "outputs" ->
                         frames.write(
                                 Frames.Type.EXIT,

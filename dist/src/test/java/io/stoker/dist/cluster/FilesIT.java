@@ -1,16 +1,23 @@
 package io.stoker.dist.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.stoker.dist.Shell;
 import io.stoker.dist.TestWaits;
 import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipFile;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -166,6 +173,53 @@ class FilesIT {
                     .containsAnyOf("expected", "there is no");
             assertThat(folder.resolve("got")).doesNotExist();
         }
+    }
+
+    private HttpResponse<Path> get(String path) throws IOException, InterruptedException {
+        try (HttpClient client = HttpClient.newHttpClient()) {
+            return client.send(
+                    HttpRequest.newBuilder(URI.create(cluster.url() + "/api/v1/jobs/" + path))
+                            .build(),
+                    HttpResponse.BodyHandlers.ofFile(Files.createTempFile(folder, "body", "")));
+        }
+    }
+
+    @Test
+    void outputsAndLogsDownloadAsAttachments() throws Exception {
+        write("secret", "hidden");
+        String job =
+                completed(
+                        "{run: 'seq 200000; cd $STOKER_OUTPUT_DIR; mkdir d; seq 200000 > d/a\\\"b.html; mkfifo pipe; ln -s %s up'}"
+                                .formatted(folder));
+
+        HttpResponse<Path> file = get(job + "/outputs/download?path=d/a%22b.html");
+        assertThat(file.headers().firstValue("content-type")).hasValue("application/octet-stream");
+        assertThat(file.headers().firstValue("content-disposition"))
+                .hasValue("attachment; filename*=UTF-8''a%22b.html");
+        assertThat(get(job + "/logs/download").body())
+                .hasSize(1_288_895)
+                .hasSameBinaryContentAs(file.body());
+        try (var zip = new ZipFile(get(job + "/outputs/download").body().toFile())) {
+            assertThat(zip.stream().map(ZipEntry::getName)).containsExactly("d/", "d/a\"b.html");
+            assertThat(zip.getInputStream(zip.getEntry("d/a\"b.html")))
+                    .hasBinaryContent(Files.readAllBytes(file.body()));
+        }
+        assertThat(get(job + "/outputs/list?path=d").body()).content().contains("1288895");
+        for (String path : List.of("pipe", "up", "up/secret", "..", folder.toString(), "missing")) {
+            for (String verb : List.of("list", "download")) {
+                assertThat(get(job + "/outputs/" + verb + "?path=" + path).body())
+                        .content()
+                        .containsAnyOf("expected a", "there is no", "no such file");
+            }
+        }
+    }
+
+    @Test
+    void aFolderWithTooManyFilesIsListedInPartAndItsDownloadFails() throws Exception {
+        String job = completed("{run: 'cd $STOKER_OUTPUT_DIR; seq 10001 | xargs touch'}");
+
+        assertThat(get(job + "/outputs/list").body()).content().contains("\"more\":true");
+        assertThatThrownBy(() -> get(job + "/outputs/download")).isInstanceOf(IOException.class);
     }
 
     @Test

@@ -14,6 +14,7 @@ import java.nio.file.SecureDirectoryStream;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFileAttributeView;
 import java.nio.file.attribute.PosixFileAttributes;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -60,9 +61,53 @@ public final class ArchiveWriter {
     ///
     /// @throws NoSuchFileException when nothing lies there; nothing has been written then
     public void write(Path root, String path) throws IOException {
-        descend(root, open(root), path.isEmpty() ? List.of(".") : ArchiveReader.names(path));
+        descend(
+                root,
+                open(root),
+                names(path),
+                (place, folder, name, found) -> entry(place, folder, name, found, "", 0));
         out.write(END);
         out.flush();
+    }
+
+    /// {@return the first `max` entries by name of the folder at `path`; nothing is written}
+    public List<FolderEntry> list(Path root, String path, int max) throws IOException {
+        List<FolderEntry> listed = new ArrayList<>();
+        descend(
+                root,
+                open(root),
+                names(path),
+                (_, parent, name, found) -> {
+                    if (!found.isDirectory()) {
+                        throw new IOException(
+                                "'%s': expected a folder, found a file".formatted(path));
+                    }
+                    try (SecureDirectoryStream<Path> folder = inside(parent, name)) {
+                        for (Path child : sortedNames(folder).stream().limit(max).toList()) {
+                            try {
+                                listed.add(
+                                        FolderEntry.of(
+                                                child.toString(), attributes(folder, child)));
+                            } catch (NoSuchFileException deletedMeanwhile) {
+                                // A running job changes its folder.
+                            }
+                        }
+                    }
+                });
+        return listed;
+    }
+
+    private static List<String> names(String path) throws IOException {
+        return path.isEmpty() ? List.of(".") : ArchiveReader.names(path);
+    }
+
+    private interface Visitor {
+        void visit(
+                Path place,
+                SecureDirectoryStream<Path> parent,
+                Path name,
+                PosixFileAttributes found)
+                throws IOException;
     }
 
     private SecureDirectoryStream<Path> open(Path root) throws IOException {
@@ -74,15 +119,20 @@ public final class ArchiveWriter {
         throw new IOException("this operating system cannot read folders without following links");
     }
 
-    private void descend(Path place, SecureDirectoryStream<Path> folder, List<String> names)
+    private void descend(
+            Path place, SecureDirectoryStream<Path> folder, List<String> names, Visitor visitor)
             throws IOException {
         try (folder) {
             Path name = Path.of(names.getFirst());
             PosixFileAttributes found = attributes(folder, name);
             if (names.size() > 1 && found.isDirectory()) {
-                descend(place.resolve(name), inside(folder, name), names.subList(1, names.size()));
+                descend(
+                        place.resolve(name),
+                        inside(folder, name),
+                        names.subList(1, names.size()),
+                        visitor);
             } else if (names.size() == 1 && (found.isDirectory() || found.isRegularFile())) {
-                entry(place, folder, name, found, "", 0);
+                visitor.visit(place, folder, name, found);
             } else {
                 throw new IOException(
                         "'%s': expected a file or folder, found %s"
@@ -146,8 +196,7 @@ public final class ArchiveWriter {
         }
     }
 
-    private void children(Path place, SecureDirectoryStream<Path> folder, String path, int depth)
-            throws IOException {
+    private List<Path> sortedNames(SecureDirectoryStream<Path> folder) throws IOException {
         List<Path> names =
                 rights.run(() ->
                         StreamSupport.stream(folder.spliterator(), false)
@@ -158,7 +207,12 @@ public final class ArchiveWriter {
         if (names.size() > MAX_ENTRIES) {
             throw ArchiveReader.tooMany();
         }
-        for (Path name : names) {
+        return names;
+    }
+
+    private void children(Path place, SecureDirectoryStream<Path> folder, String path, int depth)
+            throws IOException {
+        for (Path name : sortedNames(folder)) {
             String inner = path.isEmpty() ? name.toString() : path + "/" + name;
             try {
                 PosixFileAttributes found = attributes(folder, name);

@@ -38,6 +38,7 @@ import io.stoker.server.view.DecisionId;
 import io.stoker.server.view.EventJobs;
 import io.stoker.server.view.JobProgress;
 import io.stoker.server.view.PlanRecord;
+import io.stoker.server.view.UseCurve;
 import io.stoker.server.view.Views;
 import io.stoker.server.view.Views.Recorded;
 import io.stoker.server.view.WorkerUse;
@@ -278,6 +279,11 @@ final class GuardedViews implements Views {
     @Override
     public List<WorkerUse> use(long jobId) {
         return sees(jobId) ? all.use(jobId) : List.of();
+    }
+
+    @Override
+    public List<UseCurve.Point> useOverTime(long jobId) {
+        return sees(jobId) ? all.useOverTime(jobId) : List.of();
     }
 
     @Override

@@ -6,6 +6,7 @@ import io.stoker.server.access.Caller;
 import io.stoker.server.access.Identity;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -79,6 +80,23 @@ public sealed interface Reply {
     /// {@return a text reply with 200}
     static Full text(String contentType, String text) {
         return new Full(200, contentType, text.getBytes(StandardCharsets.UTF_8), Map.of());
+    }
+
+    /// {@return a user's bytes, which a browser saves and never renders}
+    static Live attachment(String name, Writer writer) {
+        String encoded =
+                URLEncoder.encode(name, StandardCharsets.UTF_8)
+                        .replace("+", "%20")
+                        .replace("*", "%2A");
+        return new Live(
+                200,
+                "application/octet-stream",
+                Map.of(
+                        "Content-Disposition",
+                        "attachment; filename*=UTF-8''" + encoded,
+                        "Content-Security-Policy",
+                        "sandbox; default-src 'none'"),
+                writer);
     }
 
     /// {@return a reply without a body}

@@ -29,25 +29,61 @@ final class UseHistory {
 
     private record Member(long epoch, int rank) {}
 
-    private record Measured(long at, WorkerUse use) {}
+    private record Measured(long at, WorkerUse use, float cores, long memoryBytes) {}
 
-    private final LinkedHashMap<Long, Map<Member, Measured>> jobs = new LinkedHashMap<>();
+    private static final class Job {
+        /// Nodes measure every 2 s, so the sum costs about one step for each measurement.
+        private static final long SAMPLE_MILLIS = 1_500;
+
+        final Map<Member, Measured> workers = new LinkedHashMap<>();
+        final UseCurve curve = new UseCurve();
+        long sampledAt;
+
+        void sample(WorkerUse.Look look) {
+            if (look.memoryBytes() == 0 || look.at() - sampledAt < SAMPLE_MILLIS) {
+                return;
+            }
+            sampledAt = look.at();
+            float cores = 0;
+            float bytes = 0;
+            for (var worker : workers.entrySet()) {
+                Measured last = worker.getValue();
+                // A worker that has ended has no memory.
+                if (worker.getKey().epoch() == look.epoch()
+                        && last.memoryBytes() > 0
+                        && look.at() - last.at() <= LONGEST_STEP_MILLIS) {
+                    cores += last.cores();
+                    bytes += last.memoryBytes();
+                }
+            }
+            curve.add(new UseCurve.Point(look.at(), cores, bytes / (1 << 20)));
+        }
+    }
+
+    private final LinkedHashMap<Long, Job> jobs = new LinkedHashMap<>();
 
     private final LinkedHashMap<Subject, UseProfile> profiles = new LinkedHashMap<>();
 
     /// @param owners the job, and its service if it is a replica
     synchronized void hear(WorkerUse.Look look, List<Subject> owners) {
-        Map<Member, Measured> job =
-                Optional.ofNullable(jobs.remove(look.jobId())).orElseGet(LinkedHashMap::new);
+        Job job = Optional.ofNullable(jobs.remove(look.jobId())).orElseGet(Job::new);
         jobs.putLast(look.jobId(), job);
         Member member = new Member(look.epoch(), look.rank());
-        Measured before = job.get(member);
+        Measured before = job.workers.get(member);
         owners.forEach(owner -> add(profile(owner), look, before));
         if (before != null) {
             long since = Math.clamp(look.at() - before.at(), 0, LONGEST_STEP_MILLIS);
-            job.put(member, new Measured(look.at(), before.use().with(look, since)));
-        } else if (job.size() < MOST_WORKERS) {
-            job.put(member, new Measured(look.at(), WorkerUse.first(look)));
+            WorkerUse use = before.use().with(look, since);
+            float cores =
+                    since < SHORTEST_STEP_MILLIS
+                            ? before.cores()
+                            : (float) (use.cpuMillis() - before.use().cpuMillis())
+                                    / (look.at() - before.at());
+            job.workers.put(member, new Measured(look.at(), use, cores, look.memoryBytes()));
+            job.sample(look);
+        } else if (job.workers.size() < MOST_WORKERS) {
+            job.workers.put(
+                    member, new Measured(look.at(), WorkerUse.first(look), 0, look.memoryBytes()));
         }
         if (jobs.size() > MOST_JOBS) {
             jobs.pollFirstEntry();
@@ -56,7 +92,13 @@ final class UseHistory {
 
     /// {@return the workers of a job that were measured, those of earlier attempts too}
     synchronized List<WorkerUse> of(long jobId) {
-        return jobs.getOrDefault(jobId, Map.of()).values().stream().map(Measured::use).toList();
+        Job job = jobs.get(jobId);
+        return job == null ? List.of() : job.workers.values().stream().map(Measured::use).toList();
+    }
+
+    synchronized List<UseCurve.Point> curve(long jobId) {
+        Job job = jobs.get(jobId);
+        return job == null ? List.of() : job.curve.points();
     }
 
     private static void add(UseProfile profile, WorkerUse.Look look, @Nullable Measured before) {

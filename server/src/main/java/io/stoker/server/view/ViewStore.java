@@ -244,6 +244,11 @@ public final class ViewStore implements Views {
         return progress.of(jobId);
     }
 
+    @Override
+    public List<UseCurve.Point> useOverTime(long jobId) {
+        return use.curve(jobId);
+    }
+
     /// Takes what a worker uses now.
     public void use(WorkerUse.Look look) {
         use.hear(look, UseHistory.owners(this, look.jobId()));

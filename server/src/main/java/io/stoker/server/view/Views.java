@@ -312,6 +312,9 @@ public interface Views {
     /// {@return what a job's workers used, as far as it was measured}
     List<WorkerUse> use(long jobId);
 
+    /// {@return a job's CPU and memory over time}
+    List<UseCurve.Point> useOverTime(long jobId);
+
     /// {@return what the measured use of a job or a service calls for}
     Recommendation recommendation(Subject owner);
 

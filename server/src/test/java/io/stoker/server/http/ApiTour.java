@@ -95,6 +95,11 @@ final class ApiTour {
                 POST /api/v1/users/ada/disable
                 POST /api/v1/users/ada/enable
                 GET /api/v1/users?q=ada
+                GET /api/v1/jobs/1/resource-use
+                GET /api/v1/jobs/1/outputs/list
+                GET /api/v1/jobs/1/outputs/download
+                GET /api/v1/jobs/1/logs/download?attempt=1
+                GET /api/v1/jobs/18/logs/download
                 """);
     }
 

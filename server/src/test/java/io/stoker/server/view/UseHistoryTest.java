@@ -30,4 +30,28 @@ class UseHistoryTest {
         assertThat(use.gpuBusyMillis()).isEqualTo(1_600);
         assertThat(history.of(8)).isEmpty();
     }
+
+    @Test
+    void curveSumsOnlyTheRunningWorkersOfTheAttempt() {
+        history.hear(new Look(0, 7, 2, 0, 0, 64 << 20, false, 0, 0), List.of());
+        for (int at = 0; at <= 6_000; at += 2_000) {
+            look(at, at, 1 << 20, 0);
+            history.hear(
+                    new Look(at, 7, 3, 1, at / 2, at < 4_000 ? 2 << 20 : 0, false, 0, 0),
+                    List.of());
+        }
+        assertThat(history.curve(7))
+                .endsWith(new UseCurve.Point(4_000, 1.5f, 3), new UseCurve.Point(6_000, 1, 1));
+    }
+
+    @Test
+    void longCurveKeepsItsStartAndItsMemoryPeak() {
+        for (int i = 0; i < 10_000; i++) {
+            look(i * 2_000L, i * 1_000L, (i == 4_321 ? 9 : 1) << 20, 0);
+        }
+        assertThat(history.curve(7))
+                .hasSizeBetween(UseCurve.MAX_POINTS / 2, UseCurve.MAX_POINTS)
+                .startsWith(new UseCurve.Point(2_000, 0.5f, 1))
+                .anyMatch(point -> point.memoryMib() == 9);
+    }
 }

@@ -14,6 +14,7 @@ import io.stoker.api.job.JobSubmission;
 import io.stoker.api.job.JobUpdate;
 import io.stoker.api.job.NodeSelectorRequest;
 import io.stoker.api.job.PriorityRequest;
+import io.stoker.api.job.ResourceUse;
 import io.stoker.api.job.ScaleRequest;
 import io.stoker.api.job.Schedule;
 import io.stoker.api.job.SeriesList;
@@ -42,6 +43,7 @@ import io.stoker.server.http.Asking;
 import io.stoker.server.http.Bodies;
 import io.stoker.server.http.Callers;
 import io.stoker.server.http.IdempotencyKeys;
+import io.stoker.server.http.Json;
 import io.stoker.server.http.Listing;
 import io.stoker.server.http.OldDependencies;
 import io.stoker.server.http.Problem;
@@ -164,6 +166,14 @@ public final class JobRoutes implements ResourceApi {
                         .needs(AccessRole.VIEWER)
                         .from(Route.Source.LEADER)
                         .replies(SeriesList.class),
+                Route.get(
+                                "/api/v1/jobs/{id}/resource-use",
+                                TAG,
+                                "A job's CPU and memory over time",
+                                this::resourceUse)
+                        .needs(AccessRole.VIEWER)
+                        .from(Route.Source.LEADER)
+                        .replies(ResourceUse.class),
                 Route.get(
                                 "/api/v1/jobs/{id}/efficiency",
                                 TAG,
@@ -380,6 +390,18 @@ public final class JobRoutes implements ResourceApi {
     private Reply series(Request request) {
         long id = job(request).id();
         return Reply.json(CheckpointShape.series(id, views.progressOverTime(id)));
+    }
+
+    private Reply resourceUse(Request request) {
+        long id = job(request).id();
+        return Reply.json(
+                new ResourceUse(
+                        id,
+                        views.useOverTime(id).stream()
+                                .map(one ->
+                                        new ResourceUse.Sample(
+                                                Json.time(one.at()), one.cores(), one.memoryMib()))
+                                .toList()));
     }
 
     private Reply efficiency(Request request) {

@@ -133,8 +133,7 @@ final class LogReads {
         return asked.stream().map(one -> piece(one, tail)).toList();
     }
 
-    private static List<WorkerImage> workers(
-            Request.Query query, JobImage job, AttemptImage attempt) {
+    static List<WorkerImage> workers(Request.Query query, JobImage job, AttemptImage attempt) {
         String rank = query.value("rank").orElse("all");
         if (rank.equals("all")) {
             if (attempt.workers().size() > MOST_RANKS) {

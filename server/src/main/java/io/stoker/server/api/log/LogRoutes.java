@@ -17,11 +17,13 @@ public final class LogRoutes implements ResourceApi {
     private final Views views;
     private final LogReads logs;
     private final LineReads lines;
+    private final LogDownload download;
 
     public LogRoutes(Controller controller) {
         this.views = controller.views();
         this.logs = new LogReads(controller);
         this.lines = new LineReads(controller);
+        this.download = new LogDownload(controller);
     }
 
     @Override
@@ -41,6 +43,15 @@ public final class LogRoutes implements ResourceApi {
                         .query("limit", "integer", "bytes per rank, default 256 KiB, at most 1 MiB")
                         .query("tail", "integer", "only this many lines from the end")
                         .replies(LogPieces.class),
+                Route.get(
+                                "/api/v1/jobs/{id}/logs/download",
+                                TAG,
+                                "A job's whole log as an attachment, rank after rank",
+                                request -> download.reply(request, JobNumbers.job(request, views)))
+                        .needs(AccessRole.VIEWER)
+                        .from(Route.Source.LEADER)
+                        .query("rank", "string", "a rank, or all (default) of at most 64")
+                        .query("attempt", "integer", "which attempt, default the newest"),
                 Route.get(
                                 "/api/v1/jobs/{id}/lines",
                                 TAG,

@@ -1,6 +1,7 @@
 package io.stoker.server.api.tunnel;
 
 import io.stoker.api.job.JobOutputs;
+import io.stoker.api.job.OutputListing;
 import io.stoker.model.AccessRole;
 import io.stoker.model.Allocation;
 import io.stoker.model.AttemptImage;
@@ -11,11 +12,13 @@ import io.stoker.model.WorkerState;
 import io.stoker.model.edge.Duplex;
 import io.stoker.model.edge.Frames;
 import io.stoker.protocol.files.ChunkSender;
+import io.stoker.protocol.files.FolderEntry;
 import io.stoker.server.access.Identity;
 import io.stoker.server.api.job.JobNumbers;
 import io.stoker.server.api.job.JobShape;
 import io.stoker.server.api.resource.Names;
 import io.stoker.server.api.resource.ResourceApi;
+import io.stoker.server.http.Json;
 import io.stoker.server.http.Problem;
 import io.stoker.server.http.ProblemCode;
 import io.stoker.server.http.ProblemException;
@@ -44,6 +47,8 @@ import org.jspecify.annotations.Nullable;
 public final class TunnelRoutes implements ResourceApi {
 
     private static final String FILES = "files";
+    private static final String LIST = "list-outputs";
+    private static final long LIST_SECONDS = 10;
     private static final long OUTPUTS_SECONDS = 2;
     private static final long DELETE_SECONDS = 10;
     private static final int MAX_TUNNELS = 2_000;
@@ -85,6 +90,13 @@ public final class TunnelRoutes implements ResourceApi {
                         .from(Route.Source.LEADER)
                         .query("rank", "integer", "the worker; default the first")
                         .replies(JobOutputs.class),
+                outputsRoute("list", "The files in a folder of a job's outputs", this::list)
+                        .replies(OutputListing.class),
+                outputsRoute(
+                                "download",
+                                "A job's file as an attachment, or a folder of up to 10,000 files as ZIP",
+                                this::download)
+                        .audited(),
                 Route.delete(
                                 "/api/v1/jobs/{id}/outputs",
                                 "jobs",
@@ -94,6 +106,15 @@ public final class TunnelRoutes implements ResourceApi {
                         .from(Route.Source.LEADER)
                         .audited()
                         .replies(JobOutputs.class));
+    }
+
+    private static Route outputsRoute(String verb, String summary, Route.Handler handler) {
+        return Route.get("/api/v1/jobs/{id}/outputs/" + verb, "jobs", summary, handler)
+                .needs(AccessRole.SUBMITTER)
+                .from(Route.Source.LEADER)
+                .query("path", "string", "relative to its outputs; default all of them")
+                .query("rank", "integer", "the worker; default the first")
+                .query("attempt", "integer", "one of the job's last attempts; default the newest");
     }
 
     private Route route(String kind, String what) {
@@ -123,7 +144,7 @@ public final class TunnelRoutes implements ResourceApi {
     /// Files stay when an attempt has ended.
     private TunnelRequest target(Request request, String kind) {
         JobImage job = JobNumbers.job(request, controller.views());
-        boolean files = kind.equals(FILES) || kind.equals("outputs");
+        boolean files = List.of(FILES, LIST, "outputs").contains(kind);
         AttemptImage attempt =
                 (files ? attempt(request, job) : job.liveAttempt())
                         .orElseThrow(() ->
@@ -227,12 +248,49 @@ public final class TunnelRoutes implements ResourceApi {
         }
     }
 
+    private Reply list(Request request) {
+        TunnelRequest target = target(request, LIST);
+        List<OutputListing.Entry> entries =
+                answer(target, LIST_SECONDS).words().stream()
+                        .filter(word -> !word.isEmpty())
+                        .map(FolderEntry::parse)
+                        .map(one ->
+                                new OutputListing.Entry(
+                                        one.name(),
+                                        one.type(),
+                                        one.bytes(),
+                                        Json.time(one.modifiedAt())))
+                        .toList();
+        return Reply.json(
+                new OutputListing(
+                        Names.node(controller.views(), target.nodeId()),
+                        entries.stream().limit(FolderEntry.MAX_LISTED).toList(),
+                        entries.size() > FolderEntry.MAX_LISTED));
+    }
+
+    private Reply download(Request request) {
+        TunnelRequest target = target(request, FILES);
+        try {
+            return FileDownload.reply(
+                    target.jobId(),
+                    request.query().value("path").orElse(""),
+                    () -> connect(request.caller(), target));
+        } catch (IOException failed) {
+            throw unreachable(target, failed);
+        }
+    }
+
     private JobOutputs ask(TunnelRequest target, long seconds) {
+        return new JobOutputs(
+                target.rank(),
+                Names.node(controller.views(), target.nodeId()),
+                answer(target, seconds).text());
+    }
+
+    private Frames.Frame answer(TunnelRequest target, long seconds) {
         CompletableFuture<Duplex> opened = controller.tunnel(target);
         try (Frames frames = Frames.over(opened.get(seconds, TimeUnit.SECONDS))) {
-            String path = ChunkSender.expect(frames, Frames.Type.EXIT).text();
-            return new JobOutputs(
-                    target.rank(), Names.node(controller.views(), target.nodeId()), path);
+            return ChunkSender.expect(frames, Frames.Type.EXIT);
         } catch (IOException
                 | ExecutionException
                 | TimeoutException
@@ -255,13 +313,15 @@ public final class TunnelRoutes implements ResourceApi {
 
     private Reply open(Request request, String kind) {
         requireUpgrade(request);
-        TunnelRequest target = target(request, kind);
-        Identity who = request.caller();
+        return new Reply.Tunnel(connect(request.caller(), target(request, kind)));
+    }
+
+    private Duplex connect(Identity who, TunnelRequest target) {
         count(who.user(), 1);
         try {
             Duplex agent = controller.tunnel(target).join();
             Thread watch = Thread.startVirtualThread(() -> closeWhenRevoked(who, agent));
-            return new Reply.Tunnel(new Duplex(agent.in(), agent.out(), watch::interrupt));
+            return new Duplex(agent.in(), agent.out(), watch::interrupt);
         } catch (CompletionException failed) {
             count(who.user(), -1);
             throw unreachable(target, failed.getCause());

@@ -126,13 +126,27 @@ public final class HttpEdge implements HttpListener.Handler {
             }
             case Reply.Live live -> {
                 headers.put("Content-Type", live.contentType());
-                try (OutputStream out = exchange.stream(live.status(), headers)) {
-                    if (!exchange.method().equals("HEAD")) {
-                        live.writer().write(out);
-                    }
-                } catch (UncheckedIOException closed) {
-                    throw closed.getCause();
-                }
+                stream(exchange, live, headers);
+            }
+        }
+    }
+
+    /// A download that fails is not ended but aborted, so that no client takes a part for the
+    /// whole.
+    private static void stream(Exchange exchange, Reply.Live live, Map<String, String> headers)
+            throws IOException {
+        OutputStream out = exchange.stream(live.status(), headers);
+        boolean ends = live.contentType().startsWith("text/event-stream");
+        try {
+            if (!exchange.method().equals("HEAD")) {
+                live.writer().write(out);
+            }
+            ends = true;
+        } catch (UncheckedIOException closed) {
+            throw closed.getCause();
+        } finally {
+            if (ends) {
+                out.close();
             }
         }
     }

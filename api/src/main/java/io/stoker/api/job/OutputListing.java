@@ -1,0 +1,19 @@
+package io.stoker.api.job;
+
+import io.stoker.api.schema.Doc;
+import io.stoker.api.schema.Timestamp;
+import io.stoker.api.schema.Values;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+@Doc("A folder of a job's outputs on one node.")
+public record OutputListing(
+        String node,
+        @Doc("by name; at most 1,000") List<Entry> items,
+        @Doc("whether the folder has more") boolean more) {
+    public record Entry(
+            String name,
+            @Values({"file", "folder", "other"}) String type,
+            long bytes,
+            @Timestamp @Nullable String modifiedAt) {}
+}

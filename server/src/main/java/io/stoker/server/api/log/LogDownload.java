@@ -1,0 +1,107 @@
+package io.stoker.server.api.log;
+
+import io.stoker.model.Allocation;
+import io.stoker.model.AttemptImage;
+import io.stoker.model.JobImage;
+import io.stoker.model.WorkerImage;
+import io.stoker.server.http.Problem;
+import io.stoker.server.http.ProblemCode;
+import io.stoker.server.http.ProblemException;
+import io.stoker.server.http.Reply;
+import io.stoker.server.http.Request;
+import io.stoker.server.port.Controller;
+import io.stoker.server.port.Controller.LogPiece;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongFunction;
+
+/// Streams whole logs from their nodes, up to the size that each has at its first read.
+record LogDownload(Controller controller) {
+    private static final int PIECE_BYTES = 512 << 10;
+    private static final long TIMEOUT_SECONDS = 10;
+
+    Reply reply(Request request, JobImage job) {
+        LogReads.requireNoArray(job);
+        AttemptImage attempt =
+                LogReads.attempt(request.query(), job)
+                        .orElseThrow(() ->
+                                Problem.parameter(
+                                        "attempt", "job %d has not started".formatted(job.id())));
+        // Asked before the reply begins, so that a caller without permission gets a refusal.
+        Map<Allocation, CompletableFuture<LogPiece>> heads = new LinkedHashMap<>();
+        for (WorkerImage worker : LogReads.workers(request.query(), job, attempt)) {
+            heads.put(worker.allocation(), read(job, attempt, worker.allocation(), 0, 1));
+        }
+        if (heads.values().stream().noneMatch(head -> head.join().known())) {
+            throw new ProblemException(
+                    Problem.of(
+                            ProblemCode.WORKER_UNREACHABLE,
+                            "job %d: its log was deleted, or its nodes do not answer"
+                                    .formatted(job.id())));
+        }
+        String name =
+                "job-%d-attempt-%d%s.log"
+                        .formatted(
+                                job.id(),
+                                attempt.number(),
+                                request.query()
+                                        .value("rank")
+                                        .filter(rank -> !rank.equals("all"))
+                                        .map(rank -> "-rank-" + rank)
+                                        .orElse(""));
+        return Reply.attachment(
+                name,
+                out -> {
+                    for (var head : heads.entrySet()) {
+                        Allocation worker = head.getKey();
+                        LogPiece first = head.getValue().join();
+                        if (heads.size() > 1) {
+                            note(
+                                    out,
+                                    "rank "
+                                            + worker.rank()
+                                            + (first.known() ? "" : ": not available"));
+                        }
+                        copy(
+                                offset -> read(job, attempt, worker, offset, PIECE_BYTES),
+                                first.size(),
+                                out);
+                    }
+                });
+    }
+
+    private CompletableFuture<LogPiece> read(
+            JobImage job, AttemptImage attempt, Allocation worker, long offset, int bytes) {
+        return controller
+                .readLog(worker.nodeId(), job.id(), attempt.epoch(), worker.rank(), offset, bytes)
+                .orTimeout(TIMEOUT_SECONDS, TimeUnit.SECONDS)
+                .exceptionally(_ -> new LogPiece(false, 0, 0, new byte[0]));
+    }
+
+    private static void copy(
+            LongFunction<CompletableFuture<LogPiece>> read, long size, OutputStream out)
+            throws IOException {
+        long offset = 0;
+        while (offset < size) {
+            LogPiece piece = read.apply(offset).join();
+            long end = piece.offset() + piece.data().length;
+            if (end <= offset) {
+                throw new IOException("the node stopped sending the log");
+            }
+            if (piece.offset() > offset) {
+                note(out, (piece.offset() - offset) + " bytes were dropped");
+            }
+            out.write(piece.data());
+            offset = end;
+        }
+    }
+
+    private static void note(OutputStream out, String text) throws IOException {
+        out.write(("\n==> " + text + " <==\n").getBytes(StandardCharsets.UTF_8));
+    }
+}
