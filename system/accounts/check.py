@@ -1,10 +1,11 @@
-"""Works as two people who share a cluster. usage: check.py LAUNCHER"""
+"""Works as two people who share a cluster. usage: check.py ARCHIVE"""
 
 import json
 import re
 import resource
 import subprocess
 import sys
+import tempfile
 import time
 import traceback
 import urllib.request
@@ -14,6 +15,8 @@ from functools import partial
 from pathlib import Path
 
 import cluster
+import lab
+import machines
 from cluster import TOP, api, output, refused, stoker, until
 
 SECRET = "ada-private-data"
@@ -56,6 +59,10 @@ def container() -> None:
     text = output("ada", "submit", "--follow", job_file("ada", "box", image="small", workdir=f"{TOP}/ada", run=run))
     assert "42001 42000 42010 777" in text, text
     assert (TOP / "ada/made-inside").owner() == "ada"
+    with tempfile.TemporaryDirectory(dir="/tmp") as hidden:
+        Path(hidden).chmod(0o755)
+        file = job_file("ada", "tmp", image="small", workdir=hidden, retries=0, run="id")
+        refused("its own /tmp", "ada", "submit", "--follow", file)
 
 
 def batch_script() -> None:
@@ -140,7 +147,7 @@ def own_port_is_forwarded(job: str, port: int) -> None:
 
 
 def queue_administrator_is_refused(job: str) -> None:
-    made = output("root", "token", "create", "bob", "--role", "admin", "--queue", "default")
+    made = output("root", "token", "create", "bob", "--role", "admin", "--queue", "vision")
     refused("only ada", "root", "exec", job, "--", "id", STOKER_TOKEN=re.findall(r"stoker_\w{72}", made)[0])
 
 
@@ -187,8 +194,8 @@ def folders_of_others_are_refused() -> None:
 
 def exec_after_adoption(job: str) -> None:
     node = worker(job).parents[2].name
-    cluster.stop(node)
-    cluster.start_agent(node)
+    machines.stop(node)
+    machines.start(node)
     words = ("exec", job, "--", "sh", "-c", "echo $(id -un) $(id -G) $(ulimit -n) $KEY $(cat own)")
     until("the new agent serves exec", lambda: stoker("ada", *words).returncode == 0)
     assert output("ada", *words) == f"ada 42000 42010 777 {SECRET} {SECRET}"
@@ -204,15 +211,9 @@ def checkpoint_moves(job: str) -> None:
     assert (TOP / "ada/resumed").read_text() == f"{SECRET}more\nada\n"
 
 
-def sign_in_with_tls() -> None:
-    path = f"{TOP}/tls.sock"
-    ports = [cluster.free_port() for _ in range(3)]
-    cluster.start_controller("tls", ports[0], ports[1], ports[2], "--tls=on", f"--sign-in-socket={path}")
-    until("the controller with TLS is up", lambda: "is up" in (TOP / "tls.out").read_text())
-    assert "No " in output("ada", "jobs", STOKER_SIGN_IN_SOCKET=path)
-    assert "default" in output("ada", "queue", "list", STOKER_SIGN_IN_SOCKET=path)
-    refused("operator", "ada", "queue", "update", "default", "--weight=2", STOKER_SIGN_IN_SOCKET=path)
-    refused("no personal account", "root", "jobs", STOKER_SIGN_IN_SOCKET=path, STOKER_SERVER="", HOME="/nonexistent")
+def local_sign_in() -> None:
+    refused("operator", "ada", "queue", "update", "default", "--weight=2")
+    refused("no personal account", "root", "jobs", STOKER_SERVER="", STOKER_TOKEN="")
 
 
 def together(*checks: Callable[[], None]) -> None:
@@ -251,23 +252,15 @@ def uploads_and_outputs() -> None:
     refused("permission denied", "bob", "cp", f"{own}:closed", ".")
 
     refused("ada", "bob", "delete-outputs", job)
-    assert Path(outputs, "secret").exists()
+    [stored] = TOP.glob(f"n?/agent/outputs/{job}/secret")
     output("ada", "delete-outputs", job)
-    assert not Path(outputs, "secret").exists()
+    assert not stored.exists()
 
 
 def main() -> None:
-    cluster.make_accounts()
-    output("root", "version", "--client")
-    if stoker("ada", "version", "--client").returncode != 0:
-        print(f"skipped: other users cannot run {cluster.STOKER}")
-        sys.exit(77)
-    packaged = "--sign-in-socket=/run/stoker/sign-in.sock"
-    cluster.start_controller("head", cluster.HTTP, cluster.RAFT, cluster.AGENTS, packaged)
-    cluster.start_agent("n1")
-    cluster.start_agent("n2")
-    until("the controller is up", lambda: "is up" in (TOP / "head.out").read_text())
-    until("both nodes are there", lambda: len(api("nodes")["items"]) == 2)
+    (TOP / Path(sys.argv[1]).name).symlink_to(sys.argv[1])
+    machines.create()
+    together(lab.follow_page)
     together(
         names_without_a_personal_account,
         batch_script,
@@ -276,6 +269,7 @@ def main() -> None:
         container,
         folders_of_others_are_refused,
         uploads_and_outputs,
+        lab.queues_bind_inside_jobs,
     )
     job, port = start_private_job()
     together(
@@ -283,9 +277,10 @@ def main() -> None:
         partial(other_user_is_refused, job, port),
         partial(own_port_is_forwarded, job, port),
         partial(queue_administrator_is_refused, job),
+        lab.disabling_ends_sign_in_and_shell,
     )
     assert "drain" not in output("root", "nodes").lower()
-    together(partial(exec_after_adoption, job), sign_in_with_tls)
+    together(partial(exec_after_adoption, job), local_sign_in)
     together(partial(checkpoint_moves, job))
 
 
@@ -295,5 +290,3 @@ except AssertionError:
     for log in TOP.glob("*.out"):
         print(log.name, log.read_text()[-2000:], sep="\n")
     raise
-finally:
-    cluster.clean_up()

@@ -40,6 +40,12 @@ public final class ContainerFolders {
             throws IOException, Program.NotRunnable {
         boolean there = image.hasFolder(work) || work.startsWith(directory.path());
         Path start = there ? work : addChosen(work, true);
+        if (!there && chosen.isPresent() && start.startsWith("/tmp") && start.getNameCount() > 1) {
+            throw new Program.NotRunnable(
+                    126,
+                    "workdir: expected a folder outside /tmp, because the container has its own /tmp; found "
+                            + start);
+        }
         Path saves = checkpoints;
         if (order.spec().checkpoint().path().isEmpty()) {
             last.add(Mount.shared(checkpoints));

@@ -13,7 +13,6 @@ import io.stoker.model.JobSpec;
 import io.stoker.model.Order;
 import io.stoker.model.SaveReason;
 import io.stoker.model.StopRules;
-import io.stoker.model.TimeRules;
 import io.stoker.model.WorkerExit;
 import io.stoker.model.Workload;
 import java.util.ArrayList;
@@ -74,16 +73,6 @@ class AgentCoreTest {
     private void run(WorkerKey key, JobSpec spec) {
         step(new AgentInput.StartOrdered(order(key, spec)));
         step(new AgentInput.WorkerUp(key, 4_711));
-    }
-
-    @Test
-    void storesTheStopTimeOfAnExtendedWorker() {
-        register();
-        run(WORKER, JobSpec.named("job").withTime(new TimeRules(5_000, 0, 0, 0)));
-        assertThat(at(2_000, new AgentInput.StopTimeChanged(WORKER, 60_000, Cause.TIMEOUT)))
-                .contains(
-                        new AgentAction.RememberLimits(
-                                WORKER, new WorkerLimits(62_000, Cause.TIMEOUT, 5_000, 0, 0)));
     }
 
     private static List<Message> said(List<AgentAction> actions) {

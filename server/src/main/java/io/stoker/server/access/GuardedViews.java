@@ -203,7 +203,9 @@ final class GuardedViews implements Views {
         boolean own = !who.unlimited() || user.equals(CommandRules.NOBODY) && !who.user().isEmpty();
         String owner = own ? who.user() : user;
         groups.refresh(owner);
-        return Views.super.defaultQueue(owner);
+        String queue = Views.super.defaultQueue(owner);
+        // A job that may use only its own queue submits there.
+        return who.jobId() != 0 && !who.uses(queue) ? who.queues().getFirst() : queue;
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.stoker.dist.verb.tool;
 
 import io.stoker.cli.core.Arguments;
 import io.stoker.cli.core.CliFailure;
+import io.stoker.cli.core.Options;
 import io.stoker.cli.core.Session;
 import io.stoker.cli.core.Verb;
 import java.util.List;
@@ -36,7 +37,12 @@ public record LauncherVerb(String name, Group group, String summary, String need
 
     @Override
     public void declare(CommandSpec spec) {
-        // no options
+        if (this == OPTIMIZE) {
+            Options.flag(
+                    spec,
+                    "Optimize only the command line, for a machine without daemons.",
+                    "--client");
+        }
     }
 
     @Override
