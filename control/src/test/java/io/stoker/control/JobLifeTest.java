@@ -7,6 +7,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.stoker.control.state.StateRestorer;
 import io.stoker.model.Cause;
 import io.stoker.model.Command;
+import io.stoker.model.FeatureLevel;
+import io.stoker.model.JobKind;
 import io.stoker.model.JobSpec;
 import io.stoker.model.JobState;
 import io.stoker.model.Order;
@@ -16,9 +18,13 @@ import io.stoker.model.Role;
 import io.stoker.model.TimeRules;
 import io.stoker.model.WorkerExit;
 import io.stoker.model.WorkerRequest;
+import io.stoker.model.Workload;
+import io.stoker.model.interactive.Interactive;
 import io.stoker.scheduler.job.Progress;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -342,5 +348,32 @@ class JobLifeTest {
 
         assertThat(theatre.stateOf(1)).isEqualTo(JobState.SCHEDULED);
         assertThat(theatre.stateOf(2)).isEqualTo(JobState.PENDING);
+    }
+
+    @Test
+    void theTimeOfACancelledSessionIsUsefulFromFeatureLevelNine() {
+        theatre.joinReal("n1", 2, 0);
+        JobSpec plain = JobSpec.named("work");
+        JobSpec notebook = plain.withLabels(new TreeMap<>(Map.of(Interactive.PORTS, "web")));
+        assertThat(usefulAfterCancel(notebook)).isZero();
+
+        theatre.ask(new Command.RaiseFeatureLevel(theatre.now, FeatureLevel.TEAMS));
+        assertThat(usefulAfterCancel(notebook)).isEqualTo(2_000 * 1_000);
+        assertThat(
+                        usefulAfterCancel(
+                                plain.withWorkload(
+                                        new Workload.Script(Interactive.HOLD, List.of()))))
+                .isEqualTo(2_000 * 1_000);
+        assertThat(usefulAfterCancel(notebook.withKind(JobKind.TRAINING))).isZero();
+        assertThat(usefulAfterCancel(plain)).isZero();
+    }
+
+    private long usefulAfterCancel(JobSpec spec) {
+        long id = theatre.submit(spec);
+        theatre.startAll(id);
+        theatre.now += 2_000;
+        theatre.ask(new Command.CancelJob(theatre.now, id, "ada", ""));
+        theatre.exit(id, 0, TERMINATED);
+        return theatre.job(id).account().useful();
     }
 }

@@ -14,6 +14,7 @@ import io.stoker.model.cost.Cost;
 import io.stoker.model.cost.Holding;
 import io.stoker.model.cost.Prices;
 import io.stoker.model.cost.Rate;
+import io.stoker.model.interactive.Interactive;
 import java.util.List;
 
 /// Who holds which GPU, and for how long. [#hold] and [#release] are the only doors to the free
@@ -46,7 +47,7 @@ final class Ledger {
         if (!worker.attempt.live()) {
             job.draining--;
         }
-        GpuTime held = timeOf(job, worker, at);
+        GpuTime held = timeOf(state, job, worker, at);
         job.account = job.account.plus(held);
         ArrayEvolver.released(job, worker.attempt, held);
         book(state, worker, at, held.held() - held.useful());
@@ -109,7 +110,8 @@ final class Ledger {
             if (worker.left() && !worker.holding) {
                 long milli = worker.allocation.gpuMilli();
                 long run = milli * (worker.leftAt - ranFrom(worker));
-                long kept = survives(job, attempt.cause) ? run : saved(worker, worker.leftAt);
+                long kept =
+                        survives(state, job, attempt.cause) ? run : saved(worker, worker.leftAt);
                 job.account = job.account.plus(new GpuTime(run, 0, kept, run - kept, 0));
                 if (state.accountant != null && run > kept) {
                     // The worker's node may have been removed since it left.
@@ -133,7 +135,7 @@ final class Ledger {
         }
     }
 
-    private static GpuTime timeOf(Job job, Worker worker, long releasedAt) {
+    private static GpuTime timeOf(ClusterState state, Job job, Worker worker, long releasedAt) {
         Attempt attempt = worker.attempt;
         long milli = worker.allocation.gpuMilli();
         long heldFrom = worker.joinedAt == 0 ? attempt.placedAt : worker.joinedAt;
@@ -147,7 +149,9 @@ final class Ledger {
         }
         // Nothing runs on a spare: what it holds while the gang runs is the price of safety.
         long kept =
-                worker.spare() ? 0 : survives(job, attempt.cause) ? run : saved(worker, endedAt);
+                worker.spare()
+                        ? 0
+                        : survives(state, job, attempt.cause) ? run : saved(worker, endedAt);
         return new GpuTime(milli * (releasedAt - heldFrom), startup, kept, run - kept, draining);
     }
 
@@ -178,9 +182,11 @@ final class Ledger {
 
     // A service's requests were answered even if somebody then stops it; other work counts when it
     // ended well, or as far as a checkpoint holds it.
-    private static boolean survives(Job job, @org.jspecify.annotations.Nullable Cause cause) {
+    private static boolean survives(
+            ClusterState state, Job job, @org.jspecify.annotations.Nullable Cause cause) {
         return cause == Cause.SUCCESS
-                || (job.spec.kind() == JobKind.SERVICE && cause == Cause.CANCELLED);
+                || (job.spec.kind() == JobKind.SERVICE && cause == Cause.CANCELLED)
+                || (state.featureLevel >= FeatureLevel.TEAMS && Interactive.isSession(job.spec));
     }
 
     private static Node nodeOf(ClusterState state, Worker worker) {

@@ -1,5 +1,8 @@
 package io.stoker.model.interactive;
 
+import io.stoker.model.JobKind;
+import io.stoker.model.JobSpec;
+import io.stoker.model.Workload;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -31,5 +34,20 @@ public record Interactive(List<String> ports, boolean input, long idleMillis) {
                         .toList(),
                 labels.containsKey(INPUT),
                 idle.matches("\\d{1,12}") ? 1_000 * Long.parseLong(idle) : 0);
+    }
+
+    /// {@return whether a person works in the job, so that its run time is useful however it ends}
+    /// A port of a gang or of a training job is taken for monitoring.
+    public static boolean isSession(JobSpec job) {
+        if (job.workload() instanceof Workload.Script script
+                && script.text().stripTrailing().endsWith(HOLD)) {
+            return true;
+        }
+        if (!job.labels().containsKey(PORTS) && !job.labels().containsKey(IDLE_SECONDS)) {
+            return false;
+        }
+        Interactive parts = of(job.labels());
+        return parts.idleMillis() > 0
+                || !parts.ports().isEmpty() && job.workers() == 1 && job.kind() == JobKind.BATCH;
     }
 }

@@ -171,7 +171,7 @@ final class JobMeters {
                 seconds(
                         registry,
                         "stoker_gpu_goodput_seconds_total",
-                        "GPU time of attempts that succeeded",
+                        "GPU time of attempts that succeeded or were interactive",
                         "queue",
                         "kind");
         badput =

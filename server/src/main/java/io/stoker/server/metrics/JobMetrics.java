@@ -321,7 +321,7 @@ final class JobMetrics implements Views.EventListener {
 
     private void worked(AttemptTrack attempt, double work) {
         JobTrack job = attempt.job;
-        if (attempt.cause == Cause.SUCCESS) {
+        if (attempt.cause == Cause.SUCCESS || job.interactive) {
             meters.goodput.labelValues(job.queue, job.kind).inc(work);
         } else {
             meters.badput.labelValues(job.queue, "recompute").inc(work);

@@ -1,6 +1,7 @@
 package io.stoker.server.metrics;
 
 import io.stoker.model.JobSpec;
+import io.stoker.model.interactive.Interactive;
 import java.util.Locale;
 
 /// One job as the metrics follow it. Guarded by [JobMetrics]' lock.
@@ -9,6 +10,7 @@ final class JobTrack {
     String queue;
     final String kind;
     final String priorityClass;
+    final boolean interactive;
     final long deadlineAt;
     final long submittedAt;
     long queuedAt;
@@ -23,6 +25,7 @@ final class JobTrack {
 
     JobTrack(JobSpec spec, long submittedAt) {
         this.queue = spec.queue();
+        this.interactive = Interactive.isSession(spec);
         this.kind = spec.kind().name().toLowerCase(Locale.ROOT);
         this.priorityClass = priorityClass(spec.priority());
         this.deadlineAt = spec.time().deadlineAt();
@@ -33,6 +36,7 @@ final class JobTrack {
 
     private JobTrack(JobTrack array) {
         this.queue = array.queue;
+        this.interactive = array.interactive;
         this.kind = array.kind;
         this.priorityClass = array.priorityClass;
         this.deadlineAt = array.deadlineAt;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.stoker.model.Command;
+import io.stoker.model.FeatureLevel;
 import io.stoker.model.QueueSpec;
 import io.stoker.model.Realm;
 import io.stoker.protocol.net.FreePorts;
@@ -266,5 +267,19 @@ class MetricsTest {
             }
         }
         return false;
+    }
+
+    @Test
+    void countsASessionAsGoodputHoweverItEnds() {
+        server.cluster.ask(at -> new Command.RaiseFeatureLevel(at, FeatureLevel.NEWEST));
+        long id =
+                server.submit(
+                        "{\"run\":\"x\",\"gpus\":1,\"retries\":0,\"labels\":{\"stoker/idle-seconds\":\"60\"}}");
+        server.untilState(id, "RUNNING");
+        server.cluster.exit(id, 0, 1);
+        server.untilState(id, "FAILED");
+        assertThat(server.get("/metrics").body())
+                .contains("stoker_gpu_goodput_seconds_total{")
+                .doesNotContain("\"recompute\"");
     }
 }
