@@ -8,6 +8,7 @@ import io.stoker.agent.device.ContainerDevices;
 import io.stoker.agent.device.DriverFiles;
 import io.stoker.agent.gpu.Gpus;
 import io.stoker.agent.os.LockedMemory;
+import io.stoker.agent.sandbox.ApiToken;
 import io.stoker.agent.sandbox.WorkerEnvironment;
 import io.stoker.agent.workdir.Directories;
 import io.stoker.model.GpuSpec;
@@ -32,6 +33,8 @@ record PreparedHost(Cgroups cgroups, ContainerDevices devices, WorkerEnvironment
         }
         Map<String, String> inherited = OwnEnvironment.get();
         Map<String, String> variables = new HashMap<>(setup.variables());
+        config.credentials()
+                .ifPresent(own -> variables.put(ApiToken.AUTHORITY, own.authoritiesPem()));
         String mps = ContainerDevices.MPS_VARIABLE;
         Optional.ofNullable(inherited.get(mps))
                 .ifPresent(folder -> variables.putIfAbsent(mps, folder));

@@ -245,4 +245,13 @@ public final class Credentials {
                 new SecureRandom());
         return context;
     }
+
+    /// {@return the cluster's CA certificates, for programs that call its API}
+    public String authoritiesPem() {
+        try {
+            return Pem.text(trust().authorities());
+        } catch (CertificateException impossible) {
+            throw new IllegalStateException("a decoded certificate can be encoded", impossible);
+        }
+    }
 }

@@ -10,6 +10,8 @@ import java.security.SecureRandom;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
@@ -26,16 +28,17 @@ public final class ServerTrust extends X509ExtendedTrustManager {
     private final Trust controllers;
     private final X509ExtendedTrustManager others;
 
-    private ServerTrust(Trust controllers) throws GeneralSecurityException, IOException {
+    private ServerTrust(Trust controllers, List<X509Certificate> ofOthers)
+            throws GeneralSecurityException, IOException {
         this.controllers = controllers;
         KeyStore store = KeyStore.getInstance("PKCS12");
         store.load(null, null);
-        for (X509Certificate one : controllers.authorities()) {
+        for (X509Certificate one : ofOthers) {
             store.setCertificateEntry(one.getSerialNumber().toString(), one);
         }
         TrustManagerFactory factory =
                 TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
-        factory.init(store);
+        factory.init(ofOthers.isEmpty() ? null : store);
         this.others =
                 Stream.of(factory.getTrustManagers())
                         .filter(X509ExtendedTrustManager.class::isInstance)
@@ -49,9 +52,23 @@ public final class ServerTrust extends X509ExtendedTrustManager {
     ///
     /// @throws IOException when it holds no certificate; the message names it
     public static SSLContext context(Path authorities) throws IOException {
+        Trust trust = trust(authorities);
+        return context(trust, trust.authorities());
+    }
+
+    /// {@return connections to a cluster's controllers, and to other servers such as its proxy}
+    ///
+    /// @param others the authorities of other servers; empty for those that Java trusts
+    public static SSLContext context(Path cluster, Optional<Path> others) throws IOException {
+        return context(
+                trust(cluster), others.isPresent() ? Certificates.read(others.get()) : List.of());
+    }
+
+    private static SSLContext context(Trust controllers, List<X509Certificate> ofOthers)
+            throws IOException {
         try {
             SSLContext context = SSLContext.getInstance("TLS");
-            ServerTrust trust = new ServerTrust(trust(authorities));
+            ServerTrust trust = new ServerTrust(controllers, ofOthers);
             context.init(null, new TrustManager[] {trust}, new SecureRandom());
             return context;
         } catch (GeneralSecurityException missing) {

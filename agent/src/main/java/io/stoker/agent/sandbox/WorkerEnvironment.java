@@ -187,6 +187,7 @@ public record WorkerEnvironment(
         if (!apiUrl.isEmpty()) {
             variables.put("STOKER_API", apiUrl);
         }
+        variables.compute(ApiToken.AUTHORITY, (name, _) -> own.get(name));
         if (spec.time().deadlineAt() > 0) {
             variables.put("STOKER_DEADLINE", Long.toString(spec.time().deadlineAt() / 1_000));
         }

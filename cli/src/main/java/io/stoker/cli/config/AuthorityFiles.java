@@ -39,10 +39,23 @@ public final class AuthorityFiles {
 
     /// {@return how connections to `https` servers are made; empty for Java's own way}
     public static Optional<SSLSocketFactory> sockets(Settings settings, Session session) {
-        return find(settings, session)
+        Optional<Path> found = find(settings, session);
+        Optional<Path> ofJob =
+                SettingsLoader.variable(session, "STOKER_API_CA")
+                        .map(session::path)
+                        .filter(_ ->
+                                found.isEmpty()
+                                        || settings.builtIn(Setting.CA)
+                                                && settings.value(Setting.SERVER)
+                                                        .origin()
+                                                        .equals("STOKER_API"));
+        return ofJob.or(() -> found)
                 .map(file -> {
                     try {
-                        return ServerTrust.context(file).getSocketFactory();
+                        return (ofJob.isPresent()
+                                        ? ServerTrust.context(file, found)
+                                        : ServerTrust.context(file))
+                                .getSocketFactory();
                     } catch (IOException unusable) {
                         throw new CliFailure(
                                 ExitCode.NOT_FOUND,

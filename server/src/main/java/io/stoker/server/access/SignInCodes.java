@@ -3,6 +3,7 @@ package io.stoker.server.access;
 import java.security.SecureRandom;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.locks.ReentrantLock;
@@ -15,6 +16,7 @@ public final class SignInCodes {
     private static final long GOOD_MILLIS = 5 * 60_000;
 
     private static final int MOST = 1_000;
+    private static final int MAX_PER_USER = 20;
 
     private final SecureRandom random = new SecureRandom();
     private final ReentrantLock lock = new ReentrantLock();
@@ -32,7 +34,14 @@ public final class SignInCodes {
         lock.lock();
         try {
             codes.values().removeIf(one -> one.until() <= now);
-            if (codes.size() == MOST) {
+            List<String> own =
+                    codes.entrySet().stream()
+                            .filter(one -> one.getValue().who().user().equals(who.user()))
+                            .map(Map.Entry::getKey)
+                            .toList();
+            if (own.size() == MAX_PER_USER) {
+                codes.remove(own.getFirst());
+            } else if (codes.size() == MOST) {
                 codes.remove(codes.keySet().iterator().next());
             }
             codes.put(code, new Pending(who, now + GOOD_MILLIS));

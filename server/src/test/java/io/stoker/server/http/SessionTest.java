@@ -81,4 +81,25 @@ class SessionTest {
         assertThat(last.status()).isEqualTo(403);
         assertThat(last.body()).contains("stoker token rotate");
     }
+
+    private String link(String token) {
+        return "{\"code\":\"%s\"}"
+                .formatted(
+                        door.post(token, "/api/v1/sessions/links", "")
+                                .json()
+                                .get("path")
+                                .asText()
+                                .split("=")[1]);
+    }
+
+    @Test
+    void manyLinksOfOneUserReplaceOnlyTheirOwn() {
+        String others = link(root);
+        String first = link(ada);
+        for (int i = 0; i < 20; i++) {
+            link(ada);
+        }
+        assertThat(door.server.post("/api/v1/sessions", first).status()).isEqualTo(401);
+        assertThat(door.server.post("/api/v1/sessions", others).status()).isEqualTo(201);
+    }
 }

@@ -39,7 +39,7 @@ public final class DashboardVerb extends NamedVerb {
     public int run(Arguments arguments, Session session) {
         StokerClient client = Servers.client(arguments, session);
         String path =
-                Cells.text(client.identity().value().token()).isEmpty()
+                Cells.text(client.identity().value().user()).isEmpty()
                         ? "/ui/"
                         : client.createSignInLink().value().path();
         Optional<URI> proxy =

@@ -129,6 +129,7 @@ public final class SessionRoutes implements ResourceApi {
 
     private Identity byCode(String code) {
         return codes.take(code, asking.controller().now())
+                .filter(tokens::stillLetsIn)
                 .orElseThrow(() ->
                         new ProblemException(
                                 Problem.of(
