@@ -11,6 +11,12 @@ public final class JobFiles {
     /// check a guess of the content against it.
     public static final String UPLOAD = "STOKER_UPLOAD";
 
+    /// The variable with the commit that the uploaded folder had checked out.
+    public static final String GIT_COMMIT = "STOKER_GIT_COMMIT";
+
+    /// The variable that is 1 when the uploaded folder differed from that commit, and else 0.
+    public static final String GIT_DIRTY = "STOKER_GIT_DIRTY";
+
     /// The label with the relative `workdir` that a client made absolute.
     public static final String RELATIVE_WORKDIR = "stoker/relative-workdir";
 

@@ -1,5 +1,6 @@
 package io.stoker.cli.verb.files;
 
+import io.stoker.model.files.JobFiles;
 import io.stoker.protocol.files.ArchiveWriter;
 import java.io.IOException;
 import java.io.InputStream;
@@ -11,7 +12,9 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.TreeSet;
 
 /// The files below a folder that Git does not ignore. It asks `git` in each repository, and reads
@@ -91,17 +94,31 @@ final class GitSelection implements ArchiveWriter.Filter {
     }
 
     private static Optional<TreeSet<String>> ignoredIn(Path folder) {
+        return git(folder, "ls-files -z --others --ignored --exclude-standard --directory")
+                .map(list -> new TreeSet<>(List.of(list.split("\0"))));
+    }
+
+    /// {@return the variables that name a folder's commit; none unless that commit holds the
+    /// folder}
+    static Map<String, String> commitVariables(Path folder) {
+        Map<String, String> variables = new TreeMap<>();
+        git(folder, "rev-parse HEAD HEAD:./")
+                .flatMap(ids -> ids.lines().findFirst())
+                .ifPresent(commit -> {
+                    boolean clean =
+                            git(folder, "status --porcelain --untracked-files=normal .")
+                                    .filter(String::isEmpty)
+                                    .isPresent();
+                    variables.put(JobFiles.GIT_COMMIT, commit);
+                    variables.put(JobFiles.GIT_DIRTY, clean ? "0" : "1");
+                });
+        return variables;
+    }
+
+    private static Optional<String> git(Path folder, String words) {
         var command =
                 new ProcessBuilder(
-                                "git",
-                                "-c",
-                                "core.fsmonitor=",
-                                "ls-files",
-                                "-z",
-                                "--others",
-                                "--ignored",
-                                "--exclude-standard",
-                                "--directory")
+                                ("git --no-optional-locks -c core.fsmonitor= " + words).split(" "))
                         .directory(folder.toFile())
                         .redirectError(ProcessBuilder.Redirect.DISCARD);
         // Inside a hook these name one repository for all folders.
@@ -115,9 +132,7 @@ final class GitSelection implements ArchiveWriter.Filter {
                 list = out.readNBytes(MAX_LIST_BYTES);
             }
             return git.onExit().join().exitValue() == 0 && list.length < MAX_LIST_BYTES
-                    ? Optional.of(
-                            new TreeSet<>(
-                                    List.of(new String(list, StandardCharsets.UTF_8).split("\0"))))
+                    ? Optional.of(new String(list, StandardCharsets.UTF_8))
                     : Optional.empty();
         } catch (IOException noGit) {
             return Optional.empty();

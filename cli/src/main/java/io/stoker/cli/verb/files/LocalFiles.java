@@ -32,6 +32,7 @@ public final class LocalFiles {
     private final Session session;
     private final Optional<StokerClient> client;
     private final Map<List<String>, String> sent = new HashMap<>();
+    private final Map<Path, Map<String, String>> commits = new HashMap<>();
 
     /// @param client empty when nothing will be submitted, so that nothing is sent
     public LocalFiles(Session session, Optional<StokerClient> client) {
@@ -67,26 +68,30 @@ public final class LocalFiles {
             top.put("jobs", new Json.Obj(jobs));
         } else if (top.get("spec") instanceof Json.Obj(var spec)) {
             Map<String, Json> job = new LinkedHashMap<>(spec);
-            job(job).ifPresent(label ->
-                    top.put(
-                            "metadata",
-                            with(
-                                    file.at("metadata"),
-                                    "labels",
+            job(job, file)
+                    .ifPresent(label ->
+                            top.put(
+                                    "metadata",
                                     with(
-                                            file.at("metadata.labels"),
-                                            JobFiles.RELATIVE_WORKDIR,
-                                            label))));
+                                            file.at("metadata"),
+                                            "labels",
+                                            with(
+                                                    file.at("metadata.labels"),
+                                                    JobFiles.RELATIVE_WORKDIR,
+                                                    label))));
             top.put("spec", new Json.Obj(job));
         } else {
-            job(top).ifPresent(label ->
-                    top.put("labels", with(file.at("labels"), JobFiles.RELATIVE_WORKDIR, label)));
+            job(top, file)
+                    .ifPresent(label ->
+                            top.put(
+                                    "labels",
+                                    with(file.at("labels"), JobFiles.RELATIVE_WORKDIR, label)));
         }
         return new Json.Obj(top);
     }
 
     /// {@return the `workdir` as written, where it also names a folder of a new worker}
-    private Optional<Json> job(Map<String, Json> job) {
+    private Optional<Json> job(Map<String, Json> job, Json file) {
         Optional<String> upload = text(job, "upload");
         if (upload.isPresent()) {
             if (JobFiles.id(upload.get()).isEmpty()) {
@@ -97,6 +102,18 @@ public final class LocalFiles {
                                 sent.computeIfAbsent(
                                         what,
                                         _ -> "sha256:" + send(what.getFirst(), what.getLast()))));
+                // A commit that changes none of its files must not restart a service's replicas.
+                if (!file.at("kind").equals(Json.of("Service"))) {
+                    commits.computeIfAbsent(
+                                    session.path(upload.get()), GitSelection::commitVariables)
+                            .forEach((name, value) ->
+                                    job.put(
+                                            "env",
+                                            with(
+                                                    job.getOrDefault("env", Json.NULL),
+                                                    name,
+                                                    Json.of(value))));
+                }
             }
             return Optional.empty();
         }

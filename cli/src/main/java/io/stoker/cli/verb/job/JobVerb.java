@@ -24,6 +24,7 @@ import io.stoker.client.Query;
 import io.stoker.client.RecordJson;
 import io.stoker.client.Reply;
 import io.stoker.client.wire.ClientException;
+import io.stoker.model.files.JobFiles;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -115,6 +116,7 @@ public final class JobVerb extends NamedVerb {
             }
             line("waits for", spec.dependencies());
             line("runs", workload(spec.workload()));
+            line("commit", commit(Objects.requireNonNullElse(spec.env(), Map.of())));
             line("labels", labels(job.metadata().labels()));
             line("submitted", Cells.time(status.submittedAt()));
             line("started", Cells.time(status.firstStartedAt()));
@@ -153,6 +155,11 @@ public final class JobVerb extends NamedVerb {
                             rules.max(),
                             rules.step(),
                             rules.pauseSeconds());
+        }
+
+        private static String commit(Map<String, String> env) {
+            return env.getOrDefault(JobFiles.GIT_COMMIT, "")
+                    + ("1".equals(env.get(JobFiles.GIT_DIRTY)) ? " with uncommitted changes" : "");
         }
 
         private static String tasksOf(JobStatus.Tasks tasks) {
